@@ -44,8 +44,8 @@ final class ServerProperties {
 
         // However long the JVM was paused: it comes back, and Raft sees to the rest.
         RaftServerConfigKeys.setCloseThreshold(p, NEVER);
-        // Outcomes are kept in the state machine; Ratis' own cache of replies only costs memory.
-        RaftServerConfigKeys.RetryCache.setExpiryTime(p, millis(1000));
+        // Outcomes are kept in the state machine; Ratis' own cache of replies only gives the collector work.
+        RaftServerConfigKeys.RetryCache.setExpiryTime(p, millis(1));
 
         RaftServerConfigKeys.Log.Appender.setBufferByteLimit(p, SizeInBytes.valueOf(MAX_ENTRY_BYTES));
         // While a piece is on its way the leader hears nothing of that follower, and steps down if that takes too long.

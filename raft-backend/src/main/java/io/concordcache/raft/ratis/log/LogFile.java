@@ -30,7 +30,7 @@ final class LogFile implements Closeable {
     static LogFile create(Path path, boolean inAdvance) throws IOException {
         LogFile created = new LogFile(new RandomAccessFile(path.toFile(), "rw"), 0, inAdvance);
         try {
-            created.append(LogFormat.header(), LogFormat.HEADER_BYTES);
+            created.append(LogFormat.header(), 0, LogFormat.HEADER_BYTES);
             return created;
         } catch (IOException e) {
             created.file.close();
@@ -51,14 +51,14 @@ final class LogFile implements Closeable {
         }
     }
 
-    void append(byte[] bytes, int length) throws IOException {
+    void append(byte[] bytes, int from, int length) throws IOException {
         if (inAdvance && end + length > allocated) {
             file.seek(allocated);
             file.write(ZEROS);
             allocated += ZEROS.length;
             file.seek(end);
         }
-        file.write(bytes, 0, length);
+        file.write(bytes, from, length);
         end += length;
         allocated = Math.max(allocated, end);
     }

@@ -7,6 +7,7 @@ import java.util.zip.CRC32C;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.thirdparty.com.google.protobuf.CodedInputStream;
 import org.apache.ratis.thirdparty.com.google.protobuf.CodedOutputStream;
+import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 
 /**
  * The bytes of a file of the log, as Ratis 3.3.0 writes them ({@code SegmentedRaftLogOutputStream}): 8 bytes of header,
@@ -16,6 +17,8 @@ final class LogFormat {
     private static final byte[] HEADER = "RaftLog1".getBytes(StandardCharsets.US_ASCII);
     static final int HEADER_BYTES = HEADER.length;
     static final int LONGEST_LENGTH = 5;
+    /** Smaller entries are copied: Ratis keeps parts of its own entries for ever, and with them it would keep the whole file. */
+    private static final int SHARED_BYTES = 16 << 10;
 
     private LogFormat() {}
 
@@ -30,19 +33,21 @@ final class LogFormat {
         return CodedOutputStream.computeUInt32SizeNoTag(message) + message + Integer.BYTES;
     }
 
-    /** Writes an entry of this {@link #size} to the beginning of an array, which has room for it. */
-    static void encode(LogEntryProto entry, int size, byte[] into) throws IOException {
+    /** Writes an entry of this {@link #size} to a place in an array, which has room for it. */
+    static void encode(LogEntryProto entry, int size, byte[] into, int at) throws IOException {
         int checked = size - Integer.BYTES;
-        CodedOutputStream out = CodedOutputStream.newInstance(into, 0, checked);
+        CodedOutputStream out = CodedOutputStream.newInstance(into, at, checked);
         out.writeUInt32NoTag(entry.getSerializedSize());
         entry.writeTo(out);
         out.checkNoSpaceLeft();
-        ByteBuffer.wrap(into).putInt(checked, sum(into, 0, checked));
+        ByteBuffer.wrap(into).putInt(at + checked, sum(into, at, at + checked));
     }
 
-    /** Reads the entry that lies between two places of a file. */
+    /** Reads the entry that lies between two places of a file. A large one goes on using these bytes. */
     static LogEntryProto decode(byte[] bytes, int at, int end) throws IOException {
-        CodedInputStream in = CodedInputStream.newInstance(bytes, at, end - Integer.BYTES - at);
+        CodedInputStream in = UnsafeByteOperations.unsafeWrap(bytes, at, end - Integer.BYTES - at)
+                .newCodedInput();
+        in.enableAliasing(end - at >= SHARED_BYTES);
         var unused = in.readRawVarint32();
         return LogEntryProto.parseFrom(in);
     }

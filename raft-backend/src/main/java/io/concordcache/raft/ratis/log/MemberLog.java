@@ -50,8 +50,6 @@ public final class MemberLog implements RaftLog {
     private static final int MEMORY_SEGMENT_BYTES = 1 << 18;
     /** Of the files that are closed so many are in memory, too. */
     private static final int MOST_LOADED = 2;
-    /** Longer arrays are not kept for the next entry. */
-    private static final int BUFFER_BYTES = 1 << 18;
 
     private static final long NONE = RaftLog.INVALID_LOG_INDEX;
     private static final long CLOSE_SECONDS = 3;
@@ -88,13 +86,14 @@ public final class MemberLog implements RaftLog {
 
     /** Guards what is written. */
     private final ReentrantLock writing = new ReentrantLock();
+    /** Old files go in their order, so that a crash leaves no gap. Taken under {@link #writing}. */
+    private final ReentrantLock deleting = new ReentrantLock();
 
     private final NavigableMap<Long, Segment> segments = new ConcurrentSkipListMap<>();
     private final Deque<Segment> loaded = new ArrayDeque<>();
     private final Commits commits = new Commits(this::getTermIndex);
 
     private final Queue<Waiter> waiters = new ArrayDeque<>();
-    private byte[] buffer = new byte[1 << 10];
 
     /** The one that is written to, null before the first entry. */
     private volatile @Nullable Segment newest;
@@ -147,7 +146,7 @@ public final class MemberLog implements RaftLog {
 
     private void read(LogFiles.Segment found, Consumer<LogEntryProto> configurations) throws IOException {
         byte[] bytes = Files.readAllBytes(found.path());
-        Segment segment = new Segment(found.first(), found.path());
+        Segment segment = new Segment(found.first(), found.path(), bytes);
         int at = LogFormat.HEADER_BYTES;
         while (segment.last() < found.last() && at < bytes.length && bytes[at] != 0) {
             int end = LogFormat.end(bytes, at);
@@ -156,7 +155,7 @@ public final class MemberLog implements RaftLog {
                 break;
             }
             LogEntryProto entry = LogFormat.decode(bytes, at, end);
-            segment.add(entry, end - at);
+            segment.added(entry.getTerm(), end - at);
             commits.added(entry);
             if (!entry.hasStateMachineLogEntry()) {
                 configurations.accept(entry);
@@ -207,7 +206,7 @@ public final class MemberLog implements RaftLog {
 
     /** Whether nobody writes to its files any more. */
     public boolean hasEnded() {
-        return closed && !writing.isLocked() && (forcing == null || forcing.hasEnded());
+        return closed && !writing.isLocked() && !deleting.isLocked() && (forcing == null || forcing.hasEnded());
     }
 
     // What it has
@@ -520,19 +519,9 @@ public final class MemberLog implements RaftLog {
 
     private void writeNext(LogEntryProto entry, int size) throws IOException {
         Segment to = room(entry, size);
-        LogFile out = file;
-        if (out != null) {
-            if (buffer.length < size) {
-                buffer = new byte[size];
-            }
-            LogFormat.encode(entry, size, buffer);
-            out.append(buffer, size);
-            if (buffer.length > BUFFER_BYTES) {
-                buffer = new byte[BUFFER_BYTES];
-            }
-        }
+        to.write(entry, size, file);
         commits.added(entry);
-        to.add(entry, size);
+        to.added(entry.getTerm(), size);
         last = TermIndex.valueOf(entry);
         if (!isForced) {
             flushed = entry.getIndex();
@@ -629,7 +618,8 @@ public final class MemberLog implements RaftLog {
             }
             for (Segment later :
                     List.copyOf(segments.tailMap(index, true).descendingMap().values())) {
-                drop(later);
+                segments.remove(later.first());
+                later.delete();
             }
             Map.Entry<Long, Segment> entry = segments.lastEntry();
             newest = null;
@@ -666,36 +656,45 @@ public final class MemberLog implements RaftLog {
         file = LogFile.open(open, kept.bytes(), isForced);
     }
 
-    private void drop(Segment segment) throws IOException {
-        segments.remove(segment.first());
-        Path path = segment.path();
-        if (path != null) {
-            Files.deleteIfExists(path);
-        }
-    }
-
-    /** Drops the files that have nothing behind this index, but for the one that is written to. */
+    /**
+     * Drops the files that have nothing behind this index, but for the one that is written to. Entries are appended meanwhile: to delete
+     * a few files can take a tenth of a second.
+     */
     @Override
     public CompletableFuture<Long> purge(long index) {
+        List<Segment> dropped;
         writing.lock();
         try {
-            for (Segment old : List.copyOf(segments.headMap(index, true).values())) {
-                if (old.last() > index || old.equals(newest)) {
-                    break;
-                }
-                drop(old);
-                commits.removedUpTo(old.last());
-            }
-            if (segments.isEmpty()) {
-                last = null;
+            dropped = forgetUpTo(index);
+            deleting.lock();
+        } finally {
+            writing.unlock();
+        }
+        try {
+            for (Segment old : dropped) {
+                old.delete();
             }
             return CompletableFuture.completedFuture(index);
         } catch (IOException e) {
             LOG.warn("a file of the log in {} could not be removed", directory, e);
             return CompletableFuture.failedFuture(e);
         } finally {
-            writing.unlock();
+            deleting.unlock();
         }
+    }
+
+    private List<Segment> forgetUpTo(long index) {
+        List<Segment> old = segments.headMap(index, true).values().stream()
+                .takeWhile(segment -> segment.last() <= index && !segment.equals(newest))
+                .toList();
+        for (Segment segment : old) {
+            segments.remove(segment.first());
+            commits.removedUpTo(segment.last());
+        }
+        if (segments.isEmpty()) {
+            last = null;
+        }
+        return old;
     }
 
     @Override

@@ -5,13 +5,17 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.Objects;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Entries of the log that follow each other, and lie in one file if they are kept. Written by one thread at a time and read by
- * any: readers look at the count first, which is written last.
+ * any.
+ *
+ * <p>In memory they are one array, with the bytes of the file. As objects they would be half a dozen for each entry, which live long
+ * enough for the collector to copy them again and again, while all writes wait.
  */
 final class Segment {
     private static final int FIRST_CAPACITY = 64;
@@ -20,17 +24,28 @@ final class Segment {
     /** Null where nothing is kept. */
     private volatile @Nullable Path path;
 
+    /** Written last, and read first. */
     private volatile int count;
+
     private long[] terms = new long[FIRST_CAPACITY];
     /** Where each entry ends in the file. */
     private int[] ends = new int[FIRST_CAPACITY];
-    /** Null while they are in the file alone. */
-    private volatile LogEntryProto @Nullable [] entries = new LogEntryProto[FIRST_CAPACITY];
+    /** Null while they are in the file alone. The bytes of an entry are never overwritten: who has read it may share them. */
+    private volatile byte @Nullable [] content;
 
-    /** One that begins with this index. */
+    /** The entry that was written last, which is asked for most; null if it was none since the content was read. */
+    private volatile @Nullable LogEntryProto written;
+
+    /** An empty one that begins with this index. */
     Segment(long first, @Nullable Path path) {
+        this(first, path, LogFormat.header());
+    }
+
+    /** One with the content of its file, whose entries are still to be {@link #added}. */
+    Segment(long first, @Nullable Path path, byte[] content) {
         this.first = first;
         this.path = path;
+        this.content = content;
     }
 
     long first() {
@@ -52,7 +67,12 @@ final class Segment {
 
     /** So many bytes the file has. */
     int bytes() {
-        return count == 0 ? LogFormat.HEADER_BYTES : ends[count - 1];
+        return start(count);
+    }
+
+    /** Where in the file the entry begins that has so many before it. */
+    private int start(int before) {
+        return before == 0 ? LogFormat.HEADER_BYTES : ends[before - 1];
     }
 
     /** Null if it has no such entry. */
@@ -61,77 +81,103 @@ final class Segment {
         return has(index) ? TermIndex.valueOf(terms[(int) (index - first)], index) : null;
     }
 
-    /** Adds the next entry, which is in the file already. */
-    void add(LogEntryProto entry, int size) throws IOException {
+    /** Writes the next entry behind the others, also to the file if there is one. Nobody reads it until it is {@link #added}. */
+    void write(LogEntryProto entry, int size, @Nullable LogFile file) throws IOException {
+        int at = bytes();
+        byte[] room = room(at + size);
+        LogFormat.encode(entry, size, room, at);
+        if (file != null) {
+            file.append(room, at, size);
+        }
+        written = entry;
+    }
+
+    private synchronized byte[] room(int length) throws IOException {
+        byte[] room = loaded();
+        if (room.length < length) {
+            room = Arrays.copyOf(room, Math.max(length, 2 * Integer.highestOneBit(room.length)));
+            content = room;
+        }
+        return room;
+    }
+
+    /** The next so many bytes of the content are an entry of this term. */
+    synchronized void added(long term, int size) {
         int at = count;
-        LogEntryProto[] room = loaded();
-        int end = bytes() + size;
         if (at == terms.length) {
             terms = Arrays.copyOf(terms, 2 * at);
             ends = Arrays.copyOf(ends, 2 * at);
         }
-        if (at >= room.length) {
-            room = Arrays.copyOf(room, terms.length);
-            entries = room;
-        }
-        terms[at] = entry.getTerm();
-        ends[at] = end;
-        room[at] = entry;
+        terms[at] = term;
+        ends[at] = bytes() + size;
         count = at + 1;
     }
 
     /** Removes this entry and those behind it. */
-    void truncate(long index) throws IOException {
-        LogEntryProto[] kept = loaded();
-        int left = (int) (index - first);
-        count = left;
-        entries = Arrays.copyOf(kept, Math.max(left, FIRST_CAPACITY));
+    synchronized void truncate(long index) throws IOException {
+        byte[] all = loaded();
+        count = (int) (index - first);
+        content = Arrays.copyOf(all, bytes());
     }
 
     /** Null if it has no such entry, or not any more. */
     @Nullable
     LogEntryProto get(long index) throws IOException {
-        if (!has(index)) {
-            return null;
+        byte[] all;
+        int from;
+        int to;
+        synchronized (this) {
+            if (!has(index)) {
+                return null;
+            }
+            LogEntryProto newest = written;
+            if (newest != null && newest.getIndex() == index) {
+                return newest;
+            }
+            try {
+                all = loaded();
+            } catch (NoSuchFileException e) {
+                return null; // dropped meanwhile
+            }
+            from = start((int) (index - first));
+            to = ends[(int) (index - first)];
         }
-        try {
-            return loaded()[(int) (index - first)];
-        } catch (NoSuchFileException e) {
-            return null; // dropped meanwhile
-        }
+        return LogFormat.decode(all, from, to);
     }
 
     boolean isLoaded() {
-        return entries != null;
+        return content != null;
     }
 
     /** The entries are in the file alone until the next that is asked for. Only when it is closed. */
     void unload() {
         if (path != null) {
-            entries = null;
+            content = null;
+            written = null;
         }
     }
 
-    private LogEntryProto[] loaded() throws IOException {
-        LogEntryProto[] known = entries;
-        Path from = path;
-        if (known != null || from == null) {
-            return known == null ? new LogEntryProto[0] : known;
+    /** Guarded by this. */
+    private byte[] loaded() throws IOException {
+        byte[] known = content;
+        if (known == null) {
+            known = Files.readAllBytes(Objects.requireNonNull(path));
+            content = known;
         }
-        byte[] bytes = Files.readAllBytes(from);
-        LogEntryProto[] read = new LogEntryProto[count];
-        int at = LogFormat.HEADER_BYTES;
-        for (int i = 0; i < read.length; i++) {
-            read[i] = LogFormat.decode(bytes, at, ends[i]);
-            at = ends[i];
-        }
-        entries = read;
-        return read;
+        return known;
     }
 
     @Nullable
     Path path() {
         return path;
+    }
+
+    /** Deletes the file, if there is one. */
+    void delete() throws IOException {
+        Path file = path;
+        if (file != null) {
+            Files.deleteIfExists(file);
+        }
     }
 
     /** The file has another name now. */

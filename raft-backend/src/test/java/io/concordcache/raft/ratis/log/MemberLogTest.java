@@ -205,6 +205,19 @@ class MemberLogTest {
         }
     }
 
+    /** It may be on its way to a follower, and shares its bytes with the log. */
+    @Test
+    void anEntryThatWasReadStaysAsItIsWhenAnotherTakesItsPlace() throws Exception {
+        try (MemberLog log = open(Durability.DISK, -1)) {
+            join(log.append(List.of(entry(1, 0, 10), entry(1, 1, LARGE), entry(1, 2, 10))));
+            LogEntryProto read = log.get(1);
+            log.truncate(1).join();
+            join(log.append(entries(1, 1, 9)));
+            assertThat(read).isEqualTo(entry(1, 1, LARGE));
+            assertHas(log, entries(1, 0, 9));
+        }
+    }
+
     private static void join(List<CompletableFuture<Long>> written) {
         written.forEach(CompletableFuture::join);
     }
