@@ -63,7 +63,7 @@ final class AppendRequests {
         } catch (StoreException e) {
             return CompletableFuture.completedFuture(Replies.response(e));
         }
-        return log.append(member, append.entry())
+        return notifier.appendFor(append.from(), () -> log.append(member, append.entry()))
                 .handle((logged, failure) -> answer(append, caller, actions, logged, failure));
     }
 

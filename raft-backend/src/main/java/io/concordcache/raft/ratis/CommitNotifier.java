@@ -1,7 +1,11 @@
 package io.concordcache.raft.ratis;
 
+import io.concordcache.raft.commit.Logged;
 import io.concordcache.raft.ratis.link.MemberNames;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -26,6 +30,9 @@ public final class CommitNotifier {
     private final ScheduledExecutorService scheduler;
     /** What followers may be told. */
     private final LongSupplier stable;
+
+    /** How many entries are under way of each that has sent any. */
+    private final Map<String, Integer> senders = new ConcurrentHashMap<>();
 
     private final AtomicBoolean scheduled = new AtomicBoolean();
     private volatile long pauseMicros = PAUSE_MICROS;
@@ -69,6 +76,24 @@ public final class CommitNotifier {
             appender.triggerHeartbeat();
         }
         return quiet;
+    }
+
+    /** Appends an entry that another has sent. If that is a follower, it waits until it has the entry in its own log. */
+    public CompletableFuture<Logged> appendFor(String sender, Supplier<CompletableFuture<Logged>> append) {
+        senders.merge(sender, 1, Integer::sum);
+        CompletableFuture<Logged> appended;
+        try {
+            appended = append.get();
+        } catch (RuntimeException e) {
+            appended = CompletableFuture.failedFuture(e);
+        }
+        return appended.whenComplete(
+                (logged, failure) -> senders.computeIfPresent(sender, (same, count) -> count == 1 ? null : count - 1));
+    }
+
+    /** Whether this follower waits for an entry of its own. */
+    boolean isWaiting(String followerId) {
+        return senders.containsKey(followerId);
     }
 
     /** Whether the log of a follower is known to have all up to there. */

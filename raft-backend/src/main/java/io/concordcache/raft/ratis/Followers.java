@@ -6,10 +6,14 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.DivisionInfo;
+import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.leader.LogAppender;
 import org.jspecify.annotations.Nullable;
@@ -113,6 +117,41 @@ public final class Followers {
             }
         }
         return Long.MIN_VALUE;
+    }
+
+    /**
+     * How soon a follower needs new entries.
+     *
+     * @param isAwaited whether writes wait for the member of an id, whoever else has them
+     */
+    Urgency urgency(FollowerInfo follower, Predicate<String> isAwaited) {
+        Lead now = lead;
+        Urgency.Progress own = progress(follower, isAwaited);
+        if (now == null || own.isAwaited()) {
+            return Urgency.AT_ONCE;
+        }
+        RaftConfiguration members = now.division.getRaftConf();
+        if (members.getPeer(follower.getId(), RaftPeerRole.LISTENER) != null) {
+            return Urgency.REPLICA;
+        }
+        if (members.getPeer(follower.getId()) == null
+                || !members.getPreviousPeers().isEmpty()) {
+            return Urgency.AT_ONCE; // the members change
+        }
+        List<Urgency.Progress> others = new ArrayList<>();
+        for (LogAppender other : now.appenders) {
+            if (!other.getFollowerId().equals(follower.getId()) && members.getPeer(other.getFollowerId()) != null) {
+                others.add(progress(other.getFollower(), isAwaited));
+            }
+        }
+        return Urgency.ofVoter(own, follower.getLastRpcSendTime().elapsedTimeMs(), others);
+    }
+
+    private static Urgency.Progress progress(FollowerInfo follower, Predicate<String> isAwaited) {
+        return new Urgency.Progress(
+                follower.getMatchIndex(),
+                isAwaited.test(MemberNames.memberId(follower.getId())),
+                follower.getLastRpcResponseTime());
     }
 
     /** Those that Ratis sends to. */

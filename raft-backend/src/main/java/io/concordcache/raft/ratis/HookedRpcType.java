@@ -4,7 +4,6 @@ import io.concordcache.raft.ratis.link.Caller;
 import io.concordcache.raft.ratis.link.GrpcTls;
 import io.concordcache.raft.ratis.link.Link;
 import io.concordcache.raft.ratis.link.MemberCheck;
-import io.concordcache.raft.ratis.link.MemberNames;
 import io.concordcache.raft.ratis.link.RpcService;
 import io.concordcache.raft.tls.Peer;
 import io.concordcache.raft.tls.Tls;
@@ -63,7 +62,7 @@ public final class HookedRpcType implements RpcType {
         /** The log of a follower is known to match that of the leader further than before. */
         void matched();
 
-        /** Whether writes may wait for this member, since it answers reads from its memory. */
+        /** Whether writes may wait for this member, since it answers reads from its memory or has sent one itself. */
         boolean isAwaited(String member);
 
         /** A leader tells followers of nothing beyond this index that it is committed. */
@@ -207,7 +206,7 @@ public final class HookedRpcType implements RpcType {
                     links.timer(),
                     links.compression(),
                     links.tls(),
-                    () -> isReplica(division, follower) && !hooks.isAwaited(MemberNames.memberId(follower.getId())));
+                    () -> machine.followers().urgency(follower, hooks::isAwaited));
             machine.followers().add(division, state, appender);
             return appender;
         }

@@ -236,7 +236,7 @@ public final class LeaseKeeper implements HookedRpcType.Hooks {
 
     @Override
     public boolean isAwaited(String member) {
-        return machine.get().leases().mayHold(member, System.nanoTime());
+        return notifier.isWaiting(member) || machine.get().leases().mayHold(member, System.nanoTime());
     }
 
     @Override

@@ -23,7 +23,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
@@ -56,16 +56,11 @@ final class LinkAppender extends LogAppenderBase {
      */
     private static final long INLINE_BYTES = 64 << 10;
     /** What is so near the end of the log is in memory. */
-    private static final long INLINE_ENTRIES = 16;
+    private static final long INLINE_ENTRIES = 32;
     /** A connection that leaves a request without an answer for so long is given up; for large ones see {@link Patience}. */
     private static final long ANSWER_NANOS = TimeUnit.MILLISECONDS.toNanos(1500);
 
-    /**
-     * Entries for a member that nobody waits for leave together after so long: else each write would wake every replica. So many are not
-     * kept waiting.
-     */
-    private static final long GATHER_MICROS = 10_000;
-
+    /** No more entries than these are kept waiting for others. */
     private static final long MOST_GATHERED = 512;
 
     private static final long LONGEST_WAIT_MILLIS = 100;
@@ -83,7 +78,7 @@ final class LinkAppender extends LogAppenderBase {
     private final ScheduledExecutorService timer;
     private final LinkCompression compression;
     private final @Nullable Tls tls;
-    private final BooleanSupplier mayWait;
+    private final Supplier<Urgency> urgency;
     private final AtomicBoolean gathering = new AtomicBoolean();
     private final long maxBytes;
     /** Guards what follows, and the follower's next index. */
@@ -104,7 +99,7 @@ final class LinkAppender extends LogAppenderBase {
      * An appender that starts when told to.
      *
      * @param timer watches links
-     * @param mayWait whether nobody waits for the follower to have the newest entries
+     * @param urgency how soon the follower needs the newest entries
      */
     LinkAppender(
             RaftServer.Division division,
@@ -113,9 +108,9 @@ final class LinkAppender extends LogAppenderBase {
             ScheduledExecutorService timer,
             LinkCompression compression,
             @Nullable Tls tls,
-            BooleanSupplier mayWait) {
+            Supplier<Urgency> urgency) {
         super(division, state, follower);
-        this.mayWait = mayWait;
+        this.urgency = urgency;
         this.timer = timer;
         this.compression = compression;
         this.tls = tls;
@@ -169,7 +164,9 @@ final class LinkAppender extends LogAppenderBase {
 
     /** Whether the new entries are sent a little later, with those that come meanwhile. */
     private boolean gather() {
-        if (getRaftLog().getNextIndex() - getFollower().getNextIndex() > MOST_GATHERED || !mayWait.getAsBoolean()) {
+        Urgency now = urgency.get();
+        if (now == Urgency.AT_ONCE
+                || getRaftLog().getNextIndex() - getFollower().getNextIndex() > MOST_GATHERED) {
             return false;
         }
         if (gathering.compareAndSet(false, true)) {
@@ -179,7 +176,7 @@ final class LinkAppender extends LogAppenderBase {
                             gathering.set(false);
                             sendNow();
                         },
-                        GATHER_MICROS,
+                        now.delayMicros(),
                         TimeUnit.MICROSECONDS);
             } catch (RejectedExecutionException e) {
                 return false; // the member is closing

@@ -90,6 +90,11 @@ public final class RatisMember implements AutoCloseable {
     /** The division as it takes requests without a hop to another thread; an interface that it does not declare. */
     private volatile @Nullable RaftClientAsynchronousProtocol requests;
 
+    /** Each write of a follower asks for it. */
+    private volatile @Nullable KnownLeader knownLeader;
+
+    private record KnownLeader(RaftPeerId id, long configurationIndex, Member member) {}
+
     private RatisMember(RaftServer server, RaftGroupId groupId, RatisStateMachine stateMachine, Closeable links) {
         this.server = server;
         this.links = links;
@@ -345,12 +350,18 @@ public final class RatisMember implements AutoCloseable {
             return null;
         }
         RaftPeerId leader = in.getInfo().getLeaderId();
-        return configuration(in)
-                .all()
-                .filter(peer -> peer.getId().equals(leader))
-                .findFirst()
-                .map(MemberNames::member)
-                .orElse(null);
+        Configuration configuration = configuration(in);
+        KnownLeader known = knownLeader;
+        if (known == null || !known.id.equals(leader) || known.configurationIndex != configuration.index()) {
+            known = configuration
+                    .all()
+                    .filter(peer -> peer.getId().equals(leader))
+                    .findFirst()
+                    .map(peer -> new KnownLeader(peer.getId(), configuration.index(), MemberNames.member(peer)))
+                    .orElse(null);
+            knownLeader = known;
+        }
+        return known == null ? null : known.member;
     }
 
     /** Members of the newest configuration in the log, replicas too; empty for one that waits to join. */

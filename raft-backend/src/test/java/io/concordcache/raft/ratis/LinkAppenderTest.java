@@ -36,7 +36,7 @@ class LinkAppenderTest {
     }
 
     private final ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(1);
-    private boolean isReplica;
+    private Urgency urgency = Urgency.AT_ONCE;
     private LinkAppender appender;
     private long next = 5;
     private long missing;
@@ -93,7 +93,7 @@ class LinkAppenderTest {
                         "properties", none -> properties,
                         "getRaftLog", none -> log));
         LeaderState state = only(LeaderState.class, Map.of("newAppendEntriesRequestProto", this::request));
-        appender = new LinkAppender(division, state, follower, timer, LinkCompression.OFF, null, () -> isReplica);
+        appender = new LinkAppender(division, state, follower, timer, LinkCompression.OFF, null, () -> urgency);
     }
 
     @SuppressWarnings("unchecked")
@@ -140,7 +140,7 @@ class LinkAppenderTest {
         await().until(() -> timer.getQueue().isEmpty());
         appender.notifyLogAppender();
         assertThat(timer.getQueue()).isEmpty();
-        isReplica = true;
+        urgency = Urgency.REPLICA;
         appender.notifyLogAppender();
         appender.notifyLogAppender();
         assertThat(timer.getQueue()).hasSize(1);
