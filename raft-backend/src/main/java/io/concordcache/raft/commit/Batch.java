@@ -54,6 +54,13 @@ final class Batch {
             complete(outcomes);
         }
 
+        /** It is never sent. */
+        void dropped() {
+            if (succession != null) {
+                succession.breakOff();
+            }
+        }
+
         boolean isLate(long nowNanos) {
             return nowNanos - deadlineNanos >= 0;
         }

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Joins the commands of this JVM: while one log entry is in flight callers queue, and when it returns all that queued
- * become the next. A lone caller's command is sent at once, on its own thread.
+ * become the next. A lone caller's command is sent at once, on its own thread. Callers that write without pause are waited for ({@link Linger}).
  *
  * <p>An entry that fails is sent again under the same sequence number until its commands run out of time, so it is applied
  * once or not at all.
@@ -71,6 +71,10 @@ public final class GroupCommit implements AutoCloseable {
     private final Traces traces;
 
     private final Deque<Batch.Pending> queue = new ArrayDeque<>();
+    private final Linger linger = new Linger();
+    /** Whether it is scheduled to send what lingers. */
+    private boolean isFlushDue;
+
     private @Nullable Batch inFlight;
     /** Null while there is no session. */
     private @Nullable ClientId client;
@@ -168,8 +172,8 @@ public final class GroupCommit implements AutoCloseable {
             throw new IllegalArgumentException("the store registers by itself");
         }
         StackRoom.require();
-        Batch.Pending pending =
-                new Batch.Pending(command, size, System.nanoTime() + timeoutNanos, traces.here(), succession);
+        long now = System.nanoTime();
+        Batch.Pending pending = new Batch.Pending(command, size, now + timeoutNanos, traces.here(), succession);
         Batch next;
         boolean first;
         synchronized (this) {
@@ -177,6 +181,7 @@ public final class GroupCommit implements AutoCloseable {
                 return CompletableFuture.failedFuture(closed);
             }
             queue.add(pending);
+            linger.came(now);
             first = isFirstToWait();
             next = inFlight == null ? takeNext() : null;
         }
@@ -191,8 +196,16 @@ public final class GroupCommit implements AutoCloseable {
 
     /** Guarded by this; only when nothing is in flight. */
     private @Nullable Batch takeNext() {
+        if (queue.isEmpty()) {
+            return null;
+        }
+        long now = System.nanoTime();
+        if (linger.waits(now) && flushLater()) {
+            return null;
+        }
+        linger.sent(now);
         if (client == null) {
-            return queue.isEmpty() ? null : registration();
+            return registration();
         }
         List<Batch.Pending> members = new ArrayList<>();
         long bytes = 0;
@@ -203,6 +216,7 @@ public final class GroupCommit implements AutoCloseable {
             }
             queue.remove();
             if (head.isDone()) {
+                head.dropped();
                 continue;
             }
             bytes += head.size;
@@ -217,6 +231,30 @@ public final class GroupCommit implements AutoCloseable {
         Batch batch = new Batch(new LogEntry(0, client, sequence, sequence - 1, Batch.commands(members)), members);
         inFlight = batch;
         return batch;
+    }
+
+    /** Guarded by this; false if the store is closing. */
+    private boolean flushLater() {
+        if (!isFlushDue) {
+            try {
+                var unused = scheduler.schedule(this::flush, Linger.LONGEST_NANOS, TimeUnit.NANOSECONDS);
+            } catch (RejectedExecutionException e) {
+                return false;
+            }
+            isFlushDue = true;
+        }
+        return true;
+    }
+
+    private void flush() {
+        Batch next;
+        synchronized (this) {
+            isFlushDue = false;
+            next = inFlight == null ? takeNext() : null;
+        }
+        if (next != null) {
+            send(next);
+        }
     }
 
     /** Guarded by this; only when nothing is in flight. */
@@ -295,6 +333,9 @@ public final class GroupCommit implements AutoCloseable {
         switch (applied.result()) {
             case APPLIED, REPEATED -> {
                 batch.ended(null);
+                synchronized (this) {
+                    linger.answered(batch.members.size(), System.nanoTime());
+                }
                 for (int i = 0; i < batch.members.size(); i++) {
                     batch.members.get(i).answered(applied.outcomes().get(i));
                 }
@@ -422,6 +463,7 @@ public final class GroupCommit implements AutoCloseable {
                     break; // in order of arrival, so the others are not late either
                 }
                 all.remove();
+                pending.dropped();
                 queuedTooLong.add(pending);
             }
             current = inFlight;

@@ -37,8 +37,8 @@ public final class Writes {
 
     /** As {@link io.concordcache.raft.store.CacheStore#submit(Command.Write, Succession)}. */
     public CompletableFuture<List<Outcome>> submit(Command.Write write, Succession succession) {
-        return CommandCodec.sizeBound(write) <= commandBytes()
-                ? observers.writing(() -> send(write, succession))
+        return CommandCodec.sizeBound(write) <= commandBytes() && !succession.isInTurn()
+                ? succession.atOnce(observers.writing(() -> send(write, succession)))
                 : succession.inTurn(write, this::submit);
     }
 
@@ -46,6 +46,7 @@ public final class Writes {
         try {
             return commit.submit(write, checkedSize(write), succession);
         } catch (RequestRejectedException e) {
+            succession.breakOff();
             return CompletableFuture.failedFuture(e);
         }
     }

@@ -17,7 +17,8 @@ public final class Succession {
     /** No entry has it. */
     private static final long NONE = 0;
 
-    private boolean begun;
+    private volatile boolean begun;
+    private boolean isInTurn;
     private volatile long version = NONE;
     private volatile boolean broken;
     private CompletableFuture<?> last = CompletableFuture.completedFuture(null);
@@ -31,7 +32,7 @@ public final class Succession {
 
     /** The version that the last write has stored whose outcome is known; one that no entry has if it has stored nothing. */
     public Condition latest() {
-        return new Condition.VersionIs(version);
+        return new Condition.VersionIs(broken ? NONE : version);
     }
 
     /** A write is sent, and so nobody knows the version until it has {@link #ended}. */
@@ -42,7 +43,15 @@ public final class Succession {
     /** What came of a write that was sent. */
     public void ended(Outcome outcome) {
         version = outcome.held() ? outcome.afterVersion() : NONE;
-        broken |= version == NONE;
+        if (version == NONE) {
+            broken = true;
+        }
+    }
+
+    /** One of the writes is never sent. All that are sent from now on fail, or the next would follow the wrong one. */
+    public void breakOff() {
+        begun = true;
+        broken = true;
     }
 
     /** Whether one of the writes has failed, or has left no value, so that all that follow will fail. */
@@ -50,10 +59,22 @@ public final class Succession {
         return broken;
     }
 
+    /** Whether a write was sent {@link #inTurn in turn}. All later ones have to be, or they would overtake it. */
+    public boolean isInTurn() {
+        return isInTurn;
+    }
+
+    /** Notes a write that is sent without waiting, so that one which is sent {@link #inTurn in turn} comes after it. */
+    public CompletableFuture<List<Outcome>> atOnce(CompletableFuture<List<Outcome>> outcomes) {
+        last = outcomes;
+        return outcomes;
+    }
+
     /** Sends a write when the one before has ended: for stores that can do no better. */
     public CompletableFuture<List<Outcome>> inTurn(
             Command.Write write, Function<Command, CompletableFuture<List<Outcome>>> submit) {
         boolean follows = goesOn();
+        isInTurn = true;
         CompletableFuture<List<Outcome>> next = last.handle((done, failure) -> follows ? write.when(latest()) : write)
                 .thenCompose(now -> {
                     sent();

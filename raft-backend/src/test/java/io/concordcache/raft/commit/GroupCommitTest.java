@@ -13,6 +13,8 @@ import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.core.LogEntry;
 import io.concordcache.raft.core.Mutation;
 import io.concordcache.raft.core.Outcome;
+import io.concordcache.raft.settings.SizeLimits;
+import io.concordcache.raft.store.Observers;
 import io.concordcache.raft.store.OutcomeUnknownException;
 import io.concordcache.raft.store.RequestRejectedException;
 import io.concordcache.raft.store.StoreUnavailableException;
@@ -21,6 +23,7 @@ import io.concordcache.raft.store.Traces;
 import io.concordcache.raft.wire.CommandCodec;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -28,6 +31,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -172,6 +176,72 @@ class GroupCommitTest {
         log.apply(0);
         assertThat(succession.isBroken()).isTrue();
         assertThat(condition(log.entries.get(1).commands().get(0))).isEqualTo(new Condition.VersionIs(0));
+    }
+
+    private void store(int entry, long version) {
+        Outcome held = new Outcome(Outcome.Status.HELD, 0, null, version);
+        int commands = log.entries.get(entry).commands().size();
+        log.answers
+                .get(entry)
+                .complete(new Applied(Applied.Result.APPLIED, Collections.nCopies(commands, List.of(held)), List.of()));
+    }
+
+    private Stream<Condition> conditions() {
+        return log.entries.stream()
+                .flatMap(entry -> entry.commands().stream())
+                .filter(Command.Write.class::isInstance)
+                .map(GroupCommitTest::condition);
+    }
+
+    @Test
+    void aWriteDoesNotTakeThePlaceOfOneThatWasNeverSent() {
+        GroupCommit commit = commit(LONG);
+        Succession succession = new Succession();
+        var unused = commit.submit(put(1, Condition.ABSENT), 1, succession);
+        commit.submit(put(2, Condition.ANY), 1, succession).cancel(false);
+        unused = commit.submit(put(3, Condition.ANY), 1, succession);
+        store(0, 7);
+        assertThat(conditions()).containsExactly(Condition.ABSENT, new Condition.VersionIs(0));
+    }
+
+    /** The third has the effect of the second in its value, so it must not follow the first. */
+    @Test
+    void aSmallWriteDoesNotOvertakeOneThatGoesInParts() {
+        Writes writes = new Writes(commit(LONG), new SizeLimits(100, 1 << 20, 64 << 10), LONG, new Observers());
+        Succession succession = new Succession();
+        Mutation large = new Mutation.Put(Bytes.wrap(new byte[100_000]), Expiry.ETERNAL);
+        var unused = writes.submit(put(1, Condition.ABSENT), succession);
+        unused = writes.submit(new Command.Write(CACHE, Bytes.EMPTY, Condition.ANY, large), succession);
+        unused = writes.submit(put(3, Condition.ANY), succession);
+        for (int entry = 0; entry < 3; entry++) { // the first, and two parts
+            store(entry, 7 + entry);
+        }
+        assertThat(conditions()).containsExactly(Condition.ABSENT, new Condition.VersionIs(9));
+    }
+
+    @Test
+    void whatLingersLeavesThoughNobodyComesBack() {
+        GroupCommit commit = commit(LONG);
+        var unused = commit.submit(TICK, 1);
+        Awaitility.await()
+                .pollInterval(Duration.ofMillis(1))
+                .until(
+                        () -> { // two callers without pause, until they share an entry
+                            int last = log.entries.size() - 1;
+                            if (last == 0) {
+                                var second = commit.submit(TICK, 1);
+                            }
+                            if (log.entries.get(last).commands().size() == 2) {
+                                return true;
+                            }
+                            store(last, 1);
+                            var again = commit.submit(TICK, 1);
+                            return false;
+                        });
+        int sent = log.entries.size();
+        unused = commit.submit(TICK, 1);
+        store(sent - 1, 1);
+        Awaitility.await().until(() -> log.entries.size() == sent + 1);
     }
 
     @Test
