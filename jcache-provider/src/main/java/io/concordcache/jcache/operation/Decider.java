@@ -67,6 +67,7 @@ final class Decider {
     private final CacheClient client;
     private final KeyLocks locks;
     private final ClusterTurns turns;
+    private final Contention contention = new Contention();
 
     Decider(CacheClient client, KeyLocks locks, ClusterTurns turns) {
         this.client = client;
@@ -94,7 +95,7 @@ final class Decider {
         };
         try (KeyLocks.Visit visit = locks.visit(client.cacheId(), key)) {
             visit.enter();
-            Decided<R> decided = new InSuccession<>(client, turns, visit, key, timed).decide();
+            Decided<R> decided = new InSuccession<>(client, turns, contention, visit, timed).decide();
             return decided != null
                     ? decided
                     : visit.answered(() -> {

@@ -1,7 +1,5 @@
 package io.concordcache.jcache.operation;
 
-import io.concordcache.jcache.CacheOutcomeUnknownException;
-import io.concordcache.jcache.CacheUnavailableException;
 import io.concordcache.jcache.operation.Decider.Decided;
 import io.concordcache.jcache.operation.Decider.Decision;
 import io.concordcache.jcache.operation.Decider.Seen;
@@ -12,11 +10,13 @@ import io.concordcache.raft.core.Mutation;
 import io.concordcache.raft.core.Outcome;
 import io.concordcache.raft.store.Succession;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
+import java.util.function.Supplier;
+import javax.cache.CacheException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,14 +24,14 @@ import org.jspecify.annotations.Nullable;
  * sent, and waits for the outcome when the next one has the turn. So their writes go to the log together.
  *
  * <p>Of several JVMs that do so one wins, and goes on winning, since it knows the newest version first. Who has lost twice leaves
- * it alone for the time of some writes, and then takes the lock of the key to be the next. For one thread.
+ * it alone for the time of some writes, and then takes the lock of the key to be the next. While it wins it does not read the key, but goes
+ * on from what it has stored ({@link Contention}).
+ *
+ * <p>So a decision may be made on a value that never was there, or is no more. Whatever it brings, be it an exception, counts only when
+ * that value has proved right. For one thread.
  */
 final class InSuccession<R> {
     private static final int ROUNDS_AT_ONCE = 2;
-    /** More of them let more through, and make those wait longer whose JVM is not the one that wins. */
-    private static final int WRITES_OF_OTHERS = 24;
-
-    private static final long LONGEST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
     /** Much longer than a write takes, and short for those who wait when this JVM ends. Versions keep right who takes longer. */
     private static final long LOCK_MILLIS = 1_000;
 
@@ -39,6 +39,7 @@ final class InSuccession<R> {
 
     private final CacheClient client;
     private final ClusterTurns turns;
+    private final Contention contention;
     private final KeyLocks.Visit visit;
     private final Bytes key;
     private final Function<@Nullable Seen, Decision<R>> decision;
@@ -47,37 +48,52 @@ final class InSuccession<R> {
     private int lost;
     /** What the last round has brought, if it was lost: the entry is newer than this call. */
     private @Nullable Outcome newest;
+    /** Versions up to this one are known to be replaced, or were tried. */
+    private long outdated;
     /** Whether it may take long to make the first value, so that the whole cluster is to take turns. */
     private boolean isLong;
 
     InSuccession(
             CacheClient client,
             ClusterTurns turns,
+            Contention contention,
             KeyLocks.Visit visit,
-            Bytes key,
             Function<@Nullable Seen, Decision<R>> decision) {
         this.client = client;
         this.turns = turns;
         this.visit = visit;
-        this.key = key;
+        this.contention = contention;
+        this.key = visit.key();
         this.decision = decision;
         this.patience = client.patience();
     }
 
     /**
-     * What was decided in turn.
+     * What a decision is made on.
      *
-     * @param before whose value it was decided on, null for one that was there
-     * @param outcomes of what was sent, null if the entry is to be left
+     * @param before the write under way whose value it is, null for one that was there
+     * @param isGuess whether it may have been replaced before this call
      * @param lock which the write gives back, 0 for none
      */
+    private record Basis(@Nullable Seen seen, KeyLocks.@Nullable Sent before, boolean isGuess, long lock) {}
+
+    /**
+     * What was decided in turn.
+     *
+     * @param result throws what the decision has thrown
+     * @param outcomes of what was sent, null if the entry is to be left
+     * @param put the value that was sent, null for none
+     */
     private record Made<R>(
-            R result,
-            @Nullable Seen seen,
-            KeyLocks.@Nullable Sent before,
+            Supplier<R> result,
+            Basis basis,
             @Nullable CompletableFuture<List<Outcome>> outcomes,
-            long lock,
-            long sentNanos) {}
+            KeyLocks.@Nullable Sent put,
+            long sentNanos) {
+        static <R> Made<R> leaving(Supplier<R> result, Basis basis) {
+            return new Made<>(result, basis, null, null, 0);
+        }
+    }
 
     /**
      * Decides, and writes what was decided. The visit has entered.
@@ -110,30 +126,46 @@ final class InSuccession<R> {
 
     /** What was decided on a value that was not stored has to be decided again. */
     private @Nullable Decided<R> left(Made<R> made) {
-        KeyLocks.Sent before = made.before();
-        if (before == null) {
-            return Decided.left(made.result(), made.seen());
-        }
+        Basis basis = made.basis();
+        KeyLocks.Sent before = basis.before();
         newest = null;
+        if (before == null) {
+            return basis.isGuess() && !isStillThere(basis.seen())
+                    ? null
+                    : Decided.left(made.result().get(), basis.seen());
+        }
+        Outcome outcome;
         try {
-            Outcome outcome = client.await(before.outcomes());
-            return outcome.held() ? new Decided<>(made.result(), null, outcome.afterVersion()) : null;
-        } catch (CacheUnavailableException | CacheOutcomeUnknownException e) {
+            outcome = client.await(before.outcomes());
+        } catch (CacheException e) {
             return null; // it was the write of another thread
         }
+        return outcome.held() ? new Decided<>(made.result().get(), null, outcome.afterVersion()) : null;
+    }
+
+    /** Who writes nothing has to read. So will those after it, as when a bucket of tokens is empty. */
+    private boolean isStillThere(@Nullable Seen guess) {
+        contention.forget(key, System.nanoTime());
+        return visit.remembered(() -> Objects.equals(guess, Seen.of(client.getFromReplica(key))));
     }
 
     private @Nullable Decided<R> written(Made<R> made, CompletableFuture<List<Outcome>> outcomes) {
-        boolean isGivenBack = made.lock() == 0;
+        Basis basis = made.basis();
+        boolean isGivenBack = basis.lock() == 0;
         try {
             Outcome outcome = visit.remembered(() -> client.await(outcomes));
             if (outcome.held()) {
                 isGivenBack = true;
-                visit.took(System.nanoTime() - made.sentNanos());
-                return Decided.written(made.result(), outcome);
+                Seen stored = made.put() == null ? null : made.put().stored();
+                if (stored != null) {
+                    contention.stored(key, stored, made.sentNanos(), System.nanoTime());
+                }
+                return Decided.written(made.result().get(), outcome);
             }
             boolean isLocked = outcome.status() == Outcome.Status.LOCKED;
-            KeyLocks.Sent before = made.before();
+            KeyLocks.Sent before = basis.before();
+            Seen own = contention.guess(key, null, System.nanoTime());
+            outdated = Math.max(outdated, Math.max(outcome.beforeVersion(), own == null ? 0 : own.version()));
             if (isLocked) {
                 lost = ROUNDS_AT_ONCE;
             } else if (before == null || !before.isStored()) {
@@ -143,7 +175,7 @@ final class InSuccession<R> {
             return null;
         } finally {
             if (!isGivenBack) {
-                client.unlock(key, made.lock());
+                client.unlock(key, basis.lock());
             }
         }
     }
@@ -152,21 +184,34 @@ final class InSuccession<R> {
     private @Nullable Made<R> inTurn() {
         KeyLocks.Sent before = visit.sent();
         if (before != null && before.isUnderWay()) {
-            return made(before, new Seen(0, before.value()), 0);
+            return made(new Basis(new Seen(0, before.value()), before, false, 0));
         }
-        if (lost >= ROUNDS_AT_ONCE) {
+        Seen guess = guess(before);
+        if (guess != null) {
+            outdated = guess.version();
+            return made(new Basis(guess, null, true, 0));
+        }
+        // A read would make all writes wait for this member for a second: docs/adr/0009-read-leases.md.
+        if (lost >= ROUNDS_AT_ONCE || (outdated != 0 && newest == null && contention.has(key, System.nanoTime()))) {
             return underLock();
         }
         Seen seen = newest != null ? Seen.of(newest) : Seen.of(client.getFromReplica(key));
         isLong = seen == null && turns.areLong();
-        return isLong ? null : made(null, seen, 0);
+        return isLong ? null : made(new Basis(seen, null, false, 0));
+    }
+
+    /** What this JVM has stored last under a contended key; null if there is nothing that is worth a try. */
+    private @Nullable Seen guess(KeyLocks.@Nullable Sent before) {
+        // Who has sent that may not have woken up yet.
+        Seen guess = contention.guess(key, before == null ? null : before.stored(), System.nanoTime());
+        return guess != null && guess.version() > outdated ? guess : null;
     }
 
     private @Nullable Made<R> underLock() {
         Outcome lock = lock();
         boolean isGiven = false;
         try {
-            Made<R> made = made(null, Seen.of(lock), lock.afterVersion());
+            Made<R> made = made(new Basis(Seen.of(lock), null, false, lock.afterVersion()));
             isGiven = made != null && made.outcomes() != null;
             return made;
         } finally {
@@ -178,10 +223,11 @@ final class InSuccession<R> {
 
     private Outcome lock() {
         while (true) {
-            long pause = Math.min(LONGEST_PAUSE_NANOS, WRITES_OF_OTHERS * visit.usualNanos());
+            long pause = contention.pauseNanos(key, System.nanoTime());
             LockSupport.parkNanos(pause / 2 + ThreadLocalRandom.current().nextLong(pause + 1));
             Outcome lock = client.tryLock(key, LOCK_MILLIS);
             if (lock.status() != Outcome.Status.LOCKED) {
+                contention.locked(key, System.nanoTime());
                 return lock;
             }
             patience.check(CONTENDED);
@@ -189,21 +235,35 @@ final class InSuccession<R> {
     }
 
     /** Null if the decision itself has written the key. */
-    private @Nullable Made<R> made(KeyLocks.@Nullable Sent before, @Nullable Seen seen, long lock) {
+    private @Nullable Made<R> made(Basis basis) {
         long sendings = visit.sendings();
-        Decision<R> made = decision.apply(seen);
+        Decision<R> made;
+        try {
+            made = decision.apply(basis.seen());
+        } catch (RuntimeException e) {
+            if (basis.before() == null && !basis.isGuess()) {
+                throw e;
+            }
+            return Made.leaving(
+                    () -> {
+                        throw e;
+                    },
+                    basis);
+        }
         Mutation mutation = made.mutation();
         if (visit.sendings() != sendings) {
             return null;
         }
         if (mutation == null) {
-            return new Made<>(made.result(), seen, before, null, 0, 0);
+            return Made.leaving(made::result, basis);
         }
+        KeyLocks.Sent before = basis.before();
         Succession succession = before == null ? new Succession() : before.succession();
         Returning returning = before == null ? Returning.VALUE_BEFORE : Returning.NOTHING;
         long now = System.nanoTime();
         CompletableFuture<List<Outcome>> outcomes = client.submit(
-                new Command.Write(client.cacheId(), key, Decider.unchanged(seen), mutation, returning, lock),
+                new Command.Write(
+                        client.cacheId(), key, Decider.unchanged(basis.seen()), mutation, returning, basis.lock()),
                 succession);
         if (mutation instanceof Mutation.Put put) {
             visit.sent(new KeyLocks.Sent(put.value(), succession, outcomes));
@@ -211,6 +271,6 @@ final class InSuccession<R> {
             visit.sent(null);
             var unused = outcomes.handle((done, failure) -> true).join(); // there is no value to go on from
         }
-        return new Made<>(made.result(), seen, before, outcomes, lock, now);
+        return new Made<>(made::result, basis, outcomes, visit.sent(), now);
     }
 }

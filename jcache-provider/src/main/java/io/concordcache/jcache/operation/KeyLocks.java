@@ -31,8 +31,6 @@ public final class KeyLocks {
 
     private final Map<Place, KeyLock> locks = new ConcurrentHashMap<>();
     private final long operationNanos;
-    /** Of a write; threads may overwrite what others have learnt, which does no harm. */
-    private volatile long usualNanos = TimeUnit.MILLISECONDS.toNanos(1);
 
     /** Locks of a store whose operations take at most so long. */
     public KeyLocks(Duration operationTimeout) {
@@ -72,6 +70,12 @@ public final class KeyLocks {
             return outcomes.isDone()
                     && !outcomes.isCompletedExceptionally()
                     && outcomes.join().get(0).held();
+        }
+
+        /** The entry that it has made; null if none is known. */
+        Decider.@Nullable Seen stored() {
+            long version = isStored() ? outcomes.join().get(0).afterVersion() : 0;
+            return version == 0 ? null : new Decider.Seen(version, value);
         }
     }
 
@@ -163,6 +167,10 @@ public final class KeyLocks {
             this.loadsBefore = lock.loads;
         }
 
+        Bytes key() {
+            return place.key;
+        }
+
         /** Enters if nobody is there; true also if this visit has {@link #enter entered}, or has given up to wait. */
         boolean tryEnter() {
             if (!passed) {
@@ -203,7 +211,6 @@ public final class KeyLocks {
         }
 
         /** How often those who had the turn have sent something. Only in turn. */
-        /** Only in turn. */
         long sendings() {
             return lock.sendings;
         }
@@ -212,17 +219,6 @@ public final class KeyLocks {
         void sent(@Nullable Sent now) {
             lock.sendings++;
             lock.sent = now;
-        }
-
-        /** A write of such a decision took so long. */
-        void took(long nanos) {
-            long before = usualNanos;
-            usualNanos = before + (nanos - before) / 16;
-        }
-
-        /** How long they take lately. */
-        long usualNanos() {
-            return usualNanos;
         }
 
         /** Whether it is this thread that loads the key: the loader asks for what it is to bring. */

@@ -14,6 +14,9 @@ public final class Turn {
     /** Who waits for what. Guarded by itself. */
     private static final Map<Thread, Turn> WAITING = new HashMap<>();
 
+    /** Most turns take microseconds: less than it takes to sleep and be woken, which all that come meanwhile would have to do, too. */
+    private static final int SPINS = Runtime.getRuntime().availableProcessors() > 1 ? 512 : 0;
+
     /** What came of waiting. */
     public enum Wait {
         /** It is this thread's turn, until it leaves. */
@@ -47,6 +50,9 @@ public final class Turn {
     /** Waits for the turn, at most so long. An interrupt ends the wait, and stays set. */
     public Wait enter(long nanos) {
         Thread self = Thread.currentThread();
+        for (int i = 0; i < SPINS && lock.isLocked() && !isMine() && !lock.hasQueuedThreads(); i++) {
+            Thread.onSpinWait();
+        }
         try {
             if (lock.tryLock(0, TimeUnit.NANOSECONDS)) {
                 return Wait.ENTERED;
