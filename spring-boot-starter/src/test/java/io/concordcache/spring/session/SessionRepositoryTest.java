@@ -14,6 +14,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -22,13 +23,18 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.springframework.beans.factory.support.DefaultListableBeanFactory;
+import org.springframework.beans.factory.support.RootBeanDefinition;
 import org.springframework.context.ApplicationEventPublisher;
+import org.springframework.core.ResolvableType;
 import org.springframework.mock.web.MockHttpServletRequest;
+import org.springframework.security.authentication.BadCredentialsException;
 import org.springframework.security.authentication.UsernamePasswordAuthenticationToken;
 import org.springframework.security.core.authority.AuthorityUtils;
 import org.springframework.security.core.context.SecurityContext;
 import org.springframework.security.core.context.SecurityContextImpl;
 import org.springframework.security.core.userdetails.User;
+import org.springframework.security.web.WebAttributes;
 import org.springframework.security.web.authentication.WebAuthenticationDetails;
 import org.springframework.session.FindByIndexNameSessionRepository;
 import org.springframework.session.SaveMode;
@@ -36,6 +42,11 @@ import org.springframework.session.events.AbstractSessionEvent;
 import org.springframework.session.events.SessionCreatedEvent;
 import org.springframework.session.events.SessionDeletedEvent;
 import org.springframework.session.events.SessionExpiredEvent;
+import org.springframework.validation.BindingResult;
+import org.springframework.validation.DataBinder;
+import org.springframework.web.context.request.RequestContextHolder;
+import org.springframework.web.context.request.ServletRequestAttributes;
+import org.springframework.web.context.request.SessionScope;
 
 /** What Spring Session expects of every repository, and what users of others miss. */
 @Timeout(60)
@@ -314,6 +325,86 @@ class SessionRepositoryTest {
                 ConcordSession found = Objects.requireNonNull(filtered.findById(session.getId()));
                 assertThat(found.<SecurityContext>getAttribute(SECURITY)).isEqualTo(login("ann"));
             }
+        }
+    }
+
+    record Form(int age, String name) implements Serializable {}
+
+    @Test
+    void theErrorsOfAFormSurviveARedirectInAnyMode() {
+        DataBinder binder = new DataBinder(null, "form");
+        binder.setTargetType(ResolvableType.forClass(Form.class));
+        binder.construct(new DataBinder.ValueResolver() {
+            @Override
+            public Object resolveValue(String name, Class<?> type) {
+                return "many";
+            }
+
+            @Override
+            public Set<String> getNames() {
+                return Set.of("age", "name");
+            }
+        });
+        binder.getBindingResult().reject("closed");
+        for (FilterMode mode : List.of(FilterMode.DEFAULT, FilterMode.STRICT)) {
+            try (ConcordSessionRepository filtered = repository(mode)) {
+                ConcordSession session = filtered.createSession();
+                session.setAttribute("errors", binder.getBindingResult());
+                filtered.save(session);
+                BindingResult errors = filtered.findById(session.getId()).getRequiredAttribute("errors");
+                assertThat(errors.getAllErrors())
+                        .extracting(error -> error.getCode())
+                        .containsExactly("typeMismatch", "closed");
+                assertThat(errors.getFieldValue("age")).isEqualTo("many");
+            }
+        }
+    }
+
+    static final class Cart implements Serializable, AutoCloseable {
+        @Override
+        public void close() {}
+    }
+
+    /** What would close it can call any method, and so stays out. */
+    @Test
+    void aBeanOfTheSessionThatHasToBeClosedIsStored() {
+        MockHttpServletRequest request = new MockHttpServletRequest();
+        RequestContextHolder.setRequestAttributes(new ServletRequestAttributes(request));
+        try {
+            DefaultListableBeanFactory beans = new DefaultListableBeanFactory();
+            beans.registerScope("session", new SessionScope());
+            beans.registerBeanDefinition("cart", new RootBeanDefinition(Cart.class, "session", Cart::new));
+            beans.getBean("cart");
+        } finally {
+            RequestContextHolder.resetRequestAttributes();
+        }
+        ConcordSession session = repository.createSession();
+        request.getSession()
+                .getAttributeNames()
+                .asIterator()
+                .forEachRemaining(
+                        name -> session.setAttribute(name, request.getSession().getAttribute(name)));
+        assertThat(session.getAttributeNames()).hasSize(2);
+        repository.save(session);
+        assertThat(found(session).getAttributeNames()).containsExactly("cart");
+    }
+
+    static final class DriverException extends Exception {
+        final Object connection = new Suspicious();
+    }
+
+    @Test
+    void aLoginMayFailForAnyCause() {
+        String name = WebAttributes.AUTHENTICATION_EXCEPTION;
+        try (ConcordSessionRepository strict = repository(FilterMode.STRICT)) {
+            ConcordSession session = strict.createSession();
+            session.setAttribute(name, new BadCredentialsException("wrong"));
+            strict.save(session);
+            assertThat(strict.findById(session.getId()).<Exception>getAttribute(name))
+                    .hasMessage("wrong");
+            session.setAttribute(name, new BadCredentialsException("no database", new DriverException()));
+            strict.save(session);
+            assertThat(strict.findById(session.getId()).getAttributeNames()).isEmpty();
         }
     }
 
