@@ -104,6 +104,8 @@ final class ConcordProperties {
         // Others have variables that begin so, too: Kubernetes, for each service.
         if (!isEnvironment && !isKnown(name)) {
             found.setProperty(name.toString(), "");
+        } else if (name.isLastElementIndexed() && OF_NODE.containsKey(name.getParent())) {
+            var unused = list(name.getParent()); // the binder reports one that has no first element
         }
     }
 
@@ -118,6 +120,9 @@ final class ConcordProperties {
     }
 
     private void take(ConfigurationPropertyName name, KnownSetting setting, String key) {
+        if (properties(name).findAny().isEmpty()) {
+            return; // most are not set, and the binder takes long to find that out
+        }
         String text = binder.bind(name, Bindable.of(String.class)).orElseGet(() -> list(name));
         if (text == null) {
             return;
@@ -148,11 +153,17 @@ final class ConcordProperties {
         };
     }
 
+    /** What the sources have under a name, be it the first of a list. */
+    private Stream<ConfigurationProperty> properties(ConfigurationPropertyName name) {
+        ConfigurationPropertyName first = name.append("[0]");
+        return sources.stream()
+                .flatMap(source -> Stream.of(name, first).map(source::getConfigurationProperty))
+                .filter(Objects::nonNull);
+    }
+
     /** Where a value comes from: a file and a line, if Spring knows. */
     private String origin(ConfigurationPropertyName name) {
-        return sources.stream()
-                .flatMap(source -> Stream.of(name, name.append("[0]")).map(source::getConfigurationProperty))
-                .filter(Objects::nonNull)
+        return properties(name)
                 .map(ConfigurationProperty::getOrigin)
                 .filter(Objects::nonNull)
                 .map(String::valueOf)

@@ -11,6 +11,8 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.context.aot.AbstractAotProcessor;
+import org.springframework.core.SpringProperties;
 import org.springframework.core.env.ConfigurableEnvironment;
 
 /**
@@ -33,7 +35,10 @@ final class StoreStart implements BeanFactoryPostProcessor, DisposableBean {
     @Override
     public void postProcessBeanFactory(ConfigurableListableBeanFactory factory) {
         loader = Objects.requireNonNullElse(factory.getBeanClassLoader(), loader);
-        if (factory.getBeanNamesForType(customizer, true, false).length == 0) {
+        // A build that prepares the application ahead of time makes no beans, and must not become a member of its
+        // cluster.
+        boolean isBuild = SpringProperties.getFlag(AbstractAotProcessor.AOT_PROCESSING);
+        if (!isBuild && factory.getBeanNamesForType(customizer, true, false).length == 0) {
             ConcordSettings settings = read(unchanged -> {});
             begun.set(ConcordCachingProvider.opening(settings, loader));
             early = settings;

@@ -18,7 +18,12 @@ import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.env.YamlPropertySourceLoader;
+import org.springframework.boot.test.util.TestPropertyValues;
+import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.aot.AbstractAotProcessor;
+import org.springframework.context.aot.ContextAotProcessor;
+import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.core.env.StandardEnvironment;
 import org.springframework.core.env.SystemEnvironmentPropertySource;
 import org.springframework.core.io.ByteArrayResource;
@@ -97,6 +102,8 @@ class PropertiesTest {
                         "concord.operation-timeout = 'soon'", " - 2:22) is not a duration", "allowed: 100ms to 1d");
         assertThat(catchThrowable(() -> described("concord:\n  servers:\n  - a")))
                 .hasMessageContainingAll("concord.servers = 'a'", "write a:7800");
+        assertThat(catchThrowable(() -> described("concord.servers[1]: a:7800")))
+                .hasMessageContaining("concord.servers");
         assertThat(catchThrowable(() -> described("concord.memebrs: a:7800")))
                 .hasMessageContaining("did you mean 'concord.members'?");
         assertThat(catchThrowable(() -> described("concord.caches.quotes.max-entires: 3")))
@@ -117,6 +124,29 @@ class PropertiesTest {
         assertThat(logOfFailure(directory.resolve("contradiction"), "--concord.durability=disk"))
                 .contains("Concord cannot start: durability")
                 .doesNotContain("\tat ");
+    }
+
+    /** It has none of the variables of where the application runs. */
+    @Test
+    void aBuildAheadOfTimeNeedsNoSettingsAndOpensNoStore(@TempDir Path directory) {
+        AbstractAotProcessor.Settings build = AbstractAotProcessor.Settings.builder()
+                .sourceOutput(directory.resolve("sources"))
+                .resourceOutput(directory.resolve("resources"))
+                .classOutput(directory.resolve("classes"))
+                .groupId("example")
+                .artifactId("example")
+                .build();
+        new ContextAotProcessor(Application.class, build) {
+            @Override
+            protected GenericApplicationContext prepareApplicationContext(Class<?> application) {
+                AnnotationConfigApplicationContext context = new AnnotationConfigApplicationContext();
+                TestPropertyValues.of("concord.members=${MEMBERS}").applyTo(context);
+                context.register(application);
+                return context;
+            }
+        }.process();
+        assertThat(directory.resolve("sources"))
+                .isDirectoryRecursivelyContaining("glob:**/ConcordAutoConfiguration__BeanDefinitions.java");
     }
 
     private static String logOfFailure(Path log, String property) throws IOException {
