@@ -57,6 +57,10 @@
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-starter-data-jpa</artifactId>
     </dependency>
+    <dependency>
+      <groupId>org.springframework.session</groupId>
+      <artifactId>spring-session-core</artifactId>
+    </dependency>
     <!-- health and metrics over HTTP -->
     <dependency>
       <groupId>org.springframework.boot</groupId>
@@ -142,6 +146,7 @@
               <classpathDependencyExcludes>
                 <classpathDependencyExclude>org.springframework.boot:*</classpathDependencyExclude>
                 <classpathDependencyExclude>org.springframework.data:*</classpathDependencyExclude>
+                <classpathDependencyExclude>org.springframework.session:*</classpathDependencyExclude>
                 <classpathDependencyExclude>org.springframework:*</classpathDependencyExclude>
                 <classpathDependencyExclude>org.hibernate.orm:*</classpathDependencyExclude>
                 <classpathDependencyExclude>org.hibernate.models:*</classpathDependencyExclude>
@@ -195,6 +200,11 @@
                   <groupId>io.micrometer</groupId>
                   <artifactId>micrometer-registry-prometheus</artifactId>
                   <version>1.15.12</version>
+                </additionalClasspathDependency>
+                <additionalClasspathDependency>
+                  <groupId>org.springframework.session</groupId>
+                  <artifactId>spring-session-core</artifactId>
+                  <version>3.5.7</version>
                 </additionalClasspathDependency>
               </additionalClasspathDependencies>
             </configuration>

@@ -1,12 +1,13 @@
 package io.concordcache.examples.spring;
 
+import jakarta.servlet.http.HttpSession;
 import org.springframework.http.HttpStatus;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.RestController;
 import org.springframework.web.server.ResponseStatusException;
 
-/** What both caches keep, over HTTP. */
+/** What both caches and the session keep, over HTTP. */
 @RestController
 class Pages {
     private final Quotes quotes;
@@ -20,6 +21,13 @@ class Pages {
     @GetMapping("/quotes/{item}")
     Quote quote(@PathVariable("item") String item) {
         return quotes.quote(item);
+    }
+
+    @GetMapping("/visits")
+    int visits(HttpSession session) {
+        int visits = session.getAttribute("visits") instanceof Integer before ? before + 1 : 1;
+        session.setAttribute("visits", visits);
+        return visits;
     }
 
     @GetMapping("/countries/{code}")

@@ -82,7 +82,9 @@ class SpringBootTest {
             assertThat(health.statusCode()).isEqualTo(200);
             assertThat(health.body())
                     .containsPattern("\"concord\":\\{\"details\":\\{[^}]*\"lag\":0[^}]*},\"status\":\"UP\"}");
+            assertThat(get(application, "/visits").body()).isEqualTo("1");
             assertThat(get(application, "/actuator/prometheus").body())
+                    .contains("cache=\"spring-sessions\"")
                     .containsPattern("concord_member_serving\\{.*} 1.0")
                     .containsPattern("concord_cache_puts_total\\{cache=\"quotes\".*} [1-9]");
 

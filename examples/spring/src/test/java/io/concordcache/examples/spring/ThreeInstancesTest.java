@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.BufferedReader;
 import java.io.IOException;
+import java.net.CookieManager;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -32,7 +33,8 @@ class ThreeInstancesTest {
     private static final Pattern SERVING = Pattern.compile("serving (http://127.0.0.1:\\d+)/.*");
     private static final Pattern HITS =
             Pattern.compile("concord_cache_gets_total\\{cache=\"quotes\".*result=\"hit\".*} ([0-9.]+)");
-    private static final HttpClient HTTP = HttpClient.newHttpClient();
+    private static final HttpClient HTTP =
+            HttpClient.newBuilder().cookieHandler(new CookieManager()).build();
 
     /** One process. */
     private record Instance(Process process, Path errors, CompletableFuture<String> address) {
@@ -120,7 +122,11 @@ class ThreeInstancesTest {
             execute(database, "delete from country where code = 'de'"); // by nobody who uses the cache
             assertThat(second.get("/countries/de")).isEqualTo("Germany");
 
+            assertThat(first.get("/visits")).isEqualTo("1");
+            assertThat(second.get("/visits")).isEqualTo("2");
+
             first.process.destroyForcibly().waitFor();
+            assertThat(third.get("/visits")).isEqualTo("3");
             assertThat(third.get("/countries/de")).isEqualTo("Germany");
             assertThat(third.get("/quotes/juice")).isEqualTo("{\"item\":\"juice\",\"price\":5}");
             assertThat(second.get("/actuator/health")).contains("\"concord\":{").contains("\"status\":\"UP\"}");
