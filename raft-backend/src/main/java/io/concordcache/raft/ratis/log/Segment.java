@@ -89,16 +89,17 @@ final class Segment {
         if (file != null) {
             file.append(room, at, size);
         }
-        written = entry;
+        synchronized (this) { // after whoever has read the file meanwhile
+            content = room;
+            written = entry;
+        }
     }
 
     private synchronized byte[] room(int length) throws IOException {
         byte[] room = loaded();
-        if (room.length < length) {
-            room = Arrays.copyOf(room, Math.max(length, 2 * Integer.highestOneBit(room.length)));
-            content = room;
-        }
-        return room;
+        return room.length < length
+                ? Arrays.copyOf(room, Math.max(length, 2 * Integer.highestOneBit(room.length)))
+                : room;
     }
 
     /** The next so many bytes of the content are an entry of this term. */
