@@ -22,6 +22,7 @@
     <module>jgroups-raft</module>
     <module>ignite</module>
     <module>redisson</module>
+    <module>sessions</module>
   </modules>
 
   <properties>

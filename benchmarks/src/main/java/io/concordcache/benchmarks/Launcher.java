@@ -41,6 +41,16 @@ record Launcher(Path peers, Cores cores) {
         return new Node.Launch(candidate.client(), classPath(candidate), candidate.jvmArguments(), HEAP, cores);
     }
 
+    /** A member whose entries are sessions of Spring Session, by this adapter of the module for them. */
+    Node.Launch sessions(Candidate candidate, String adapter) throws FailedException {
+        return new Node.Launch(
+                "io.concordcache.benchmarks.sessions." + adapter,
+                built("Spring Session", peers.resolve("sessions")),
+                candidate.jvmArguments(),
+                HEAP,
+                cores);
+    }
+
     private String classPath(Candidate candidate) throws FailedException {
         return candidate.module().isEmpty()
                 ? System.getProperty("java.class.path")

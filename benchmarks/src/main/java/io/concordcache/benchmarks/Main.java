@@ -35,7 +35,7 @@ import picocli.CommandLine.Spec;
             "  benchmarks/run --full --out /tmp/full",
             "  benchmarks/run --systems concord,hazelcast --members 3 --rounds 5",
             "  benchmarks/run --jmh -h        get and put in one JVM, by JMH and its options",
-            "  benchmarks/run --page          all figures of docs/performance.md, about an hour",
+            "  benchmarks/run --page          all figures of docs/performance.md, an hour and a half",
             "  benchmarks/run --page puts     only these; --page -h lists them",
             "",
             "Exit codes: 0 all was measured, 1 something failed, 2 wrong usage."
@@ -53,7 +53,8 @@ final class Main implements Callable<Integer> {
     private static final double FRESH_SECONDS = 60;
     private static final double CLIENTS_SECONDS = 1;
     private static final double SCALE_SECONDS = 5;
-    private static final double HOT_KEY_SECONDS = 2;
+    private static final double HOT_KEY_SECONDS = 6;
+    private static final double SESSIONS_SECONDS = 3;
     private static final List<Integer> SIZES = List.of(1, 3, 5, 7);
 
     @Option(names = "--quick", description = "what the targets need, in less than ten minutes; the default")
@@ -96,8 +97,15 @@ final class Main implements Callable<Integer> {
             names = "--hot-key",
             description =
                     "how many tokens of one bucket of Bucket4j the threads of three members take, of Concord and Hazelcast;"
-                            + " each measurement takes two seconds, or --seconds")
+                            + " each measurement takes six seconds, or --seconds")
     private boolean hotKey;
+
+    @Option(
+            names = "--sessions",
+            description =
+                    "reads and saves of Spring Session on three members, of Concord and Hazelcast, and in a map; each"
+                            + " measurement takes three seconds, or --seconds")
+    private boolean sessions;
 
     @Option(
             names = "--scale",
@@ -171,6 +179,9 @@ final class Main implements Callable<Integer> {
         if (quick && full) {
             throw bad("--quick and --full exclude each other");
         }
+        if (sessions && systems != null) {
+            throw bad("--systems does not go with --sessions");
+        }
         if (busy && !fresh) {
             throw bad("--busy goes with --fresh");
         }
@@ -241,7 +252,7 @@ final class Main implements Callable<Integer> {
         }
         Launcher launcher = new Launcher(Path.of(System.getProperty("benchmarks.peers", "peers")), own);
         Consumer<String> progress = System.err::println;
-        if (stalls || costs || fresh || clients || hotKey || scale) {
+        if (stalls || costs || fresh || clients || hotKey || sessions || scale) {
             return figures(launcher, progress);
         }
         Results results;
@@ -272,6 +283,8 @@ final class Main implements Callable<Integer> {
             } else if (hotKey) {
                 List<Candidate> chosen = systems == null ? BOTH : systems;
                 keep("hot-key", new HotKey(launcher, chosen, secondsOr(HOT_KEY_SECONDS), progress).run());
+            } else if (sessions) {
+                keep("sessions", new Sessions(launcher, secondsOr(SESSIONS_SECONDS), progress).run());
             } else if (scale) {
                 keep("scale", new Scale(launcher, secondsOr(SCALE_SECONDS), progress).run());
             } else {

@@ -99,13 +99,13 @@ record Step(Work work, ValueType type, int valueBytes, int threads, Where where)
 
     String title() {
         String what = switch (work) {
-            case GET -> type == ValueType.STRING ? "get hit, immutable value" : "get hit, mutable value";
+            case GET, GET_ONE -> type == ValueType.STRING ? "get hit, immutable value" : "get hit, mutable value";
             case GET_NEXT -> "get of a key that was not read before";
             case MIXED -> "99 % gets, 1 % puts, on each member";
             case PUT -> "put";
             case PUT_UNREAD -> "put of a key that nobody reads";
             case PUT_ALL -> "putAll of " + Work.BATCH;
-            case TAKE -> "token of one bucket";
+            case TAKE, TAKE_TOGETHER -> "token of one bucket";
         };
         return what + ", " + threads + (threads == 1 ? " thread" : " threads")
                 + (valueBytes == VALUE_BYTES ? "" : ", " + (valueBytes >> 10) + " KB");

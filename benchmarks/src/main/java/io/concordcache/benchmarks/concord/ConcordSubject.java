@@ -87,7 +87,8 @@ public final class ConcordSubject implements Subject {
         return id.equals(leader) ? Role.LEADER : Role.FOLLOWER;
     }
 
-    private CacheManager manager() {
+    /** Once it has started. */
+    public CacheManager manager() {
         return Objects.requireNonNull(manager, "not started");
     }
 }

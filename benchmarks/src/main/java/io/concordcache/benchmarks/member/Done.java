@@ -16,6 +16,24 @@ import org.HdrHistogram.Histogram;
  */
 public record Done(long operations, long nanos, int batch, Histogram latencies) {
 
+    /** This and what was done after it, with latencies of the same batch. */
+    public Done then(Done next) {
+        Histogram both = latencies.copy();
+        both.setAutoResize(true);
+        both.add(next.latencies);
+        return new Done(operations + next.operations, nanos + next.nanos, batch, both);
+    }
+
+    /** Operations in a second. */
+    public double perSecond() {
+        return operations * 1e9 / nanos;
+    }
+
+    /** The nanoseconds that so many percent of the latencies do not exceed. */
+    public double at(double percentile) {
+        return (double) latencies.getValueAtPercentile(percentile);
+    }
+
     /** One word for each part. */
     String toLine() {
         return operations + " " + nanos + " " + batch + " " + encodedLatencies();

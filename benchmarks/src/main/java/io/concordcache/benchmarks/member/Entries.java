@@ -13,7 +13,7 @@ public interface Entries {
     void putAll(Map<String, Object> entries) throws Exception;
 
     /** Takes a token of the bucket of a key, in a cache of {@link ValueType#BYTES}; false if there is none. */
-    default boolean take(String key) throws Exception {
+    default boolean take(String key, Work how) throws Exception {
         throw new UnsupportedOperationException("there are no buckets");
     }
 }

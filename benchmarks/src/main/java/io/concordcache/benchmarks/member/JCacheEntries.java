@@ -43,8 +43,8 @@ public final class JCacheEntries implements Entries {
     }
 
     @Override
-    public boolean take(String key) {
-        return buckets().take(key);
+    public boolean take(String key, Work how) {
+        return how == Work.TAKE ? buckets().take(key) : buckets().takeTogether(key);
     }
 
     /** The types of the cache are those of its values, which are arrays if there are buckets. */

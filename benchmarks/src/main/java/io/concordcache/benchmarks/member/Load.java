@@ -136,7 +136,7 @@ public final class Load {
             long end = now + TimeUnit.MILLISECONDS.toNanos(task.millis());
             while (now < end) {
                 switch (task.work()) {
-                    case GET -> {
+                    case GET, GET_ONE -> {
                         now = System.nanoTime();
                         get(batch);
                         now = record(now);
@@ -169,9 +169,9 @@ public final class Load {
                         now = record(now);
                         operations += some.size();
                     }
-                    case TAKE -> {
+                    case TAKE, TAKE_TOGETHER -> {
                         now = System.nanoTime();
-                        if (!entries.take("bucket")) {
+                        if (!entries.take("bucket", task.work())) {
                             throw new IllegalStateException("the bucket is empty");
                         }
                         now = record(now);

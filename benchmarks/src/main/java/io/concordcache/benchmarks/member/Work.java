@@ -4,6 +4,8 @@ package io.concordcache.benchmarks.member;
 public enum Work {
     /** Gets a key that is there. */
     GET,
+    /** The same, timed one by one however quick it is. */
+    GET_ONE,
     /** Gets all keys in turn, so that none is read again for long. */
     GET_NEXT,
     /** 99 gets and a put. */
@@ -15,7 +17,9 @@ public enum Work {
     /** Puts {@value #BATCH} keys at once. */
     PUT_ALL,
     /** Takes a token of one bucket, the same for all, which does not become empty. */
-    TAKE;
+    TAKE,
+    /** The same, where Bucket4j joins the requests that wait in one JVM. */
+    TAKE_TOGETHER;
 
     /** Keys of a {@link #PUT_ALL}, and gets of those too fast to be timed one by one. */
     public static final int BATCH = 1000;

@@ -26,7 +26,12 @@ public final class HazelcastSubject implements Subject {
 
     @Override
     public void start(Seat seat) {
-        Config config = new Config().setClusterName(CLUSTER);
+        var unused = start(seat, new Config());
+    }
+
+    /** Starts a member that has this configuration besides. */
+    public HazelcastInstance start(Seat seat, Config config) {
+        config.setClusterName(CLUSTER);
         config.setProperty("hazelcast.logging.type", "none")
                 .setProperty("hazelcast.phone.home.enabled", "false")
                 .setProperty("hazelcast.shutdownhook.enabled", "false")
@@ -49,6 +54,7 @@ public final class HazelcastSubject implements Subject {
             }
             LockSupport.parkNanos(Duration.ofMillis(50).toNanos());
         }
+        return started;
     }
 
     @Override

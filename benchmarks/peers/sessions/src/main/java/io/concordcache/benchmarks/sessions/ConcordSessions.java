@@ -1,0 +1,44 @@
+package io.concordcache.benchmarks.sessions;
+
+import io.concordcache.benchmarks.concord.ConcordSubject;
+import io.concordcache.benchmarks.member.Entries;
+import io.concordcache.benchmarks.member.Seat;
+import io.concordcache.benchmarks.member.Subject;
+import io.concordcache.benchmarks.member.ValueType;
+import io.concordcache.jcache.ConcordCacheManager;
+import io.concordcache.spring.session.ConcordSessionAutoConfiguration;
+import io.concordcache.spring.session.ConcordSessionRepository;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.test.context.FilteredClassLoader;
+import org.springframework.boot.web.servlet.context.AnnotationConfigServletWebApplicationContext;
+import org.springframework.session.hazelcast.HazelcastIndexedSessionRepository;
+
+/** The repository that the starter makes. */
+public final class ConcordSessions implements Subject {
+    private final ConcordSubject member = new ConcordSubject();
+    private @Nullable Entries sessions;
+
+    @Override
+    public void start(Seat seat) {
+        member.start(seat);
+        // That of Hazelcast would come first.
+        Thread.currentThread().setContextClassLoader(new FilteredClassLoader(HazelcastIndexedSessionRepository.class));
+        AnnotationConfigServletWebApplicationContext context = new AnnotationConfigServletWebApplicationContext();
+        context.registerBean(ConcordCacheManager.class, () -> member.manager().unwrap(ConcordCacheManager.class));
+        context.register(ConcordSessionAutoConfiguration.class);
+        context.refresh();
+        ConcordSessionRepository repository = context.getBean(ConcordSessionRepository.class);
+        sessions = new SessionEntries<>(repository, repository::setSessionIdGenerator);
+    }
+
+    @Override
+    public Entries open(ValueType type) {
+        return Objects.requireNonNull(sessions, "not started");
+    }
+
+    @Override
+    public Role role() {
+        return member.role();
+    }
+}

@@ -1,0 +1,39 @@
+package io.concordcache.benchmarks.sessions;
+
+import com.hazelcast.config.Config;
+import com.hazelcast.config.SerializerConfig;
+import io.concordcache.benchmarks.hazelcast.HazelcastSubject;
+import io.concordcache.benchmarks.member.Entries;
+import io.concordcache.benchmarks.member.Seat;
+import io.concordcache.benchmarks.member.Subject;
+import io.concordcache.benchmarks.member.ValueType;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import org.springframework.session.MapSession;
+import org.springframework.session.hazelcast.HazelcastIndexedSessionRepository;
+import org.springframework.session.hazelcast.HazelcastSessionSerializer;
+
+/** Spring Session's repository for Hazelcast, with its own serializer, and each session on all members. */
+public final class HazelcastSessions implements Subject {
+    private @Nullable Entries sessions;
+
+    @Override
+    public void start(Seat seat) {
+        Config config = new Config();
+        config.getMapConfig(HazelcastIndexedSessionRepository.DEFAULT_SESSION_MAP_NAME)
+                .setBackupCount(seat.members() - 1);
+        config.getSerializationConfig()
+                .addSerializerConfig(new SerializerConfig()
+                        .setImplementation(new HazelcastSessionSerializer())
+                        .setTypeClass(MapSession.class));
+        HazelcastIndexedSessionRepository repository =
+                new HazelcastIndexedSessionRepository(new HazelcastSubject().start(seat, config));
+        repository.afterPropertiesSet();
+        sessions = new SessionEntries<>(repository, repository::setSessionIdGenerator);
+    }
+
+    @Override
+    public Entries open(ValueType type) {
+        return Objects.requireNonNull(sessions, "not started");
+    }
+}
