@@ -2,9 +2,7 @@ package io.concordcache.examples;
 
 import io.concordcache.jcache.ConcordConfiguration;
 import io.github.bucket4j.BucketConfiguration;
-import io.github.bucket4j.distributed.BucketProxy;
 import io.github.bucket4j.distributed.proxy.ProxyManager;
-import io.github.bucket4j.distributed.proxy.optimization.Optimizations;
 import io.github.bucket4j.grid.jcache.Bucket4jJCache;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -15,9 +13,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.LockSupport;
 import javax.cache.Cache;
 import javax.cache.CacheException;
@@ -30,7 +26,6 @@ public final class Limits {
     private static final int REFUSED = 2_000;
 
     // tag::application[]
-    private final Map<String, BucketProxy> buckets = new ConcurrentHashMap<>();
     private final ProxyManager<String> shared;
     private final BucketConfiguration plan;
 
@@ -48,14 +43,8 @@ public final class Limits {
                 .build();
     }
 
-    /** Requests of a customer that come at the same time share a message, as Bucket4j's batching does it. */
     boolean isAllowed(String customer) {
-        return buckets.computeIfAbsent(
-                        customer,
-                        key -> shared.builder()
-                                .withOptimization(Optimizations.batching())
-                                .build(key, () -> plan))
-                .tryConsume(1);
+        return shared.getProxy(customer, () -> plan).tryConsume(1);
     }
     // end::application[]
 
