@@ -4,7 +4,7 @@ package io.concordcache.raft.commit;
  * Whether the next log entry waits for the callers that were just answered.
  *
  * <p>Threads that write without pause fall into two groups, of which one queues while the entry of the other is under way: each write takes
- * two rounds. If they come back in much less than a round it is quicker to wait for them, and to send all in one entry. Callers that go on
+ * two rounds. If they come back in less than a round it is quicker to wait for them, and to send all in one entry. Callers that go on
  * with other work would be waited for in vain, so an entry waits only after they have come back in time many times. See
  * docs/adr/0030-fewer-messages-under-load.md.
  *
@@ -13,6 +13,9 @@ package io.concordcache.raft.commit;
 final class Linger {
     /** However long a round takes, nobody is waited for longer. */
     static final long LONGEST_NANOS = 1_000_000;
+
+    /** To wake more takes about a round, which is better spent while the entry of the others is under way. */
+    private static final int MOST_CALLERS = 8;
 
     /** Each time that all come back in time earns 1. */
     private static final int CREDIT_NEEDED = 8;
@@ -39,6 +42,9 @@ final class Linger {
         giveUp();
         missing = callers;
         deadlineNanos = now + Math.min(LONGEST_NANOS, now - sentNanos);
+        if (callers > MOST_CALLERS) {
+            giveUp();
+        }
     }
 
     /** A command has come. */

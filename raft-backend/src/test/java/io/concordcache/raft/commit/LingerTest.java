@@ -43,6 +43,13 @@ class LingerTest {
     }
 
     @Test
+    void manyCallersAreNotWaitedFor() {
+        learn();
+        answer(32, ROUND);
+        assertThat(linger.waits(now)).isFalse();
+    }
+
+    @Test
     void aLoneCallerNeverWaits() {
         learn();
         assertThat(linger.waits(now)).isFalse();
