@@ -10,7 +10,7 @@ import io.concordcache.raft.core.Mutation;
 import io.concordcache.raft.core.Outcome;
 import io.concordcache.raft.store.Succession;
 import java.util.List;
-import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.locks.LockSupport;
@@ -48,6 +48,8 @@ final class InSuccession<R> {
     private int lost;
     /** What the last round has brought, if it was lost: the entry is newer than this call. */
     private @Nullable Outcome newest;
+    /** What the last round has read in place of the value that it decided on; the next one decides on that. */
+    private @Nullable Seen read;
     /** Versions up to this one are known to be replaced, or were tried. */
     private long outdated;
     /** Whether it may take long to make the first value, so that the whole cluster is to take turns. */
@@ -124,29 +126,35 @@ final class InSuccession<R> {
         return null;
     }
 
-    /** What was decided on a value that was not stored has to be decided again. */
+    /**
+     * No condition of a write proves the value right, so a read has to. It is not enough that the write before was stored: its answer may
+     * have been on the way while another JVM wrote the key, before this call began.
+     */
     private @Nullable Decided<R> left(Made<R> made) {
         Basis basis = made.basis();
         KeyLocks.Sent before = basis.before();
+        Seen seen = basis.seen();
+        if (seen == null || (before == null && !basis.isGuess())) {
+            return Decided.left(made.result().get(), seen);
+        }
         newest = null;
-        if (before == null) {
-            return basis.isGuess() && !isStillThere(basis.seen())
-                    ? null
-                    : Decided.left(made.result().get(), basis.seen());
+        if (before != null && !awaitStored(before)) {
+            return null;
         }
-        Outcome outcome;
-        try {
-            outcome = client.await(before.outcomes());
-        } catch (CacheException e) {
-            return null; // it was the write of another thread
-        }
-        return outcome.held() ? new Decided<>(made.result().get(), null, outcome.afterVersion()) : null;
+        contention.forget(key, System.nanoTime()); // those after it may only read, too, as when a bucket is empty
+        read = Seen.of(visit.remembered(() -> Optional.ofNullable(client.getFromReplica(key)))
+                .orElse(null));
+        return read != null && read.value().equals(seen.value())
+                ? Decided.left(made.result().get(), read)
+                : null;
     }
 
-    /** Who writes nothing has to read. So will those after it, as when a bucket of tokens is empty. */
-    private boolean isStillThere(@Nullable Seen guess) {
-        contention.forget(key, System.nanoTime());
-        return visit.remembered(() -> Objects.equals(guess, Seen.of(client.getFromReplica(key))));
+    private boolean awaitStored(KeyLocks.Sent before) {
+        try {
+            return client.await(before.outcomes()).held();
+        } catch (CacheException e) {
+            return false; // it was the write of another thread
+        }
     }
 
     private @Nullable Decided<R> written(Made<R> made, CompletableFuture<List<Outcome>> outcomes) {
@@ -182,6 +190,11 @@ final class InSuccession<R> {
 
     /** Null if there is nothing that was decided. */
     private @Nullable Made<R> inTurn() {
+        if (read != null) {
+            Basis sure = new Basis(read, null, false, 0);
+            read = null;
+            return made(sure);
+        }
         KeyLocks.Sent before = visit.sent();
         if (before != null && before.isUnderWay()) {
             return made(new Basis(new Seen(0, before.value()), before, false, 0));

@@ -38,6 +38,9 @@ class InSuccessionTest {
     /** Writes of decisions are under way until it is complete. */
     private volatile CompletableFuture<Void> network = CompletableFuture.completedFuture(null);
 
+    /** And their answers until this is. */
+    private volatile CompletableFuture<Void> wayBack = CompletableFuture.completedFuture(null);
+
     private Decider decider() {
         CacheStore far = (CacheStore) Proxy.newProxyInstance(
                 getClass().getClassLoader(), new Class<?>[] {CacheStore.class}, (proxy, method, arguments) -> {
@@ -48,7 +51,8 @@ class InSuccessionTest {
                             ? ((Succession) arguments[1])
                                     .inTurn(
                                             (Command.Write) arguments[0],
-                                            write -> network.thenCompose(none -> store.submit(write)))
+                                            write -> network.thenCompose(none -> store.submit(write))
+                                                    .thenCombine(wayBack, (outcomes, none) -> outcomes))
                             : method.invoke(store, arguments);
                 });
         CacheClient client = new CacheClient(far, cache, "c", ReadLevel.LINEARIZABLE, null, () -> {});
@@ -115,6 +119,23 @@ class InSuccessionTest {
         assertThat(both.get(0).join()).isEqualTo(4);
         assertThatThrownBy(both.get(1)::join).hasRootCauseMessage("overdrawn");
         assertThat(seen).containsExactly(10, 4);
+    }
+
+    @Test
+    void aWriteWhoseAnswerIsLateHidesNoNewerValue() {
+        setElsewhere(10);
+        wayBack = new CompletableFuture<>();
+        var first = CompletableFuture.supplyAsync(() -> withdraw(6), task -> new Thread(task).start());
+        await().until(() ->
+                store.get(cache, KEY, ReadLevel.LINEARIZABLE).value().unwrap()[0] == 4);
+        setElsewhere(100);
+        var later = CompletableFuture.supplyAsync(
+                () -> decider.compute(KEY, entry -> Decision.leave(balance(entry)))
+                        .result(),
+                task -> new Thread(task).start());
+        await().until(() -> seen.size() > 1);
+        wayBack.complete(null);
+        assertThat(List.of(first.join(), later.join())).containsExactly(4, 100);
     }
 
     @Test
