@@ -38,12 +38,15 @@ import org.jspecify.annotations.Nullable;
  * manager has its store by {@code manager.unwrap(StoreHolder.class).store()}.
  *
  * <p>What a member says of a cache is counted from the log, so each member counts it all: take the largest, not the sum. The
- * meters of a cache appear with the first look at any meter after the cache was made, and go with it. Thread-safe; a look
+ * meters of a cache appear at the latest with the first look at any meter after it was made, and go with it. Thread-safe; a look
  * sends no message.
  */
 public final class ConcordMetrics implements MeterBinder, AutoCloseable {
     /** All meters that are looked at within this time tell of one moment. */
     private static final long FRESH_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+    /** Further caches get their meters with the next look: each refresh goes over all caches. */
+    private static final int EAGER_CACHES = 200;
 
     /** The first meter of each store. */
     private static final String COMMANDS = "concord.commit.commands";
@@ -174,7 +177,20 @@ public final class ConcordMetrics implements MeterBinder, AutoCloseable {
             observing = store.observe(new Times(
                     timers("concord.write", "Writes that this process asked for"),
                     timers("concord.append", "Entries of the log that this member put there as the leader"),
-                    cache -> calls.computeIfAbsent(cache, this::callTimers)));
+                    this::used));
+        }
+
+        /** The first call makes all meters of the cache: a scrape may miss those that are made while it goes on. */
+        private Map<StoreObserver.Use, Timer> used(String cache) {
+            Map<StoreObserver.Use, Timer> known = calls.get(cache);
+            if (known != null) {
+                return known;
+            }
+            if (calls.size() < EAGER_CACHES) {
+                refresh();
+                last = null; // nobody has looked, and the next look is to count this call
+            }
+            return calls.computeIfAbsent(cache, this::callTimers);
         }
 
         /** Tags that no other store has in this registry. Clients have the same ones as members: Prometheus wants that. */

@@ -158,6 +158,20 @@ class ConcordMetricsTest {
     }
 
     @Test
+    void aCacheThatIsUsedHasMetersBeforeAnybodyLooks() {
+        metrics.bindTo(registry);
+        long cache = store.execute(new Command.CreateCache(CacheDefinition.named("orders")))
+                .afterVersion();
+        store.used("orders", StoreObserver.Use.GET, 900);
+        put(cache, "a", "1");
+        assertThat(registry.get("concord.cache.puts")
+                        .tag("cache", "orders")
+                        .functionCounter()
+                        .count())
+                .isEqualTo(1);
+    }
+
+    @Test
     void timesTheCallsOfEachCache() {
         long cache = store.execute(new Command.CreateCache(CacheDefinition.named("orders")))
                 .afterVersion();
