@@ -5,48 +5,53 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.concordcache.raft.backup.Backup;
+import io.concordcache.raft.cluster.Archives;
+import io.concordcache.raft.core.Amendment;
+import io.concordcache.raft.core.CacheDefinition;
 import java.io.IOException;
-import java.io.InputStream;
 import java.net.URI;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.zip.ZipEntry;
-import java.util.zip.ZipInputStream;
+import java.util.Optional;
 import javax.cache.Cache;
 import javax.cache.CacheManager;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.springframework.data.domain.Pageable;
+import org.springframework.data.domain.Sort;
 
 /**
- * What an application has stored with commit 9c78921, in a directory and in a backup of it, is there with today's code.
+ * What an application has stored with an older commit, in a directory and in a backup of it, is there with today's code.
  *
  * <p>{@code older/9c78921.zip} was made so: the classes of that commit, {@link OlderEntries}, and a program that put {@link
  * OlderEntries#all} and what {@link #checkWhatEnds} looks for into a store with {@code
  * durability=disk&snapshot.entries=50}, called {@code Backup.take} and ended. It is never made anew.
+ *
+ * <p>{@code older/09af6111.zip} was written the same way by release 0.2.0, with {@code snapshot.entries=120} and the
+ * caches that {@link #checkAlteredDefinitions} and {@link #checkNewValueForms} describe. The directory was copied while
+ * the store was idle but running, so it has a snapshot and a log tail. Never regenerate it.
  */
 class OlderDataTest {
+    private static final String RELEASE_0_2_0 = "09af6111";
+
     private final ConcordCachingProvider provider = new ConcordCachingProvider();
 
     @TempDir
     private Path temporary;
 
-    @BeforeEach
-    void unpack() throws IOException {
-        try (InputStream in = requireNonNull(getClass().getResourceAsStream("/older/9c78921.zip"));
-                ZipInputStream zip = new ZipInputStream(in)) {
-            for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
-                Path file = temporary.resolve(entry.getName());
-                Files.createDirectories(requireNonNull(file.getParent()));
-                Files.copy(zip, file);
-            }
-        }
+    static List<String> commits() {
+        return List.of("9c78921", RELEASE_0_2_0);
+    }
+
+    private void unpack(String commit) throws IOException {
+        Archives.unpack(getClass(), "/older/" + commit + ".zip", temporary);
     }
 
     @AfterEach
@@ -105,8 +110,10 @@ class OlderDataTest {
         await().untilAsserted(() -> assertThat(few).hasSizeLessThanOrEqualTo(10));
     }
 
-    @Test
-    void aDirectoryIsWhole() {
+    @ParameterizedTest
+    @MethodSource("commits")
+    void aDirectoryIsWhole(String commit) throws IOException {
+        unpack(commit);
         CacheManager first = start();
         checkAll(first);
         checkWhatEnds(first);
@@ -119,8 +126,10 @@ class OlderDataTest {
         checkAll(start());
     }
 
-    @Test
-    void aBackupIsWhole() {
+    @ParameterizedTest
+    @MethodSource("commits")
+    void aBackupIsWhole(String commit) throws IOException {
+        unpack(commit);
         ConcordCacheManager manager = open("concord:local?cluster.name=restored");
         assertThat(Backup.restore(manager.store(), temporary.resolve("backup"), restored -> {})
                         .leftOut())
@@ -129,8 +138,10 @@ class OlderDataTest {
         checkWhatEnds(manager);
     }
 
-    @Test
-    void keysThatWereMadeOtherwiseFindTheSame() {
+    @ParameterizedTest
+    @MethodSource("commits")
+    void keysThatWereMadeOtherwiseFindTheSame(String commit) throws IOException {
+        unpack(commit);
         CacheManager manager = start();
         List<String> wrong = new ArrayList<>();
         for (String name : List.of("keys", "other-keys")) {
@@ -141,5 +152,53 @@ class OlderDataTest {
             }
         }
         assertThat(wrong).isEmpty();
+    }
+
+    @Test
+    void aDirectoryKeepsAlteredDefinitionsAndNewValueForms() throws IOException {
+        unpack(RELEASE_0_2_0);
+        ConcordCacheManager manager = start();
+        checkAlteredDefinitions(manager);
+        checkNewValueForms(manager);
+    }
+
+    @Test
+    void aBackupKeepsAlteredDefinitionsAndNewValueForms() throws IOException {
+        unpack(RELEASE_0_2_0);
+        ConcordCacheManager manager = open("concord:local?cluster.name=restored");
+        Backup.restore(manager.store(), temporary.resolve("backup"), restored -> {});
+        checkAlteredDefinitions(manager);
+        checkNewValueForms(manager);
+    }
+
+    /**
+     * Both caches were created with the configuration below and one entry. {@code Definitions.change} then set a bound of
+     * 500 entries and a TTL of 20 minutes, which an application that restarts with its old configuration must not undo.
+     */
+    private static void checkAlteredDefinitions(ConcordCacheManager manager) {
+        for (String name : List.of("altered-in-snapshot", "altered-in-log")) {
+            ConcordCache<String, Integer> cache = (ConcordCache<String, Integer>) manager.createCache(
+                    name,
+                    ConcordConfiguration.builder(String.class, Integer.class)
+                            .maxEntries(10)
+                            .timeToLive(Duration.ofDays(36_500))
+                            .build());
+            CacheDefinition definition = requireNonNull(manager.store().cache(name)).definition();
+            assertThat(definition.maxEntries()).as(name).isEqualTo(500);
+            assertThat(Amendment.by(definition)).as(name).isEqualTo("an operator");
+            assertThat(cache.get("old")).as(name).isEqualTo(1);
+            cache.put("new", 2);
+            assertThat(cache.remainingTtl("new").orElseThrow())
+                    .as(name)
+                    .isBetween(Duration.ofMinutes(19), Duration.ofMinutes(20));
+        }
+    }
+
+    /** The cache was written with {@code compression=lz4}. */
+    private static void checkNewValueForms(CacheManager manager) {
+        Cache<String, Object> forms = manager.getCache("forms");
+        assertThat(forms.get("compressed")).isEqualTo("compressible ".repeat(1_000));
+        assertThat(forms.get("records")).isEqualTo(Optional.of(List.of(OlderEntries.Stay.of(1))));
+        assertThat(forms.get("unpaged")).isEqualTo(Pageable.unpaged(Sort.by("name")));
     }
 }

@@ -27,10 +27,18 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Bytes that were written once and must stay readable. The files are only added to: a line that has to change is a
  * change of the format, which needs a new version.
+ *
+ * <p>{@code messages.txt} was written by 0.1.0. {@code messages-0.2.0.txt} holds the samples of {@link RpcCodecTest},
+ * encoded by commit 09af6111, each request also with a trace context. Both releases write the same log entries and
+ * snapshots.
  */
 class GoldenBytesTest {
-    private static final String PREVIOUS = "0.1.0";
-    private static final int KINDS_OF_MESSAGES = 27; // 15 requests, 12 responses
+    private static final String PREVIOUS = "0.2.0";
+    private static final int MESSAGE_TYPES_OF_0_1_0 = 27; // 15 requests, 12 responses
+    private static final String CLUSTER = "cluster";
+    private static final String TRACE = "00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01";
+    /** The tag of a request follows the version, the length of the cluster name, and the name. */
+    private static final int REQUEST_TAG_OFFSET = 2 + CLUSTER.length();
 
     private static String resource(String name) throws IOException {
         try (InputStream in = GoldenBytesTest.class.getResourceAsStream("/golden/" + name)) {
@@ -121,7 +129,61 @@ class GoldenBytesTest {
         assertThat(samples).as("meant the same").containsAll(met);
         assertThat(met.stream().map(Object::getClass).collect(Collectors.toSet()))
                 .as("a golden line for each that 0.1.0 knew")
-                .hasSize(KINDS_OF_MESSAGES);
+                .hasSize(MESSAGE_TYPES_OF_0_1_0);
+    }
+
+    /** The messages of one kind: {@code request}, {@code traced} or {@code response}. */
+    private static List<byte[]> messages(String kind) throws IOException {
+        return resource("messages-0.2.0.txt")
+                .lines()
+                .filter(line -> line.startsWith(kind + " "))
+                .map(line -> HexFormat.of().parseHex(line.substring(line.indexOf(": ") + 2)))
+                .toList();
+    }
+
+    @Test
+    void requestsOfThePreviousReleaseRoundTrip() throws IOException {
+        assertThat(messages("request")).isNotEmpty().allSatisfy(bytes -> {
+            RpcCodec.Addressed read = RpcCodec.decodeRequest(ByteBuffer.wrap(bytes));
+            assertThat(read).isEqualTo(new RpcCodec.Addressed(CLUSTER, read.request(), null));
+            assertThat(RpcCodecTest.requests()).contains(read.request());
+            assertThat(CommandCodecTest.array(RpcCodec.encode(CLUSTER, read.request())))
+                    .isEqualTo(bytes);
+        });
+    }
+
+    @Test
+    void tracedRequestsOfThePreviousReleaseRoundTrip() throws IOException {
+        assertThat(messages("traced")).zipSatisfy(messages("request"), (traced, plain) -> {
+            Request request = RpcCodec.decodeRequest(ByteBuffer.wrap(plain)).request();
+            assertThat(RpcCodec.decodeRequest(ByteBuffer.wrap(traced)))
+                    .isEqualTo(new RpcCodec.Addressed(CLUSTER, request, TRACE));
+            assertThat(CommandCodecTest.array(RpcCodec.traced(RpcCodec.encode(CLUSTER, request), TRACE)))
+                    .isEqualTo(traced);
+        });
+    }
+
+    @Test
+    void responsesOfThePreviousReleaseRoundTrip() throws IOException {
+        assertThat(messages("response")).isNotEmpty().allSatisfy(bytes -> {
+            Response read = RpcCodec.decodeResponse(ByteBuffer.wrap(bytes));
+            assertThat(RpcCodecTest.responses()).contains(read);
+            assertThat(CommandCodecTest.array(RpcCodec.encode(read))).isEqualTo(bytes);
+        });
+    }
+
+    /** Put the lines of a new tag into a file for the release that adds it, and read it in {@link #messages} too. */
+    @Test
+    void everyTagHasAGoldenMessage() throws IOException, ClassNotFoundException {
+        assertCovers("RequestTag", messages("request"), REQUEST_TAG_OFFSET);
+        assertCovers("ResponseTag", messages("response"), 0);
+    }
+
+    private static void assertCovers(String tagEnum, List<byte[]> messages, int offset) throws ClassNotFoundException {
+        Object[] tags = Class.forName(RpcCodec.class.getName() + "$" + tagEnum).getEnumConstants();
+        assertThat(messages.stream().map(bytes -> tags[bytes[offset]]))
+                .as("a golden line for each " + tagEnum)
+                .contains(tags);
     }
 
     /** The bytes mean what they meant: the first lines spelled out. */
