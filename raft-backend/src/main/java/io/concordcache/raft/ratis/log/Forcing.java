@@ -24,17 +24,16 @@ final class Forcing {
     private static final SeldomLog FAILED = new SeldomLog(LOG);
     private static final long PERIOD_MILLIS = 100;
     private static final long END_SECONDS = 3;
-    /** Windows moves and removes no file that is open. */
-    private static final boolean MOVES_OPEN_FILES = File.separatorChar == '/';
 
     /** What is forced. */
     interface Target {
-        /** The file that is written to, null for none. */
+        /**
+         * A force begins, which covers what was written until now.
+         *
+         * @return the current file at that instant, null for none; all earlier files have been passed to {@link Forcing#ended}
+         */
         @Nullable
-        LogFile file();
-
-        /** A force begins, which covers what was written until now. */
-        void begins();
+        LogFile begins();
 
         /** What was written before {@link #begins} is kept by the disk. */
         void done();
@@ -45,13 +44,20 @@ final class Forcing {
 
     private final Target target;
     private final boolean isAwaited;
+    private final boolean movesOpenFiles;
     private final ScheduledThreadPoolExecutor thread;
     private final AtomicBoolean due = new AtomicBoolean();
     private final Queue<LogFile> ended = new ConcurrentLinkedQueue<>();
 
     /** @param isAwaited whether somebody waits for the disk */
     Forcing(Target target, boolean isAwaited) {
+        this(target, isAwaited, File.separatorChar == '/');
+    }
+
+    /** @param movesOpenFiles whether the platform can rename and delete open files; Windows cannot */
+    Forcing(Target target, boolean isAwaited, boolean movesOpenFiles) {
         this.target = target;
+        this.movesOpenFiles = movesOpenFiles;
         this.isAwaited = isAwaited;
         this.thread = new ScheduledThreadPoolExecutor(1, Threads.daemon("concord-disk"));
     }
@@ -69,10 +75,8 @@ final class Forcing {
 
     /** Nothing more is written to this file, which may be moved then. */
     void ended(LogFile file) throws IOException {
-        if (!MOVES_OPEN_FILES) {
-            try (file) {
-                file.forceAtOnce();
-            }
+        if (!movesOpenFiles) {
+            file.forceAndClose();
             return;
         }
         ended.add(file);
@@ -81,14 +85,11 @@ final class Forcing {
 
     private void force() {
         due.set(false); // what comes from here on is for the next time
-        target.begins();
+        LogFile file = target.begins();
         try {
             for (LogFile last = ended.poll(); last != null; last = ended.poll()) {
-                try (LogFile closing = last) {
-                    closing.force();
-                }
+                last.forceAndClose();
             }
-            LogFile file = target.file();
             if (file != null) {
                 file.force();
             }

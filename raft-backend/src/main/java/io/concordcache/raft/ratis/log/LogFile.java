@@ -18,6 +18,8 @@ final class LogFile implements Closeable {
 
     private long end;
     private long allocated;
+    /** Guarded by this. */
+    private boolean forcedAndClosed;
 
     private LogFile(RandomAccessFile file, long end, boolean inAdvance) {
         this.file = file;
@@ -63,14 +65,19 @@ final class LogFile implements Closeable {
         allocated = Math.max(allocated, end);
     }
 
-    /** Has the disk keep what was written. Not on a thread that may be interrupted. */
-    void force() throws IOException {
-        file.getChannel().force(false);
+    /** Fsyncs what was written, unless {@link #forceAndClose} has done so. Not on a thread that may be interrupted. */
+    synchronized void force() throws IOException {
+        if (!forcedAndClosed) {
+            file.getChannel().force(false);
+        }
     }
 
-    /** As {@link #force}, on any thread, and with more for the disk to do. */
-    void forceAtOnce() throws IOException {
-        file.getFD().sync();
+    /** Fsyncs and closes the file, on any thread. Waits for a {@link #force} in progress. */
+    synchronized void forceAndClose() throws IOException {
+        try (file) {
+            file.getFD().sync();
+            forcedAndClosed = true;
+        }
     }
 
     /** Cuts off what was written in advance. */

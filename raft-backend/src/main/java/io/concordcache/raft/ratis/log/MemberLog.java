@@ -730,16 +730,12 @@ public final class MemberLog implements RaftLog {
         private Timekeeper.@Nullable Context timed;
 
         @Override
-        public @Nullable LogFile file() {
-            return file;
-        }
-
-        @Override
-        public void begins() {
+        public @Nullable LogFile begins() {
             timed = metrics.getSyncTimer().time();
             writing.lock();
             try {
                 covered = getNextIndex() - 1;
+                return file;
             } finally {
                 writing.unlock();
             }
