@@ -23,7 +23,8 @@ public record LogEntry(long leaderMillis, ClientId client, long sequence, long a
         commands = List.copyOf(commands);
         for (Command command : commands) {
             if (command instanceof Command.Register != registers) {
-                throw new IllegalArgumentException("a client registers before all else and once: " + command);
+                throw new IllegalArgumentException("a client registers before all else and once: "
+                        + command.getClass().getSimpleName());
             }
         }
     }

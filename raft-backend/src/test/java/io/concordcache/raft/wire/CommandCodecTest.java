@@ -223,4 +223,13 @@ class CommandCodecTest {
         buffer.duplicate().get(array);
         return array;
     }
+
+    @Test
+    void theErrorForAnUnregisteredClientDoesNotEchoItsCommand() {
+        Command create = new Command.CreateCache(CacheDefinition.named("forged\nlog line"));
+        ClientId unregistered = LogEntry.registration(0).client();
+        assertThatThrownBy(() -> new LogEntry(0, unregistered, 0, 0, List.of(create)))
+                .hasMessageContaining("CreateCache")
+                .hasMessageNotContaining("forged");
+    }
 }
