@@ -7,11 +7,11 @@
   <!-- no parent: whoever imports this would get the versions of all that the project is built with -->
   <groupId>io.concordcache</groupId>
   <artifactId>concord-bom</artifactId>
-  <version>0.2.0</version>
+  <version>0.3.0</version>
   <packaging>pom</packaging>
 
   <name>Concord BOM</name>
-  <description>The modules of Concord in versions that belong together</description>
+  <description>The modules of Concord and Apache Ratis in versions that belong together</description>
   <url>https://github.com/concordcache/concord</url>
   <inceptionYear>2026</inceptionYear>
   <licenses>
@@ -30,6 +30,12 @@
     <connection>scm:git:https://github.com/concordcache/concord.git</connection>
     <url>https://github.com/concordcache/concord</url>
   </scm>
+
+  <properties>
+    <!-- RatisVersionTest compares these with the jars of the build. -->
+    <ratis.version>3.3.0</ratis.version>
+    <ratis-thirdparty.version>1.1.0</ratis-thirdparty.version>
+  </properties>
 
   <dependencyManagement>
     <dependencies>
@@ -82,6 +88,52 @@
         <groupId>io.concordcache</groupId>
         <artifactId>concord-server</artifactId>
         <version>${project.version}</version>
+      </dependency>
+      <!-- A member starts only with this version of Ratis. -->
+      <dependency>
+        <groupId>org.apache.ratis</groupId>
+        <artifactId>ratis-client</artifactId>
+        <version>${ratis.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.ratis</groupId>
+        <artifactId>ratis-common</artifactId>
+        <version>${ratis.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.ratis</groupId>
+        <artifactId>ratis-grpc</artifactId>
+        <version>${ratis.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.ratis</groupId>
+        <artifactId>ratis-metrics-api</artifactId>
+        <version>${ratis.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.ratis</groupId>
+        <artifactId>ratis-metrics-default</artifactId>
+        <version>${ratis.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.ratis</groupId>
+        <artifactId>ratis-proto</artifactId>
+        <version>${ratis.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.ratis</groupId>
+        <artifactId>ratis-server</artifactId>
+        <version>${ratis.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.ratis</groupId>
+        <artifactId>ratis-server-api</artifactId>
+        <version>${ratis.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.ratis</groupId>
+        <artifactId>ratis-thirdparty-misc</artifactId>
+        <version>${ratis-thirdparty.version}</version>
       </dependency>
     </dependencies>
   </dependencyManagement>

@@ -16,6 +16,7 @@ import io.concordcache.raft.lease.SubLeases;
 import io.concordcache.raft.log.EngineLog;
 import io.concordcache.raft.ratis.link.Channels;
 import io.concordcache.raft.ratis.link.LinkCompression;
+import io.concordcache.raft.ratis.link.RatisVersion;
 import io.concordcache.raft.ratis.link.Replies;
 import io.concordcache.raft.settings.ClientSettings;
 import io.concordcache.raft.store.Answers;
@@ -101,6 +102,7 @@ public final class ClientStore implements CacheStore {
      * @throws StartException if no server answers in time, or they are of another cluster
      */
     public static ClientStore connect(ClientSettings settings) {
+        RatisVersion.warnOnMismatch();
         EngineLog.quiet();
         ClientStore store = new ClientStore(settings);
         try {

@@ -4,6 +4,7 @@ import io.concordcache.raft.log.EngineLog;
 import io.concordcache.raft.log.Log;
 import io.concordcache.raft.marshal.Compression;
 import io.concordcache.raft.marshal.MarshalException;
+import io.concordcache.raft.ratis.link.RatisVersion;
 import io.concordcache.raft.settings.ClusterSettings;
 import io.concordcache.raft.settings.Durability;
 import io.concordcache.raft.settings.MemberSettings;
@@ -74,6 +75,7 @@ final class MemberStarts {
 
     /** One that may not know a leader yet. */
     static MemberLife open(MemberSettings settings, Users users) {
+        RatisVersion.require();
         EngineLog.quiet();
         requireLibrary(settings.linkCompression());
         try {

@@ -1,6 +1,7 @@
 package io.concordcache.raft.ratis;
 
 import io.concordcache.raft.log.Log;
+import io.concordcache.raft.ratis.link.RatisVersion;
 import io.concordcache.raft.store.StartException;
 import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandles;
@@ -56,8 +57,7 @@ final class RatisInternals {
     }
 
     private static StartException otherVersion(Throwable cause) {
-        return new StartException(
-                "this is not Apache Ratis 3.3.0, which Concord needs: take the versions that concord-bom names", cause);
+        return new StartException(RatisVersion.mismatchMessage("a version with other internals"), cause);
     }
 
     private static Field field(Class<?> type, String name) throws ReflectiveOperationException {
