@@ -17,9 +17,12 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The archive of classes that {@code bin/concord} makes, with a JVM that only notes how it is called. */
+/** How {@code bin/concord} finds its jars and makes its CDS archive, with a JVM that only records how it is called. */
+@DisabledOnOs(OS.WINDOWS)
 @Timeout(60)
 class StartScriptTest {
     private static final Path SCRIPT = Path.of("src", "main", "dist", "bin", "concord");
@@ -46,20 +49,21 @@ class StartScriptTest {
     Path temporary;
 
     private Path home = Path.of("");
+    private Path launcher = Path.of("");
     private Path jdk = Path.of("");
     private Path own = Path.of("");
 
     @BeforeEach
     void install() throws IOException {
         allow(temporary, "rwxr-xr-x");
-        home = Files.createDirectories(temporary.resolve("a place/concord"));
+        home = Files.createDirectories(temporary.resolve("a place/concord")).toRealPath();
         Files.createDirectory(home.resolve("bin"));
-        allow(Files.copy(SCRIPT, home.resolve("bin/concord")), "rwxr-xr-x");
+        launcher = allow(Files.copy(SCRIPT, home.resolve("bin/concord")), "rwxr-xr-x");
         Files.createDirectory(home.resolve("lib"));
         Files.writeString(home.resolve("lib/a.jar"), "a");
         Files.writeString(home.resolve("lib/b.jar"), "b");
         Files.writeString(home.resolve("lib/classes.list"), "java/lang/Object");
-        jdk = Files.createDirectories(temporary.resolve("jdk"));
+        jdk = Files.createDirectories(temporary.resolve("a jdk"));
         Files.createDirectories(jdk.resolve("lib/server"));
         Files.createDirectory(jdk.resolve("bin"));
         Files.writeString(jdk.resolve("lib/modules"), "17");
@@ -80,7 +84,7 @@ class StartScriptTest {
 
     private Process start(String options, List<String> before, String name) throws IOException {
         List<String> command = new ArrayList<>(before);
-        command.addAll(List.of(home.resolve("bin/concord").toString(), name));
+        command.addAll(List.of(launcher.toString(), name));
         ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
         builder.environment().keySet().removeAll(List.of("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS"));
         builder.environment()
@@ -131,6 +135,33 @@ class StartScriptTest {
 
     private static void awaitArchives(Path folder, int count) {
         await().until(() -> archives(folder).size() == count);
+    }
+
+    private void assertFindsItsJars(Path calledAs) throws Exception {
+        launcher = calledAs;
+        assertThat(said(start("-Xshare:auto", List.of())))
+                .contains("-cp " + home + "/lib/a.jar:" + home + "/lib/b.jar ");
+    }
+
+    @Test
+    void followsSymbolicLinks() throws Exception {
+        Path links = Files.createDirectories(temporary.resolve("usr/local bin"));
+        assertFindsItsJars(Files.createSymbolicLink(links.resolve("absolute"), launcher));
+        assertFindsItsJars(
+                Files.createSymbolicLink(links.resolve("relative"), Path.of("../../a place/concord/bin/concord")));
+        assertFindsItsJars(Files.createSymbolicLink(links.resolve("chain"), Path.of("relative")));
+        assertFindsItsJars(
+                Files.createSymbolicLink(temporary.resolve("links"), links).resolve("chain"));
+        assertFindsItsJars(Files.createSymbolicLink(links.resolve("bin"), home.resolve("bin"))
+                .resolve("concord"));
+    }
+
+    @Test
+    void aCopyOutsideTheInstallationExplainsTheFailure() throws Exception {
+        launcher = allow(Files.copy(SCRIPT, own.resolve("concord")), "rwxr-xr-x");
+        Process process = start("-Xshare:auto", List.of());
+        assertThat(process.inputReader().readLine()).contains("no jars in", "link to bin/concord");
+        assertThat(process.waitFor()).isEqualTo(1);
     }
 
     @Test

@@ -1,0 +1,27 @@
+@echo off
+rem Starts a Concord server, or administers a cluster; see concord --help.
+setlocal EnableExtensions DisableDelayedExpansion
+
+set "_lib=%~dp0..\lib"
+if not exist "%_lib%\*.jar" goto noJars
+
+for %%j in (java.exe) do set "_java=%%~$PATH:j"
+if not defined JAVA_HOME goto checkJava
+set "_java=%JAVA_HOME:"=%\bin\java.exe"
+:checkJava
+if not exist "%_java%" goto noJava
+
+rem Short commands exit before the optimizing JIT compiler pays off.
+set "_jit=-XX:TieredStopAtLevel=1"
+for %%c in (server bench backup restore export import) do if "%~1"=="%%c" set "_jit="
+
+"%_java%" %_jit% %CONCORD_JAVA_OPTS% -cp "%_lib%\*" io.concordcache.server.Main %*
+exit /b %ERRORLEVEL%
+
+:noJars
+>&2 echo concord: no jars in "%_lib%"; add the bin directory to PATH instead of copying concord.cmd
+exit /b 1
+
+:noJava
+>&2 echo concord: no Java found; install JDK 17 or newer, or set JAVA_HOME
+exit /b 1
