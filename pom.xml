@@ -6,7 +6,7 @@
 
   <groupId>io.concordcache</groupId>
   <artifactId>concord-parent</artifactId>
-  <version>0.2.0</version>
+  <version>0.3.0</version>
   <packaging>pom</packaging>
 
   <name>Concord</name>
@@ -52,14 +52,47 @@
 
   <properties>
     <maven.compiler.release>17</maven.compiler.release>
-    <!-- tests that take long or mount file systems; -Dtest.excluded=none runs them too -->
-    <test.excluded>long</test.excluded>
+    <!-- Tags of the tests that only -Pfull runs; see "Test tiers" in CONTRIBUTING.md. -->
+    <test.excluded>slow,system</test.excluded>
+    <!-- Simulations and fuzzers try this fraction of their seeds (SampleSize). -->
+    <test.sample.divisor>20</test.sample.divisor>
+    <!-- Whether to skip the repeated runs with the other supported versions of Hibernate and Spring Boot. -->
+    <test.other-versions.skip>true</test.other-versions.skip>
+    <!-- Test JVMs are short-lived: the optimizing JIT compiler would double their CPU time. -->
+    <test.jvm.tuning>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseSerialGC</test.jvm.tuning>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-11-24T00:00:00Z</project.build.outputTimestamp>
     <!-- By which name jars are known on the module path; each that is published has one of its own. -->
     <module.name>io.concordcache.unpublished</module.name>
     <!-- What the JVMs of the tests get on top; modules override. -->
     <test.jvm.arguments>-Djava.util.logging.config.file=${maven.multiModuleProjectDirectory}/.mvn/test-logging.properties</test.jvm.arguments>
+
+    <!-- Set by -Pcoverage. -->
+    <coverage.agent/>
+
+    <!-- The public API: packages (without their subpackages) and single types. Javadoc shows it, japicmp checks it. -->
+    <api>
+      io.concordcache.admin.*
+      io.concordcache.annotations.*
+      io.concordcache.annotations.cdi.*
+      io.concordcache.hibernate.*
+      io.concordcache.jcache.*
+      io.concordcache.metrics.*
+      io.concordcache.openfeature.*
+      io.concordcache.raft.backup.*
+      io.concordcache.raft.core.*
+      io.concordcache.raft.management.*
+      io.concordcache.raft.marshal.ClassFilter
+      io.concordcache.raft.marshal.FilterMode
+      io.concordcache.raft.marshal.MarshalException
+      io.concordcache.raft.marshal.Marshaller
+      io.concordcache.raft.marshal.StandardMarshaller
+      io.concordcache.raft.store.*
+      io.concordcache.server.Main
+      io.concordcache.spring.*
+      io.concordcache.spring.session.*
+      io.concordcache.tracing.*
+    </api>
 
     <!-- The one place for versions. -->
     <archunit.version>1.5.0</archunit.version>
@@ -86,6 +119,7 @@
     <jboss-logging.version>3.6.3.Final</jboss-logging.version>
     <jgroups-raft.version>1.1.4.Final</jgroups-raft.version>
     <jakarta-xml-bind.version>4.0.5</jakarta-xml-bind.version>
+    <jimfs.version>1.3.2</jimfs.version>
     <jmh.version>1.37</jmh.version>
     <jqwik.version>1.9.3</jqwik.version>
     <jspecify.version>1.0.0</jspecify.version>
@@ -417,6 +451,11 @@
         <version>${hamcrest.version}</version>
       </dependency>
       <dependency>
+        <groupId>com.google.jimfs</groupId>
+        <artifactId>jimfs</artifactId>
+        <version>${jimfs.version}</version>
+      </dependency>
+      <dependency>
         <groupId>net.jqwik</groupId>
         <artifactId>jqwik</artifactId>
         <version>${jqwik.version}</version>
@@ -445,6 +484,186 @@
   </dependencyManagement>
 
   <profiles>
+    <!-- adds the slow tests and those that need root or system tools -->
+    <profile>
+      <id>full</id>
+      <properties>
+        <test.excluded>none</test.excluded>
+        <test.sample.divisor>1</test.sample.divisor>
+        <test.other-versions.skip>${maven.test.skip}</test.other-versions.skip>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.codehaus.mojo</groupId>
+            <artifactId>exec-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>test-prerequisites</id>
+                <phase>validate</phase>
+                <goals>
+                  <goal>exec</goal>
+                </goals>
+                <configuration>
+                  <executable>${maven.multiModuleProjectDirectory}/tests/prerequisites</executable>
+                  <useMavenLogger>true</useMavenLogger>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <!-- the format and Error Prone for all code, NullAway for the main sources -->
+    <profile>
+      <id>lint</id>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-clean-plugin</artifactId>
+            <executions>
+              <execution>
+                <!-- classes that are up to date would not be checked -->
+                <id>recompile</id>
+                <phase>initialize</phase>
+                <goals>
+                  <goal>clean</goal>
+                </goals>
+                <configuration>
+                  <excludeDefaultDirectories>true</excludeDefaultDirectories>
+                  <filesets>
+                    <fileset>
+                      <directory>${project.build.directory}</directory>
+                      <includes>
+                        <include>classes/**</include>
+                        <include>generated-sources/**</include>
+                        <include>test-classes/**</include>
+                      </includes>
+                    </fileset>
+                  </filesets>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <configuration>
+              <annotationProcessorPaths>
+                <path>
+                  <groupId>com.google.errorprone</groupId>
+                  <artifactId>error_prone_core</artifactId>
+                  <version>${errorprone.version}</version>
+                </path>
+                <path>
+                  <groupId>com.uber.nullaway</groupId>
+                  <artifactId>nullaway</artifactId>
+                  <version>${nullaway.version}</version>
+                </path>
+              </annotationProcessorPaths>
+            </configuration>
+            <executions>
+              <execution>
+                <id>default-compile</id>
+                <configuration>
+                  <compilerArgs combine.children="append">
+                    <arg>-XDcompilePolicy=simple</arg>
+                    <arg>--should-stop=ifError=FLOW</arg>
+                    <arg>-Xplugin:ErrorProne -XepExcludedPaths:.*/generated-sources/.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=false -XepOpt:NullAway:ExcludedFieldAnnotations=jakarta.persistence.PersistenceContext,jakarta.persistence.PersistenceUnit,picocli.CommandLine.Mixin,picocli.CommandLine.Option,picocli.CommandLine.Parameters,picocli.CommandLine.Spec</arg>
+                  </compilerArgs>
+                </configuration>
+              </execution>
+              <execution>
+                <id>default-testCompile</id>
+                <configuration>
+                  <compilerArgs combine.children="append">
+                    <arg>-XDcompilePolicy=simple</arg>
+                    <arg>--should-stop=ifError=FLOW</arg>
+                    <arg>-Xplugin:ErrorProne -XepDisableAllWarnings -Xep:NullAway:OFF</arg>
+                  </compilerArgs>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>com.diffplug.spotless</groupId>
+            <artifactId>spotless-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <phase>verify</phase>
+                <goals>
+                  <goal>check</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <!-- source and Javadoc jars of the published modules; server/pom.xml adds the archives -->
+    <profile>
+      <id>release</id>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-source-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>attach-sources</id>
+                <goals>
+                  <goal>jar-no-fork</goal>
+                </goals>
+                <configuration>
+                  <skipSource>${maven.deploy.skip}</skipSource>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <artifactId>maven-javadoc-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>attach-javadoc</id>
+                <goals>
+                  <goal>jar</goal>
+                </goals>
+                <configuration>
+                  <skip>${maven.deploy.skip}</skip>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <!-- one coverage report for all published modules, in tests/coverage/target/site -->
+    <profile>
+      <id>coverage</id>
+      <modules>
+        <module>tests/coverage</module>
+      </modules>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.jacoco</groupId>
+            <artifactId>jacoco-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>agent</id>
+                <goals>
+                  <goal>prepare-agent</goal>
+                </goals>
+                <configuration>
+                  <propertyName>coverage.agent</propertyName>
+                  <includes>
+                    <include>io.concordcache.*</include>
+                  </includes>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
     <!-- what the benchmarks compare with; not part of the normal build -->
     <profile>
       <id>peers</id>
@@ -470,6 +689,8 @@
               </execution>
             </executions>
             <configuration>
+              <!-- unpublished modules have no API -->
+              <skip>${maven.deploy.skip}</skip>
               <oldVersion>
                 <file>
                   <path>${maven.multiModuleProjectDirectory}/faults/target/previous/api/${project.artifactId}.jar</path>
@@ -481,22 +702,11 @@
                 </file>
               </newVersion>
               <parameter>
+                <ignoreMissingOldVersion>false</ignoreMissingOldVersion>
                 <onlyModified>true</onlyModified>
                 <accessModifier>protected</accessModifier>
                 <includeExclusively>true</includeExclusively>
-                <includes>
-                  <include>io.concordcache.raft.store</include>
-                  <include>io.concordcache.raft.core</include>
-                  <include>io.concordcache.raft.backup</include>
-                  <include>io.concordcache.jcache</include>
-                  <include>io.concordcache.annotations</include>
-                  <include>io.concordcache.annotations.cdi</include>
-                  <include>io.concordcache.hibernate</include>
-                </includes>
-                <excludes>
-                  <!-- a sealed interface: nobody else implements it -->
-                  <exclude>io.concordcache.raft.core.Command#needs(io.concordcache.raft.core.Needs)</exclude>
-                </excludes>
+                <includes>${api.names}</includes>
                 <breakBuildOnBinaryIncompatibleModifications>true</breakBuildOnBinaryIncompatibleModifications>
                 <breakBuildOnSourceIncompatibleModifications>true</breakBuildOnSourceIncompatibleModifications>
               </parameter>
@@ -523,8 +733,30 @@
   </profiles>
 
   <build>
+    <resources>
+      <resource>
+        <directory>src/main/resources</directory>
+      </resource>
+      <resource>
+        <directory>${maven.multiModuleProjectDirectory}</directory>
+        <targetPath>META-INF</targetPath>
+        <includes>
+          <include>LICENSE</include>
+          <include>NOTICE</include>
+        </includes>
+      </resource>
+    </resources>
     <pluginManagement>
       <plugins>
+        <plugin>
+          <artifactId>maven-assembly-plugin</artifactId>
+          <version>3.8.0</version>
+        </plugin>
+        <plugin>
+          <groupId>org.jacoco</groupId>
+          <artifactId>jacoco-maven-plugin</artifactId>
+          <version>0.8.16</version>
+        </plugin>
         <plugin>
           <artifactId>maven-clean-plugin</artifactId>
           <version>3.5.0</version>
@@ -563,32 +795,12 @@
             <compilerArgs>
               <arg>-Xlint:all,-processing,-serial,-classfile,-try</arg>
               <arg>-Werror</arg>
-              <arg>-XDcompilePolicy=simple</arg>
-              <arg>--should-stop=ifError=FLOW</arg>
-              <arg>-Xplugin:ErrorProne -XepExcludedPaths:.*/generated-sources/.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=false -XepOpt:NullAway:ExcludedFieldAnnotations=jakarta.persistence.PersistenceContext,jakarta.persistence.PersistenceUnit,picocli.CommandLine.Mixin,picocli.CommandLine.Option,picocli.CommandLine.Parameters,picocli.CommandLine.Spec</arg>
             </compilerArgs>
-            <annotationProcessorPaths>
-              <path>
-                <groupId>com.google.errorprone</groupId>
-                <artifactId>error_prone_core</artifactId>
-                <version>${errorprone.version}</version>
-              </path>
-              <path>
-                <groupId>com.uber.nullaway</groupId>
-                <artifactId>nullaway</artifactId>
-                <version>${nullaway.version}</version>
-              </path>
-            </annotationProcessorPaths>
           </configuration>
           <executions>
             <execution>
               <id>default-testCompile</id>
               <configuration>
-                <compilerArgs combine.self="override">
-                  <arg>-Xlint:all,-processing,-serial,-classfile,-try</arg>
-                  <arg>-Werror</arg>
-                </compilerArgs>
-                <annotationProcessorPaths combine.self="override"/>
                 <proc>none</proc>
               </configuration>
             </execution>
@@ -598,16 +810,17 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.6.1</version>
           <configuration>
-            <argLine>${test.jvm.arguments}</argLine>
+            <argLine>${test.jvm.tuning} -Dtest.sample.divisor=${test.sample.divisor} ${test.jvm.arguments} @{coverage.agent}</argLine>
             <trimStackTrace>false</trimStackTrace>
             <redirectTestOutputToFile>true</redirectTestOutputToFile>
+            <excludedGroups>${test.excluded}</excludedGroups>
           </configuration>
         </plugin>
         <plugin>
           <artifactId>maven-failsafe-plugin</artifactId>
           <version>3.6.1</version>
           <configuration>
-            <argLine>${test.jvm.arguments}</argLine>
+            <argLine>${test.jvm.tuning} -Dtest.sample.divisor=${test.sample.divisor} ${test.jvm.arguments} @{coverage.agent}</argLine>
             <trimStackTrace>false</trimStackTrace>
             <redirectTestOutputToFile>true</redirectTestOutputToFile>
             <excludedGroups>${test.excluded}</excludedGroups>
@@ -635,15 +848,6 @@
         <plugin>
           <artifactId>maven-source-plugin</artifactId>
           <version>3.3.1</version>
-          <executions>
-            <execution>
-              <id>attach-sources</id>
-              <phase>verify</phase>
-              <goals>
-                <goal>jar-no-fork</goal>
-              </goals>
-            </execution>
-          </executions>
         </plugin>
         <plugin>
           <artifactId>maven-javadoc-plugin</artifactId>
@@ -656,22 +860,66 @@
             <quiet>true</quiet>
             <!-- all on the class path: jars of Ratis cannot be modules -->
             <legacyMode>true</legacyMode>
-            <skippedModules>concord-server,concord-faults,concord-examples,concord-examples-spring,concord-examples-sessions,concord-tck,concord-benchmarks</skippedModules>
-            <excludePackageNames>io.concordcache.raft.access,io.concordcache.raft.bytes,io.concordcache.raft.client,io.concordcache.raft.commit,io.concordcache.raft.config,io.concordcache.raft.evict,io.concordcache.raft.lease,io.concordcache.raft.log,io.concordcache.raft.marshal,io.concordcache.raft.member,io.concordcache.raft.near,io.concordcache.raft.node,io.concordcache.raft.ratis,io.concordcache.raft.ratis.link,io.concordcache.raft.settings,io.concordcache.raft.tls,io.concordcache.raft.wire,io.concordcache.jcache.*</excludePackageNames>
+            <skippedModules>concord-faults,concord-examples,concord-examples-spring,concord-examples-sessions,concord-tck,concord-benchmarks</skippedModules>
+            <sourceFileIncludes>${api.sources}</sourceFileIncludes>
+            <!-- legacyMode passes no source path, on which Javadoc finds the internal types that API classes use -->
+            <additionalOptions>-sourcepath '${project.build.sourceDirectory}'</additionalOptions>
           </configuration>
-          <executions>
-            <execution>
-              <id>attach-javadoc</id>
-              <phase>verify</phase>
-              <goals>
-                <goal>jar</goal>
-              </goals>
-            </execution>
-          </executions>
         </plugin>
       </plugins>
     </pluginManagement>
     <plugins>
+      <!-- Translates the property "api" for japicmp (a.b,a.c.D) and for Javadoc (a/b/*.java,a/c/D.java). -->
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>build-helper-maven-plugin</artifactId>
+        <version>3.6.1</version>
+        <executions>
+          <execution>
+            <id>api-separators</id>
+            <goals>
+              <goal>regex-properties</goal>
+            </goals>
+            <configuration>
+              <regexPropertySettings>
+                <regexPropertySetting>
+                  <name>api.list</name>
+                  <value>${api}</value>
+                  <regex>\s+</regex>
+                  <replacement>,</replacement>
+                </regexPropertySetting>
+                <regexPropertySetting>
+                  <name>api.paths</name>
+                  <value>${api}</value>
+                  <regex>\.</regex>
+                  <replacement>/</replacement>
+                </regexPropertySetting>
+              </regexPropertySettings>
+            </configuration>
+          </execution>
+          <execution>
+            <id>api-suffixes</id>
+            <goals>
+              <goal>regex-properties</goal>
+            </goals>
+            <configuration>
+              <regexPropertySettings>
+                <regexPropertySetting>
+                  <name>api.sources</name>
+                  <value>${api.paths}.java</value>
+                  <regex>\s+</regex>
+                  <replacement>.java,</replacement>
+                </regexPropertySetting>
+                <regexPropertySetting>
+                  <name>api.names</name>
+                  <value>${api.list}</value>
+                  <regex>\.\*</regex>
+                </regexPropertySetting>
+              </regexPropertySettings>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <plugin>
         <artifactId>maven-failsafe-plugin</artifactId>
       </plugin>
@@ -711,14 +959,6 @@
             <importOrder/>
           </java>
         </configuration>
-        <executions>
-          <execution>
-            <phase>verify</phase>
-            <goals>
-              <goal>check</goal>
-            </goals>
-          </execution>
-        </executions>
       </plugin>
     </plugins>
   </build>

@@ -7,7 +7,7 @@
   <parent>
     <groupId>io.concordcache</groupId>
     <artifactId>concord-parent</artifactId>
-    <version>0.2.0</version>
+    <version>0.3.0</version>
   </parent>
 
   <artifactId>concord-examples</artifactId>
@@ -113,8 +113,8 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <environmentVariables>
-            <!-- Many JVMs that live for seconds: what compiles well costs more than it gains. -->
-            <JDK_JAVA_OPTIONS>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</JDK_JAVA_OPTIONS>
+            <!-- for the JVMs that the examples start -->
+            <JDK_JAVA_OPTIONS>${test.jvm.tuning}</JDK_JAVA_OPTIONS>
           </environmentVariables>
         </configuration>
       </plugin>

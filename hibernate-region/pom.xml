@@ -7,7 +7,7 @@
   <parent>
     <groupId>io.concordcache</groupId>
     <artifactId>concord-parent</artifactId>
-    <version>0.2.0</version>
+    <version>0.3.0</version>
   </parent>
 
   <artifactId>concord-hibernate-region</artifactId>
@@ -141,12 +141,6 @@
   <build>
     <plugins>
       <plugin>
-        <artifactId>maven-source-plugin</artifactId>
-      </plugin>
-      <plugin>
-        <artifactId>maven-javadoc-plugin</artifactId>
-      </plugin>
-      <plugin>
         <artifactId>maven-jar-plugin</artifactId>
         <executions>
           <execution>
@@ -167,6 +161,9 @@
             <phase>test</phase>
             <configuration>
               <reportNameSuffix>oldest</reportNameSuffix>
+              <skip>${test.other-versions.skip}</skip>
+              <!-- all tests, whatever -Dgroups selects: the default tier has run none of them -->
+              <groups>any() | none()</groups>
               <classpathDependencyExcludes>
                 <classpathDependencyExclude>org.hibernate.orm:hibernate-core</classpathDependencyExclude>
                 <classpathDependencyExclude>jakarta.persistence:jakarta.persistence-api</classpathDependencyExclude>

@@ -7,7 +7,7 @@
   <parent>
     <groupId>io.concordcache</groupId>
     <artifactId>concord-parent</artifactId>
-    <version>0.2.0</version>
+    <version>0.3.0</version>
   </parent>
 
   <artifactId>concord-raft-backend</artifactId>
@@ -79,6 +79,11 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <groupId>com.google.jimfs</groupId>
+      <artifactId>jimfs</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>org.tukaani</groupId>
       <artifactId>xz</artifactId>
       <scope>test</scope>
@@ -95,14 +100,25 @@
     </dependency>
   </dependencies>
 
+  <profiles>
+    <profile>
+      <id>full</id>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <configuration>
+              <!-- without test.jvm.tuning: full-size simulations gain from the optimizing JIT compiler -->
+              <argLine>-XX:+UseSerialGC ${test.jvm.arguments} @{coverage.agent}</argLine>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
+
   <build>
     <plugins>
-      <plugin>
-        <artifactId>maven-source-plugin</artifactId>
-      </plugin>
-      <plugin>
-        <artifactId>maven-javadoc-plugin</artifactId>
-      </plugin>
       <plugin>
         <artifactId>maven-jar-plugin</artifactId>
         <executions>
@@ -116,8 +132,8 @@
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <!-- nothing else can be built meanwhile -->
-          <forkCount>2</forkCount>
+          <!-- nothing else can be built meanwhile, and some tests wait for timeouts -->
+          <forkCount>3</forkCount>
         </configuration>
       </plugin>
       <plugin>

@@ -7,7 +7,7 @@
   <parent>
     <groupId>io.concordcache</groupId>
     <artifactId>concord-parent</artifactId>
-    <version>0.2.0</version>
+    <version>0.3.0</version>
   </parent>
 
   <artifactId>concord-server</artifactId>
@@ -132,16 +132,35 @@
         </dependency>
       </dependencies>
     </profile>
+    <profile>
+      <id>release</id>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-assembly-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>archives</id>
+                <phase>package</phase>
+                <goals>
+                  <goal>single</goal>
+                </goals>
+                <configuration>
+                  <descriptors>
+                    <descriptor>src/assembly/bin.xml</descriptor>
+                  </descriptors>
+                  <tarLongFileMode>posix</tarLongFileMode>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
   </profiles>
 
   <build>
     <plugins>
-      <plugin>
-        <artifactId>maven-source-plugin</artifactId>
-      </plugin>
-      <plugin>
-        <artifactId>maven-javadoc-plugin</artifactId>
-      </plugin>
       <!-- target/concord: bin/concord and all that it needs -->
       <plugin>
         <artifactId>maven-jar-plugin</artifactId>
@@ -174,6 +193,20 @@
         <artifactId>maven-antrun-plugin</artifactId>
         <executions>
           <execution>
+            <!-- the start script would put the jars of an earlier version on the class path -->
+            <id>remove-old-libraries</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <target>
+                <delete dir="${project.build.directory}/concord/lib"/>
+                <delete dir="${project.build.directory}/concord/cache" quiet="true"/>
+              </target>
+            </configuration>
+          </execution>
+          <execution>
             <id>start-script</id>
             <phase>package</phase>
             <goals>
@@ -185,6 +218,7 @@
                       todir="${project.build.directory}/concord/lib"/>
                 <copy todir="${project.build.directory}/concord">
                   <fileset dir="${project.basedir}/src/main/dist"/>
+                  <fileset dir="${maven.multiModuleProjectDirectory}" includes="LICENSE,NOTICE"/>
                 </copy>
                 <chmod file="${project.build.directory}/concord/bin/concord" perm="755"/>
               </target>

@@ -7,7 +7,7 @@
   <parent>
     <groupId>io.concordcache</groupId>
     <artifactId>concord-parent</artifactId>
-    <version>0.2.0</version>
+    <version>0.3.0</version>
   </parent>
 
   <artifactId>concord-spring-boot-starter</artifactId>
@@ -195,12 +195,6 @@
   <build>
     <plugins>
       <plugin>
-        <artifactId>maven-source-plugin</artifactId>
-      </plugin>
-      <plugin>
-        <artifactId>maven-javadoc-plugin</artifactId>
-      </plugin>
-      <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
         <executions>
           <execution>
@@ -221,6 +215,9 @@
             <phase>test</phase>
             <configuration>
               <reportNameSuffix>4</reportNameSuffix>
+              <skip>${test.other-versions.skip}</skip>
+              <!-- all tests, whatever -Dgroups selects: the default tier has run none of them -->
+              <groups>any() | none()</groups>
               <excludes>
                 <!-- has nothing of Spring Boot -->
                 <exclude>**/ThreeMembersTest.java</exclude>

@@ -7,7 +7,7 @@
   <parent>
     <groupId>io.concordcache</groupId>
     <artifactId>concord-parent</artifactId>
-    <version>0.2.0</version>
+    <version>0.3.0</version>
   </parent>
 
   <artifactId>concord-tck</artifactId>
@@ -84,6 +84,22 @@
     </dependency>
   </dependencies>
 
+  <profiles>
+    <!-- The TCK has no tags, so a run that selects tests by tag would fail here for finding none. -->
+    <profile>
+      <id>selected-by-tag</id>
+      <activation>
+        <property>
+          <name>groups</name>
+        </property>
+      </activation>
+      <properties>
+        <skipTests>true</skipTests>
+        <skipITs>true</skipITs>
+      </properties>
+    </profile>
+  </profiles>
+
   <build>
     <plugins>
       <plugin>
@@ -94,7 +110,7 @@
           </dependenciesToScan>
           <!-- a wrong filter above would run nothing and pass -->
           <failIfNoTests>true</failIfNoTests>
-          <argLine>-Djava.util.logging.config.file=${project.basedir}/src/test/resources/tck-logging.properties</argLine>
+          <argLine>${test.jvm.tuning} -Djava.util.logging.config.file=${project.basedir}/src/test/resources/tck-logging.properties @{coverage.agent}</argLine>
           <systemPropertyVariables>
             <java.net.preferIPv4Stack>true</java.net.preferIPv4Stack>
             <org.jsr107.tck.support.server.address>127.0.0.1</org.jsr107.tck.support.server.address>

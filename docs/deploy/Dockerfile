@@ -1,5 +1,5 @@
 # The image of a Concord server and of the command concord. Build it from the root of the repository:
-#   docker build -f docs/deploy/Dockerfile -t registry.example/concord:0.2.0 .
+#   docker build -f docs/deploy/Dockerfile -t registry.example/concord:0.3.0 .
 FROM maven:3.9-eclipse-temurin-21 AS build
 WORKDIR /src
 COPY . .

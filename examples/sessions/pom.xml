@@ -7,7 +7,7 @@
   <parent>
     <groupId>io.concordcache</groupId>
     <artifactId>concord-parent</artifactId>
-    <version>0.2.0</version>
+    <version>0.3.0</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
 
@@ -46,7 +46,7 @@
     <dependency>
       <groupId>io.concordcache</groupId>
       <artifactId>concord-spring-boot-starter</artifactId>
-      <version>0.2.0</version>
+      <version>0.3.0</version>
     </dependency>
     <dependency>
       <groupId>org.springframework.session</groupId>
@@ -78,8 +78,8 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <environmentVariables>
-            <!-- JVMs that live for seconds: what compiles well costs more than it gains. -->
-            <JDK_JAVA_OPTIONS>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</JDK_JAVA_OPTIONS>
+            <!-- for the JVMs that the examples start -->
+            <JDK_JAVA_OPTIONS>${test.jvm.tuning}</JDK_JAVA_OPTIONS>
           </environmentVariables>
         </configuration>
       </plugin>

@@ -7,7 +7,7 @@
   <parent>
     <groupId>io.concordcache</groupId>
     <artifactId>concord-parent</artifactId>
-    <version>0.2.0</version>
+    <version>0.3.0</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
 
@@ -51,7 +51,7 @@
     <dependency>
       <groupId>io.concordcache</groupId>
       <artifactId>concord-spring-boot-starter</artifactId>
-      <version>0.2.0</version>
+      <version>0.3.0</version>
     </dependency>
     <dependency>
       <groupId>org.springframework.boot</groupId>
@@ -130,6 +130,12 @@
     <plugins>
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
+        <configuration>
+          <environmentVariables>
+            <!-- for the JVMs that the tests start -->
+            <JDK_JAVA_OPTIONS>${test.jvm.tuning}</JDK_JAVA_OPTIONS>
+          </environmentVariables>
+        </configuration>
         <executions>
           <!-- the same application in the oldest Spring Boot that the starter supports -->
           <execution>
@@ -140,6 +146,9 @@
             <phase>test</phase>
             <configuration>
               <reportNameSuffix>oldest</reportNameSuffix>
+              <skip>${test.other-versions.skip}</skip>
+              <!-- all tests, whatever -Dgroups selects: the default tier has run none of them -->
+              <groups>any() | none()</groups>
               <includes>
                 <include>**/ThreeInstancesTest.java</include>
               </includes>

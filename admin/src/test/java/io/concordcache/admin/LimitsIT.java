@@ -18,11 +18,13 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Callers that are slow, greedy, or make no sense. */
 @Timeout(400)
+@Tag("slow")
 class LimitsIT {
     private static final int REQUESTS = 10_000;
     private static final long SEED = Long.getLong("fuzz.seed", 20_261_126);

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.tukaani.xz.LZMA2Options;
@@ -126,6 +127,7 @@ class ExamplesTest {
     }
 
     @Test
+    @Tag("slow")
     void threeMembersGoOnWithoutTheirLeader() throws Exception {
         Cluster.show(new PrintStream(printed, true, StandardCharsets.UTF_8));
         assertThat(printed())
@@ -134,6 +136,7 @@ class ExamplesTest {
     }
 
     @Test
+    @Tag("slow")
     void twoNodesShareWhatAnnotatedMethodsComputed() throws Exception {
         Annotations.show(new PrintStream(printed, true, StandardCharsets.UTF_8));
         assertThat(printed()
@@ -181,6 +184,7 @@ class ExamplesTest {
     }
 
     @Test
+    @Tag("slow")
     void replayOnThreeMembers() throws IOException {
         List<Path> before = directories();
         assertThat(replay("--trace", trace(true).toString(), "--members", "3", "--threads", "2"))
@@ -196,6 +200,7 @@ class ExamplesTest {
     }
 
     @Test
+    @Tag("slow")
     void replayOnThreeMembersWithABound() throws IOException {
         assertThat(replay("--requests", "300", "--max-entries", "30", "--members", "3"))
                 .as(printed())
@@ -207,6 +212,7 @@ class ExamplesTest {
     }
 
     @Test
+    @Tag("slow")
     void replayFailsWithAMember() throws Exception {
         List<Path> before = directories();
         CompletableFuture<Integer> exit =
@@ -221,6 +227,7 @@ class ExamplesTest {
 
     /** As Ctrl-C does: the processes of the members end with the program. */
     @Test
+    @Tag("slow")
     void replayThatIsEndedLeavesNothingBehind() throws Exception {
         List<Path> before = directories();
         Process program = new ProcessBuilder(
@@ -254,6 +261,7 @@ class ExamplesTest {
     }
 
     @Test
+    @Tag("slow")
     void hibernate() {
         int code = Shop.run(new PrintStream(printed, true, StandardCharsets.UTF_8), "--requests", "2000");
         assertThat(printed()).contains("requests   2,000", "queries    ", "B reads 777,777, with 0 queries");
@@ -261,6 +269,7 @@ class ExamplesTest {
     }
 
     @Test
+    @Tag("slow")
     void limitsHoldWhenTheLeaderIsKilled() throws Exception {
         assertThat(Limits.show(new PrintStream(printed, true, StandardCharsets.UTF_8), 300))
                 .as(printed())
@@ -270,6 +279,7 @@ class ExamplesTest {
     }
 
     @Test
+    @Tag("slow")
     void flagsChangeEverywhereAtOnce() throws Exception {
         assertThat(Flags.show(new PrintStream(printed, true, StandardCharsets.UTF_8), 1, 20))
                 .as(printed())

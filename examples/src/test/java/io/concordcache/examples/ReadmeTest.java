@@ -19,6 +19,7 @@ import java.util.stream.Stream;
 import javax.cache.CacheManager;
 import javax.cache.Caching;
 import javax.cache.configuration.MutableConfiguration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -93,6 +94,7 @@ class ReadmeTest {
 
     /** With fewer requests than there, and a small trace. */
     @Test
+    @Tag("slow")
     void eachReplayOfTheManualRuns(@TempDir Path temporary) throws IOException {
         Path trace = Files.write(temporary.resolve("web.trace"), new byte[4_000]);
         Pattern command = Pattern.compile("(?m)^examples/run replay (.*)$");

@@ -4,10 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Half of what {@code faults/run --quick} does, beside whatever else is built. */
+@Tag("system")
 class FaultRunIT {
     private static final int RATE = 2_400;
     /** More than the command has: other modules are tested at the same time. */
@@ -37,7 +39,7 @@ class FaultRunIT {
                         false,
                         2,
                         Path.of("target", "faults", "it").toAbsolutePath(),
-                        "mvn -pl faults verify -Dfaults.seed=" + seed + "; faults/run --quick"),
+                        "mvn -pl faults -am verify -Pfull -Dfaults.seed=" + seed + "; faults/run --quick"),
                 System.out);
         System.out.println(report.summary());
         assertThat(report.anomalies()).as(report.repeat()).isEmpty();

@@ -22,6 +22,7 @@ import org.hibernate.cache.spi.entry.CollectionCacheEntry;
 import org.hibernate.cache.spi.entry.StandardCacheEntryImpl;
 import org.hibernate.engine.spi.SessionFactoryImplementor;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class ValuesTest {
@@ -74,6 +75,7 @@ class ValuesTest {
     }
 
     @Test
+    @Tag("sampled")
     void damagedBytesDoNoHarm() throws Exception {
         try (SessionFactory factory = open()) {
             Values values = filled(factory);

@@ -183,7 +183,8 @@ class OlderDataTest {
                             .maxEntries(10)
                             .timeToLive(Duration.ofDays(36_500))
                             .build());
-            CacheDefinition definition = requireNonNull(manager.store().cache(name)).definition();
+            CacheDefinition definition =
+                    requireNonNull(manager.store().cache(name)).definition();
             assertThat(definition.maxEntries()).as(name).isEqualTo(500);
             assertThat(Amendment.by(definition)).as(name).isEqualTo("an operator");
             assertThat(cache.get("old")).as(name).isEqualTo(1);

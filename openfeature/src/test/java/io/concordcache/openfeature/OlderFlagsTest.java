@@ -37,9 +37,11 @@ class OlderFlagsTest {
 
     @BeforeAll
     static void restore() throws URISyntaxException {
-        ConcordCacheManager manager = CACHING.getCacheManager(URI.create("concord:local?cluster.name=older-flags"), null)
+        ConcordCacheManager manager = CACHING.getCacheManager(
+                        URI.create("concord:local?cluster.name=older-flags"), null)
                 .unwrap(ConcordCacheManager.class);
-        Path backup = Path.of(requireNonNull(OlderFlagsTest.class.getResource("/older/flags-09af6111.backup")).toURI());
+        Path backup = Path.of(requireNonNull(OlderFlagsTest.class.getResource("/older/flags-09af6111.backup"))
+                .toURI());
         Backup.restore(manager.store(), backup, restored -> {});
         API.setProviderAndWait(new ConcordFeatureProvider(manager));
     }

@@ -6,6 +6,7 @@ import dev.openfeature.sdk.Client;
 import dev.openfeature.sdk.OpenFeatureAPI;
 import io.concordcache.jcache.ConcordCachingProvider;
 import io.concordcache.openfeature.ConcordFeatureProvider;
+import io.concordcache.raft.cluster.Jvm;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.net.InetAddress;
@@ -13,12 +14,14 @@ import java.net.ServerSocket;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.Iterator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The manual's commands for feature flags, against a server that an application uses as a client. */
 @Timeout(120)
+@Tag("slow")
 class FlagsTest {
     private static final String MANUAL = "docs/uses.md";
 
@@ -28,8 +31,7 @@ class FlagsTest {
         try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             address = "127.0.0.1:" + free.getLocalPort();
         }
-        Process server = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+        Process server = new ProcessBuilder(Jvm.command(
                         "-cp",
                         System.getProperty("java.class.path"),
                         Main.class.getName(),
@@ -37,7 +39,7 @@ class FlagsTest {
                         "--members",
                         address,
                         "--directory",
-                        directory.resolve("data").toString())
+                        directory.resolve("data").toString()))
                 .redirectError(directory.resolve("log").toFile())
                 .start();
         OpenFeatureAPI api = OpenFeatureAPI.createIsolated();

@@ -21,12 +21,14 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The manual's server for other machines: its commands run as they stand there, and it answers and logs what stands there. */
 @Timeout(120)
+@Tag("system")
 class ProtectedServerTest {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
     private static final String ADMIN = "docs/admin.md";

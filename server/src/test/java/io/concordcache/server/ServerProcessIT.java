@@ -3,12 +3,17 @@ package io.concordcache.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.concordcache.raft.cluster.Jvm;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryStream;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,13 +23,16 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Servers and commands as users start them: by the script. */
+@DisabledOnOs(value = OS.WINDOWS, disabledReason = "signals the JVM that the shell script becomes")
 @Timeout(180)
 class ServerProcessIT {
     private static final String CONCORD =
@@ -36,11 +44,14 @@ class ServerProcessIT {
 
     private final Map<String, Process> servers = new TreeMap<>();
 
+    private String launcher = CONCORD;
+    private String javaOptions = "-Xmx200m " + String.join(" ", Jvm.tuning());
+
     private Process start(List<String> arguments) throws IOException {
-        List<String> command = new ArrayList<>(List.of(CONCORD));
+        List<String> command = new ArrayList<>(List.of(launcher));
         command.addAll(arguments);
         ProcessBuilder builder = new ProcessBuilder(command);
-        builder.environment().put("CONCORD_JAVA_OPTS", "-Xmx200m");
+        builder.environment().put("CONCORD_JAVA_OPTS", javaOptions);
         builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
         return builder.start();
     }
@@ -134,6 +145,7 @@ class ServerProcessIT {
 
     @Test
     @DisplayName("Rows 32 and 45: starts by the script that cannot be")
+    @Tag("slow")
     void badStartsAreOneClearLine() throws Exception {
         Said even = run("server --members a:1,b:2 --member a:1");
         assertThat(even.code()).isEqualTo(1);
@@ -151,9 +163,62 @@ class ServerProcessIT {
         assertThat(inTheWay.err()).contains("a file stands in its place").hasLineCount(1);
     }
 
+    /** Installs a copy under a path with spaces, and uses it through a symbolic link. */
+    private Path installCopy() throws IOException {
+        Path built = Path.of("target", "concord");
+        Path home = Files.createDirectories(temporary.resolve("my programs/concord"));
+        for (String folder : List.of("bin", "lib")) {
+            try (Stream<Path> files = Files.walk(built.resolve(folder))) {
+                for (Path file : files.toList()) {
+                    Files.copy(file, home.resolve(built.relativize(file)), StandardCopyOption.COPY_ATTRIBUTES);
+                }
+            }
+        }
+        launcher = Files.createSymbolicLink(temporary.resolve("concord"), home.resolve("bin/concord"))
+                .toString();
+        javaOptions += " -Xshare:auto"; // no background process writes a CDS archive into the temporary directory
+        return home;
+    }
+
+    @Test
+    void runsThroughASymbolicLinkFromAPathWithSpaces() throws Exception {
+        Path home = installCopy();
+        Said version = run("--version");
+        assertThat(version.code()).as(version.err()).isZero();
+        assertThat(home.resolve("lib").resolve(version.out().strip().replace(" ", "-server-") + ".jar"))
+                .as("the jar of the version that it reports")
+                .exists();
+    }
+
+    @Test
+    @Tag("slow")
+    void anotherRatisVersionStopsAMemberAndWarnsAClient() throws Exception {
+        String address = "127.0.0.1:" + freePorts(1).get(0);
+        startServer("a", "a=" + address);
+        try (DirectoryStream<Path> jars = Files.newDirectoryStream(installCopy().resolve("lib"), "ratis-common-*.jar");
+                FileSystem jar = FileSystems.newFileSystem(jars.iterator().next())) {
+            Files.writeString(
+                    jar.getPath("META-INF/maven/org.apache.ratis/ratis-common/pom.properties"), "version=3.1.3");
+        }
+        assertThat(servers.get("a").inputReader().readLine()).startsWith("serving");
+
+        startServer("b", "b=127.0.0.1:" + freePorts(1).get(0));
+        Process member = servers.get("b");
+        assertThat(member.inputReader().readLine()).isNull();
+        assertThat(member.errorReader().readLine()).contains("needs Apache Ratis", "ratis-common 3.1.3", "concord-bom");
+        assertThat(member.waitFor()).isEqualTo(1);
+        assertThat(temporary.resolve("b")).doesNotExist();
+
+        Said client = run("status --servers " + address);
+        assertThat(client.code()).isZero();
+        assertThat(client.err()).contains("ratis-common 3.1.3");
+    }
+
     @Test
     @EnabledOnOs(OS.LINUX)
+    @Tag("slow")
     void serversStartFromAnArchiveOfTheirClasses() throws Exception {
+        javaOptions = "-Xmx200m"; // other options turn the archive off
         Path folder = Path.of(CONCORD).resolveSibling("../cache").normalize();
         for (int i = 0; i < 2; i++) { // the second makes it, if no other test has
             assertThat(run("--version").err()).isEmpty();

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.concordcache.raft.client.ClientStore;
+import io.concordcache.raft.cluster.Jvm;
 import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.settings.ClientSettings;
@@ -38,8 +39,7 @@ class TracingProcessIT {
                 handlers=java.util.logging.ConsoleHandler
                 .level=INFO
                 """);
-        ProcessBuilder builder = new ProcessBuilder(List.of(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+        ProcessBuilder builder = new ProcessBuilder(Jvm.command(
                         "-Xmx200m",
                         "-Djava.util.logging.config.file=" + logging,
                         "-cp",

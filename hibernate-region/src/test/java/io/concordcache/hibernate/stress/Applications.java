@@ -3,6 +3,7 @@ package io.concordcache.hibernate.stress;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordcache.hibernate.stress.FaultyStore.Canary;
+import io.concordcache.raft.cluster.Jvm;
 import io.concordcache.raft.cluster.Network;
 import io.concordcache.raft.cluster.Skew;
 import io.concordcache.raft.store.Member;
@@ -112,8 +113,7 @@ final class Applications implements AutoCloseable {
     }
 
     static List<String> java(List<String> options, String... arguments) {
-        List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-Xmx256m", "-XX:+UseSerialGC"));
+        List<String> command = Jvm.command("-Xmx256m", "-XX:+UseSerialGC");
         command.addAll(options);
         command.addAll(List.of("-cp", System.getProperty("java.class.path"), StressMain.class.getName()));
         command.addAll(Arrays.asList(arguments));

@@ -25,6 +25,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * each other, though not from the database, while their clocks are set and their calls fail. Whatever was read must have
  * been in the database. Needs root and {@code ip}, as it cuts networks.
  */
+@Tag("system")
 class StressIT {
     private static final long SECONDS = Long.getLong("stress.seconds", 60);
     private static final long CANARY_SECONDS = 120;
@@ -47,7 +48,6 @@ class StressIT {
                 : List.of(Database.valueOf(which.toUpperCase(Locale.ROOT)));
     }
 
-    @Tag("long")
     @ParameterizedTest
     @MethodSource("databases")
     void nothingOldIsRead(Database database) throws Exception {

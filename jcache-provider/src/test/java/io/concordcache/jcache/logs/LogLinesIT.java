@@ -2,6 +2,7 @@ package io.concordcache.jcache.logs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.concordcache.raft.cluster.Jvm;
 import java.io.BufferedReader;
 import java.io.File;
 import java.io.IOException;
@@ -18,11 +19,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** What an application finds in its log, whatever it logs with: real processes, each with one library for logging. */
+@Tag("slow")
 class LogLinesIT {
     private static final int MOST = 5;
     private static final String LEADERLESS = "No member has led for";
@@ -103,8 +106,7 @@ class LogLinesIT {
     }
 
     private Process start(Library library, boolean engineToo, String... arguments) throws IOException {
-        List<String> command = new ArrayList<>(
-                List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-Xmx256m"));
+        List<String> command = Jvm.command("-Xmx256m");
         command.addAll(library.options(directory, engineToo));
         command.addAll(List.of("-cp", library.classPath(), LoggedApplication.class.getName()));
         command.addAll(List.of(arguments));

@@ -271,7 +271,7 @@ class GrantsTest {
         Access access = Access.open(file);
         assertThat(access.look()).isFalse();
         Files.writeString(file, "certificate a rubbish *");
-        assertThat(access.look() || access.look() || access.look()).isFalse();
+        assertThat(List.of(access.look(), access.look(), access.look())).containsOnly(false);
         assertPasses(access.grants(), certified("a"), read(7));
         Files.writeString(file, "certificate a write *\n");
         assertThat(access.look()).isFalse();

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordcache.raft.log.LogLines;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
@@ -38,12 +39,12 @@ class SeldomLogTest {
         SeldomLog three = log(3, Duration.ofSeconds(1));
         assertThat(three.isDue()).isTrue();
         now.addAndGet(Duration.ofMillis(999).toNanos());
-        assertThat(three.isDue() && three.isDue()).isTrue();
-        assertThat(three.isDue() || three.isDue()).isFalse();
+        assertThat(List.of(three.isDue(), three.isDue())).containsOnly(true);
+        assertThat(List.of(three.isDue(), three.isDue())).containsOnly(false);
         now.addAndGet(Duration.ofMillis(1).toNanos());
         assertThat(three.isDue()).isTrue();
         assertThat(three.others()).contains("2 more");
-        assertThat(three.isDue() && three.isDue()).isTrue();
+        assertThat(List.of(three.isDue(), three.isDue())).containsOnly(true);
         assertThat(three.isDue()).isFalse();
     }
 }

@@ -8,10 +8,12 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.io.TempDir;
 
 /** For each test three members m1, m2 and m3, each a process on a host of its own, and a host m4 without one. */
+@Tag("system")
 abstract class FaultsFixture {
     static final long OPERATION_TIMEOUT = 2000;
 

@@ -61,8 +61,7 @@ final class Processes implements AutoCloseable {
 
     private Child startAt(String host, String role, String id, List<Member> list) {
         List<String> command = new ArrayList<>(network.in(host));
-        command.addAll(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+        command.addAll(Jvm.command(
                 "-Xmx256m",
                 "-XX:+UseSerialGC",
                 "-cp",

@@ -13,8 +13,10 @@ import java.util.Map;
 import java.util.Properties;
 import java.util.stream.Stream;
 import net.jqwik.api.Example;
+import net.jqwik.api.Tag;
 
 /** Whatever stands in a file, a URI or a property is a configuration or an error in one line. */
+@Tag("sampled")
 class ConfigFuzzTest {
     private static final String[] YAML = {
         ": ",

@@ -6,8 +6,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("sampled") // -Pfull repeats it with the optimizing JIT compiler, which reorders more
 class ConcurrentReadTest {
     /** A reader that paused between entry and clock must not take an entry that lives on for expired. */
     @Test

@@ -16,11 +16,11 @@ import java.util.concurrent.TimeUnit;
  * that it is documented to throw, with a message of one line without control characters; never more memory than a multiple of the input, nor more than
  * a second of processor time.
  *
- * <p>{@code -Dfuzz.inputs=2000000} tries more than 20,000 inputs for each decoder, {@code -Dfuzz.first=4711} begins
+ * <p>{@code -Dfuzz.inputs=2000000} overrides the {@link SampleSize} for each decoder, {@code -Dfuzz.first=4711} begins
  * elsewhere; a failure names the number of its input, which is the same each time.
  */
 public final class Fuzz<T> {
-    private static final long INPUTS = Long.getLong("fuzz.inputs", 20_000);
+    private static final long INPUTS = SampleSize.of("fuzz.inputs", 20_000);
     private static final long FIRST = Long.getLong("fuzz.first", 0);
     private static final long MOST_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final int MOST_FAILURES = 20;

@@ -3,16 +3,19 @@ package io.concordcache.raft.history;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.fail;
 
+import io.concordcache.raft.fuzz.SampleSize;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The checker agrees with {@link BruteForce} on small histories, both on those that are linearizable and those that are not. */
+@Tag("sampled")
 class BruteForceTest {
     /** {@code -Dhistory.seeds=1000000} runs more. */
-    private static final long SEEDS = Long.getLong("history.seeds", 100_000);
+    private static final long SEEDS = SampleSize.of("history.seeds", 100_000);
 
     @Test
     void saysTheSameAsAllOrders() {

@@ -2,19 +2,22 @@ package io.concordcache.raft.lease;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.concordcache.raft.fuzz.SampleSize;
 import io.concordcache.raft.history.Checker;
 import io.concordcache.raft.history.Recorder;
 import io.concordcache.raft.history.Rules;
 import io.concordcache.raft.history.Verdict;
 import java.util.function.LongFunction;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Histories of the {@link LeaseSimulation}, judged by a checker that knows nothing of logs and leases. It says the same as
  * the simulation, which knows the order of the writes.
  */
+@Tag("sampled")
 class LeaseHistoryTest {
-    private static final long SEEDS = Long.getLong("history.seeds", 100_000) / 400;
+    private static final long SEEDS = SampleSize.of("history.seeds", 100_000) / 400;
     private static final long CANARY_SEEDS = 3_000;
 
     private int ops;

@@ -2,21 +2,24 @@ package io.concordcache.raft.lease;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.concordcache.raft.fuzz.SampleSize;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongFunction;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Reads by lease are linearizable, whatever goes wrong; and each part of the protocol is needed for that. */
 class LeaseSimulationTest {
     /** A million of them take about half an hour of two cores. */
-    private static final long SEEDS = Long.getLong("concord.lease.seeds", 10_000);
+    private static final long SEEDS = SampleSize.of("concord.lease.seeds", 10_000);
 
     private static final long CANARY_SEEDS = 3_000;
 
     @Test
+    @Tag("sampled")
     void everyHistoryIsLinearizable() {
         LongAdder byLease = new LongAdder();
         LongAdder byQuorum = new LongAdder();
@@ -132,6 +135,7 @@ class LeaseSimulationTest {
     }
 
     @Test
+    @Tag("slow")
     void aLeaseThatIsKeptWhileASnapshotIsLoadedIsCaught() {
         assertCaught(seed -> new LeaseSimulation(seed) {
             @Override
@@ -140,6 +144,7 @@ class LeaseSimulationTest {
     }
 
     @Test
+    @Tag("slow")
     void aSnapshotWithoutHoldersIsCaught() {
         assertCaught(seed -> new LeaseSimulation(seed) {
             @Override

@@ -3,20 +3,23 @@ package io.concordcache.raft.lease;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordcache.raft.core.Command;
+import io.concordcache.raft.fuzz.SampleSize;
 import java.util.List;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Reads from copies of clients are linearizable, whatever goes wrong; and each part of the protocol is needed for that. */
 class SubLeaseSimulationTest {
-    private static final long SEEDS = Long.getLong("concord.sublease.seeds", 10_000);
+    private static final long SEEDS = SampleSize.of("concord.sublease.seeds", 10_000);
     private static final long CANARY_SEEDS = 3_000;
 
     @Test
+    @Tag("sampled")
     void everyHistoryIsLinearizable() {
         LongAdder copies = new LongAdder();
         LongAdder members = new LongAdder();
@@ -164,6 +167,7 @@ class SubLeaseSimulationTest {
     }
 
     @Test
+    @Tag("slow")
     void aLogThatIsWrittenAnewAndNotHeldBackIsCaught() {
         assertCaught(seed -> new SubLeaseSimulation(seed) {
             private final int[] highest = new int[members.size()];

@@ -112,7 +112,8 @@ class GoldenFormsTest {
                     .lines()
                     .filter(line -> !line.startsWith("#"))
                     .map(line -> line.split(" "))
-                    .collect(Collectors.toMap(parts -> parts[0], parts -> HexFormat.of().parseHex(parts[1])));
+                    .collect(Collectors.toMap(
+                            parts -> parts[0], parts -> HexFormat.of().parseHex(parts[1])));
         }
     }
 
@@ -144,6 +145,7 @@ class GoldenFormsTest {
         Marshaller marshaller = new CompressingMarshaller(STANDARD, Compression.OFF, 0, 1 << 20);
         assertThat(golden("compressed-0.2.0.txt"))
                 .containsOnlyKeys("LZ4", "ZSTD")
-                .allSatisfy((name, bytes) -> assertThat(marshaller.unmarshal(bytes)).as(name).isEqualTo(LARGE));
+                .allSatisfy((name, bytes) ->
+                        assertThat(marshaller.unmarshal(bytes)).as(name).isEqualTo(LARGE));
     }
 }

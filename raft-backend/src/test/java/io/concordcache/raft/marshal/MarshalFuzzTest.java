@@ -43,8 +43,10 @@ import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import net.jqwik.api.Example;
+import net.jqwik.api.Tag;
 
 /** Foreign bytes are read or refused, without harm, and no class that the filter refuses is ever read. */
+@Tag("sampled")
 class MarshalFuzzTest {
     private static final int MAX_BYTES = 1 << 20;
 

@@ -46,12 +46,14 @@ import java.util.concurrent.TimeUnit;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Clients of three members with an access file: what they may do, may not, and what is told of it. */
 @Timeout(180)
+@Tag("system")
 class AccessIT {
     private static final Authority AUTHORITY = new Authority("authority");
     private static final String TOKEN = "token-of-the-job-0123456789";

@@ -2,6 +2,7 @@ package io.concordcache.raft.member;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.concordcache.raft.fuzz.SampleSize;
 import io.concordcache.raft.store.Member;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -12,10 +13,11 @@ import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class AcquaintanceTest {
-    private static final int SEEDS = 5_000;
+    private static final int SEEDS = (int) SampleSize.of("bootstrap.seeds", 5_000);
 
     private static Member member(int number) {
         return new Member("m" + number, "10.0.0." + number, 7800);
@@ -76,6 +78,7 @@ class AcquaintanceTest {
 
     /** Members find some of the others, and some start again before there is a cluster, and find others then. */
     @Test
+    @Tag("sampled")
     void oneMemberIsNotOfTwoClustersThatServe() {
         int serving = 0;
         for (int seed = 0; seed < SEEDS; seed++) {

@@ -32,6 +32,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -138,6 +139,7 @@ class BackupIT {
     }
 
     @Test
+    @Tag("slow")
     void whatWasAcknowledgedBeforeIsInTheBackup() throws Exception {
         try (LocalCluster cluster = LocalCluster.start(3)) {
             MemberStore follower = cluster.follower();

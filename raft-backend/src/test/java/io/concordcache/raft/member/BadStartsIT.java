@@ -27,6 +27,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -35,6 +36,7 @@ import org.junit.jupiter.api.Timeout;
 class BadStartsIT extends FilesFixture {
     @Test
     @DisplayName("Row 32: a directory on a file system that is full or read-only")
+    @Tag("system")
     void aFullOrReadOnlyDirectoryIsRefused() throws Exception {
         Path disk = Files.createDirectories(temporary.resolve("disk"));
         Disks.mount(disk, "16m");

@@ -32,6 +32,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.leader.LogAppender;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -136,6 +137,7 @@ class ClusterIT {
     }
 
     @Test
+    @Tag("slow")
     void aMemberThatIsClosedWhileItStartsAgainStaysClosed() throws Exception {
         try (LocalCluster cluster = LocalCluster.start(3)) {
             MemberStore follower = cluster.follower();
@@ -155,6 +157,7 @@ class ClusterIT {
 
     /** Its replica is older then, until another member tells it what is committed. */
     @Test
+    @Tag("slow")
     void neitherASessionNorAListenerGoesBackWhenTheMemberStartsAgain() throws Exception {
         try (LocalCluster cluster = LocalCluster.start(3)) {
             String id = cluster.leader().equals("m1") ? "m2" : "m1";
@@ -264,6 +267,7 @@ class ClusterIT {
 
     /** While a member starts it answers that it has nothing; then it must not be sent the same snapshot for ever. */
     @Test
+    @Tag("slow")
     void aMemberThatHasMoreThanTheSnapshotIsSentWhatFollowsIt() throws Exception {
         try (LocalCluster cluster =
                 LocalCluster.start(3, settings -> Changed.with(settings, Map.of("snapshots.entries", 10L)))) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.concordcache.raft.settings.Changed;
 import java.io.Closeable;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.lang.reflect.Field;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -48,6 +49,10 @@ class FollowerLogIT {
                 return false;
             } catch (NoSuchFileException e) {
                 // renamed meanwhile: look again
+            } catch (UncheckedIOException e) {
+                if (!(e.getCause() instanceof NoSuchFileException)) { // the same, as Files.walk reports it
+                    throw e;
+                }
             }
         }
     }

@@ -31,6 +31,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
@@ -38,6 +39,7 @@ import org.tukaani.xz.XZInputStream;
 
 /** A bounded cache of a cluster hits as often as Caffeine, on whichever members it is read. */
 @Timeout(120)
+@Tag("slow")
 class HitRatioIT {
     private static final int BOUND = 300;
     private static final int THREADS = 12;

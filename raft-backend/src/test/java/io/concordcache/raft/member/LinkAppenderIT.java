@@ -8,10 +8,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 @Timeout(120)
+@Tag("slow")
 class LinkAppenderIT {
     /** Where a thread is that sends a body which is larger than the buffer of a link, the last call first. */
     private static final List<String> SENDS_LARGE = List.of("write", "write", "send");

@@ -2,6 +2,7 @@ package io.concordcache.raft.member;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.concordcache.raft.cluster.Jvm;
 import io.concordcache.raft.marshal.Compression;
 import io.concordcache.raft.settings.Changed;
 import io.concordcache.raft.settings.ClusterSettings;
@@ -16,7 +17,6 @@ import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -25,6 +25,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -33,6 +34,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Members that compress what they send each other. */
 @Timeout(120)
+@Tag("slow")
 class LinkCompressionIT {
     @TempDir
     Path temporary;
@@ -95,8 +97,7 @@ class LinkCompressionIT {
                 .filter(each ->
                         Stream.of(missing).noneMatch(Path.of(each).getFileName().toString()::contains))
                 .collect(Collectors.joining(File.pathSeparator));
-        return new ProcessBuilder(new ArrayList<>(List.of(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+        return new ProcessBuilder(Jvm.command(
                         "-Xmx256m",
                         "-cp",
                         classPath,
@@ -104,7 +105,7 @@ class LinkCompressionIT {
                         members.stream().map(Member::toString).collect(Collectors.joining(",")),
                         id,
                         temporary.resolve(id).toString(),
-                        how.name())))
+                        how.name()))
                 .redirectError(temporary.resolve(id + ".log").toFile())
                 .start();
     }

@@ -2,14 +2,17 @@ package io.concordcache.raft.member;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.concordcache.raft.fuzz.SampleSize;
 import io.concordcache.raft.member.LivesSimulation.Broken;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
+@Tag("sampled")
 class LivesSimulationTest {
-    private static final long SEEDS = Long.getLong("concord.lives.seeds", 3_000);
+    private static final long SEEDS = SampleSize.of("concord.lives.seeds", 3_000);
     private static final long FIRST = Long.getLong("concord.lives.first", 0);
 
     @Test

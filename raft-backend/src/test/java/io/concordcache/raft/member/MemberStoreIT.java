@@ -94,6 +94,7 @@ class MemberStoreIT extends FilesFixture {
     }
 
     /** Writes at each depth from which the caller returns, first where there is next to no room left. */
+    @SuppressWarnings("InfiniteRecursion") // overflows the stack on purpose
     private static int writeDeep(MemberStore store, long cache) {
         int refused = 0;
         try {

@@ -96,7 +96,8 @@ class OlderClusterTest {
             RaftConfiguration configuration = ((RaftStorageImpl) storage).readRaftConfiguration();
             assertThat(configuration.getCurrentPeers())
                     .map(MemberNames::member)
-                    .containsExactlyInAnyOrderElementsOf(MEMBERS.stream().map(this::resumed).toList());
+                    .containsExactlyInAnyOrderElementsOf(
+                            MEMBERS.stream().map(this::resumed).toList());
             assertThat(configuration.getPreviousPeers()).isEmpty();
             assertThat(storage.getMetadataFile().getMetadata().getTerm()).isPositive();
         }
@@ -105,7 +106,8 @@ class OlderClusterTest {
     @ParameterizedTest
     @ValueSource(strings = {"m1", "m2", "m3"})
     void snapshotAndLogTailHoldAllEntries(String name) throws IOException {
-        SnapshotFile snapshot = requireNonNull(SnapshotFile.newest(SnapshotFile.list(group(name).resolve("sm"))));
+        SnapshotFile snapshot =
+                requireNonNull(SnapshotFile.newest(SnapshotFile.list(group(name).resolve("sm"))));
         CacheMachine machine = SnapshotCodec.read(snapshot.file(), CLUSTER);
         long cache = requireNonNull(machine.state().cache("c")).id();
         assertThat(machine.state().size(cache)).isEqualTo(10);
@@ -142,7 +144,8 @@ class OlderClusterTest {
             for (long index = snapshotIndex + 1; index <= last; index++) {
                 LogEntryProto entry = requireNonNull(log.get(index));
                 if (entry.hasStateMachineLogEntry()) {
-                    machine.apply(CommandCodec.decode(entry.getStateMachineLogEntry().getLogData().asReadOnlyByteBuffer()));
+                    machine.apply(CommandCodec.decode(
+                            entry.getStateMachineLogEntry().getLogData().asReadOnlyByteBuffer()));
                 }
             }
         }

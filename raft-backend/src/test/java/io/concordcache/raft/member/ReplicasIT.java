@@ -36,12 +36,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Members that come and go without a command. */
 @Timeout(240)
+@Tag("slow")
 class ReplicasIT {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
     private static final Duration AWAY = Duration.ofSeconds(3);
@@ -315,6 +317,7 @@ class ReplicasIT {
 
     /** Each shows a certificate that the others accept, and nobody had named the fourth. */
     @Test
+    @Tag("system")
     void newcomersOfAClusterWithTlsAreTakenIn(@TempDir Path files) throws Exception {
         Authority authority = new Authority("authority");
         UnaryOperator<MemberSettings> secured = on -> {

@@ -42,12 +42,14 @@ import java.util.concurrent.TimeUnit;
 import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Three members, each on a loopback address of its own, which its certificate names; clients, and who is neither. */
 @Timeout(120)
+@Tag("system")
 class TlsIT {
     private static final Authority AUTHORITY = new Authority("authority");
 

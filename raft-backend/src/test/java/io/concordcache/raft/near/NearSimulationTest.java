@@ -6,6 +6,7 @@ import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.Change;
 import io.concordcache.raft.core.Entry;
 import io.concordcache.raft.core.Expiry;
+import io.concordcache.raft.fuzz.SampleSize;
 import io.concordcache.raft.history.Checker;
 import io.concordcache.raft.history.Op;
 import io.concordcache.raft.history.Recorder;
@@ -17,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -24,11 +26,12 @@ import org.junit.jupiter.api.Test;
  * a seeded schedule, with the seed in the failure. No copy that is served was overwritten longer ago than the bound, or is
  * older than what the client has seen.
  */
+@Tag("sampled")
 class NearSimulationTest {
     private static final long BOUND = 1000;
     private static final int STEPS = 2000;
     private static final int HISTORIES = (int) (Long.getLong("history.seeds", 100_000) / 1000);
-    private static final int SEEDS = Integer.getInteger("concord.near.seeds", 3000);
+    private static final int SEEDS = (int) SampleSize.of("concord.near.seeds", 3000);
 
     /** An entry of the log: a key and what it then has, nothing for removed; no key for a clear. */
     private record Written(long index, int key, boolean removed, long at) {}

@@ -15,10 +15,12 @@ import org.apache.ratis.server.storage.RaftStorageMetadata;
 import org.apache.ratis.util.SizeInBytes;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Needs root, as it mounts a disk. */
+@Tag("system")
 class VoteFileIT {
     private static final RaftStorageMetadata FIRST = RaftStorageMetadata.valueOf(7, RaftPeerId.valueOf("m1"));
     private static final RaftStorageMetadata NEXT = RaftStorageMetadata.valueOf(8, RaftPeerId.valueOf("m2"));

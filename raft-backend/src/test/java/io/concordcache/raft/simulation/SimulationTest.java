@@ -15,10 +15,12 @@ import io.concordcache.raft.core.LogEntry;
 import io.concordcache.raft.core.Outcome;
 import io.concordcache.raft.core.Stamp;
 import io.concordcache.raft.core.StateView;
+import io.concordcache.raft.fuzz.SampleSize;
 import io.concordcache.raft.wire.CommandCodec;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.LongFunction;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -28,8 +30,9 @@ import org.junit.jupiter.api.io.TempDir;
  * <p>{@code -Dconcord.simulation.seeds=200000} runs more; {@code -Dconcord.simulation.first=4711} begins there, so that
  * one seed can be run again.
  */
+@Tag("sampled")
 class SimulationTest {
-    private static final long SEEDS = Long.getLong("concord.simulation.seeds", 2_000);
+    private static final long SEEDS = SampleSize.of("concord.simulation.seeds", 2_000);
     private static final long FIRST = Long.getLong("concord.simulation.first", 0);
     private static final int CANARY_SEEDS = 50;
 

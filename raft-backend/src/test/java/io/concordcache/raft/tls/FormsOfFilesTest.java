@@ -2,7 +2,6 @@ package io.concordcache.raft.tls;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.concordcache.raft.store.StartException;
 import java.io.ByteArrayInputStream;
@@ -31,6 +30,7 @@ import javax.crypto.SecretKeyFactory;
 import javax.crypto.spec.PBEKeySpec;
 import javax.crypto.spec.SecretKeySpec;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -298,22 +298,16 @@ class FormsOfFilesTest {
         }
     }
 
-    // What OpenSSL writes, where it is installed
+    // What OpenSSL writes
 
     private void openssl(String... arguments) throws Exception {
         List<String> command = new ArrayList<>(List.of("openssl"));
         command.addAll(Arrays.asList(arguments));
-        Process process;
-        try {
-            process = new ProcessBuilder(command)
-                    .directory(directory.toFile())
-                    .redirectErrorStream(true)
-                    .redirectOutput(file("openssl.out").toFile())
-                    .start();
-        } catch (IOException e) {
-            assumeTrue(false, "there is no openssl here");
-            return;
-        }
+        Process process = new ProcessBuilder(command)
+                .directory(directory.toFile())
+                .redirectErrorStream(true)
+                .redirectOutput(file("openssl.out").toFile())
+                .start();
         assertThat(process.waitFor(60, TimeUnit.SECONDS)).isTrue();
         assertThat(process.exitValue())
                 .as(String.join(" ", command) + ": " + Files.readString(file("openssl.out")))
@@ -321,6 +315,7 @@ class FormsOfFilesTest {
     }
 
     @Test
+    @Tag("system")
     void keysOfOpensslAreRead() throws Exception {
         TlsSettings ec = authority.write(directory, authority.issue("a", "a.example"));
         Path original = Files.copy(file("key.pem"), file("original.pem"));
@@ -344,6 +339,7 @@ class FormsOfFilesTest {
     }
 
     @Test
+    @Tag("system")
     void storesOfOpensslAreReadOrNamed() throws Exception {
         TlsSettings pem = authority.write(directory, authority.issue("a", "a.example"));
         openssl(

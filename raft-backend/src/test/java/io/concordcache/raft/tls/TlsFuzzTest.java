@@ -6,8 +6,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import net.jqwik.api.Example;
+import net.jqwik.api.Tag;
 
 /** Whatever stands in the files of certificates and keys is read or refused in one line. */
+@Tag("sampled")
 class TlsFuzzTest {
     private static final int SHARE = 40;
     /** To open a store takes long, so that passwords cannot be guessed. */

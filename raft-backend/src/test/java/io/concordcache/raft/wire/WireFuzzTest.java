@@ -18,11 +18,15 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
-import net.jqwik.api.Example;
+import net.jqwik.api.Property;
+import net.jqwik.api.Tag;
 
 /** Whatever comes from a network or a disk is decoded or refused, without harm. */
+@Tag("sampled")
 class WireFuzzTest {
     private static final int SAMPLES = 400;
+    /** Fixes the generated samples, so that the number of an input repeats a failure. */
+    private static final String SEED = "1";
 
     private static byte[] bytes(ByteBuffer buffer) {
         byte[] array = new byte[buffer.remaining()];
@@ -34,7 +38,7 @@ class WireFuzzTest {
         return Shapes.entries().sampleStream().limit(SAMPLES).toList();
     }
 
-    @Example
+    @Property(tries = 1, seed = SEED)
     void logEntries() throws Exception {
         List<byte[]> valid = entries().stream()
                 .map(CommandCodec::encode)
@@ -47,7 +51,7 @@ class WireFuzzTest {
                 .run();
     }
 
-    @Example
+    @Property(tries = 1, seed = SEED)
     void commandsInParts() throws Exception {
         List<byte[]> valid = Shapes.command()
                 .filter(command -> !(command instanceof Command.Part) && !(command instanceof Command.Register))
@@ -62,7 +66,7 @@ class WireFuzzTest {
                 .run();
     }
 
-    @Example
+    @Property(tries = 1, seed = SEED)
     void requests() throws Exception {
         List<byte[]> valid = Stream.concat(
                         RpcCodecTest.requests(), entries().stream().map(entry -> new Request.Append(entry.at(0), "m")))
@@ -80,7 +84,7 @@ class WireFuzzTest {
         return read.trace() == null ? request : RpcCodec.traced(request, read.trace());
     }
 
-    @Example
+    @Property(tries = 1, seed = SEED)
     void responses() throws Exception {
         List<byte[]> valid = RpcCodecTest.responses()
                 .map(response -> bytes(RpcCodec.encode(response)))
@@ -105,7 +109,7 @@ class WireFuzzTest {
         return outcome;
     }
 
-    @Example
+    @Property(tries = 1, seed = SEED)
     void outcomes() throws Exception {
         List<byte[]> valid = new ArrayList<>();
         for (Outcome.Status status : Outcome.Status.values()) {
@@ -139,7 +143,7 @@ class WireFuzzTest {
     }
 
     /** Behind a digest that is right; that a wrong one is noticed is tested elsewhere. */
-    @Example
+    @Property(tries = 1, seed = SEED)
     void snapshots() throws Exception {
         Path file = Files.createTempFile("concord-fuzz-", ".snapshot");
         try {

@@ -28,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
  * address, and all but one an empty disk.
  */
 @Timeout(300)
+@Tag("system")
 class KubernetesIT {
     /** Three pods, the three that replace them, and a client. */
     private static final int HOSTS = 7;
@@ -66,7 +67,6 @@ class KubernetesIT {
     }
 
     @Test
-    @Tag("long")
     void serversWithoutVolumesLoseNothing() throws Exception {
         StatefulSet servers = Recipes.only(StatefulSet.class, "servers-memory.yaml");
         try (Platform platform = new Platform(directory, HOSTS)) {
@@ -128,7 +128,6 @@ class KubernetesIT {
     }
 
     @Test
-    @Tag("long")
     void membersInAnApplicationLoseNothing() throws Exception {
         StatefulSet application = Recipes.only(StatefulSet.class, "embedded.yaml");
         PodSpec client = client();
@@ -143,7 +142,6 @@ class KubernetesIT {
 
     /** From three instances to five, all replaced by others, and down to one. */
     @Test
-    @Tag("long")
     void instancesOfADeploymentComeAndGoAndLoseNothing() throws Exception {
         Deployment application = Recipes.only(Deployment.class, "deployment.yaml");
         String service =

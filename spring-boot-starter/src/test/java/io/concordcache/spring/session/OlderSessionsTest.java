@@ -36,7 +36,8 @@ class OlderSessionsTest {
 
     @BeforeEach
     void restore() throws URISyntaxException {
-        Path backup = Path.of(requireNonNull(getClass().getResource("/older/sessions-09af6111.backup")).toURI());
+        Path backup = Path.of(requireNonNull(getClass().getResource("/older/sessions-09af6111.backup"))
+                .toURI());
         clock.set(Backup.check(backup).takenAtMillis());
         assertThat(Backup.restore(store, backup, restored -> {}).expired()).isZero();
     }

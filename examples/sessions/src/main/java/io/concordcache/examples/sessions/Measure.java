@@ -5,13 +5,14 @@ import org.springframework.session.MapSessionRepository;
 import org.springframework.session.Session;
 import org.springframework.session.SessionRepository;
 import org.springframework.web.bind.annotation.GetMapping;
+import org.springframework.web.bind.annotation.RequestParam;
 import org.springframework.web.bind.annotation.RestController;
 
 /** Times the repository of an instance, beside Spring Session's own that keeps sessions in a map. */
 @RestController
 class Measure {
+    static final int SAVES = 20_000;
     private static final int READS = 100_000;
-    private static final int SAVES = 20_000;
 
     private final SessionRepository<?> repository;
 
@@ -20,13 +21,13 @@ class Measure {
     }
 
     @GetMapping("/measure")
-    String measure() {
+    String measure(@RequestParam(name = "saves", defaultValue = "" + SAVES) int saves) {
         MapSessionRepository map = new MapSessionRepository(new ConcurrentHashMap<>());
         return String.join(
                 "\n",
                 reads(map).line("read a session: in a map, for one instance"),
                 reads(repository).line("read a session: Concord"),
-                saves(repository).line("save a changed session: Concord, three instances"));
+                saves(repository, saves).line("save a changed session: Concord, three instances"));
     }
 
     private static <S extends Session> S saved(SessionRepository<S> repository) {
@@ -49,9 +50,9 @@ class Measure {
         return reads;
     }
 
-    private static <S extends Session> Timings saves(SessionRepository<S> repository) {
+    private static <S extends Session> Timings saves(SessionRepository<S> repository, int count) {
         S session = saved(repository);
-        Timings saves = Timings.of(SAVES, i -> {
+        Timings saves = Timings.of(count, i -> {
             session.setAttribute("cart", "tea, coffee, " + i);
             repository.save(session);
         });

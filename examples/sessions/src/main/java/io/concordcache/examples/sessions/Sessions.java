@@ -37,11 +37,11 @@ public final class Sessions {
 
     /** Shows it. */
     public static void main(String[] args) throws Exception {
-        var unused = show(System.out);
+        var unused = show(System.out, Measure.SAVES);
         System.exit(0); // threads of clients may still be there
     }
 
-    static Result show(PrintStream out) throws Exception {
+    static Result show(PrintStream out, int timedSaves) throws Exception {
         Path parent = Files.createTempDirectory("concord-sessions-");
         List<Instance> instances = new ArrayList<>();
         try {
@@ -52,7 +52,9 @@ public final class Sessions {
                 instances.add(new Instance(members, "127.0.0.1:" + port, parent.resolve("m" + port)));
             }
             instances.forEach(Instance::await);
-            return replaceAll(instances, out);
+            Result result = replaceAll(instances, out);
+            out.println(instances.get(0).ask("/measure?saves=" + timedSaves));
+            return result;
         } finally {
             for (Instance each : instances) {
                 each.kill();
@@ -91,7 +93,6 @@ public final class Sessions {
         out.println(Timings.head());
         out.println(Timings.of(nanos.stream().mapToLong(Long::longValue).toArray(), took)
                 .line("a request over HTTP, while instances are replaced"));
-        out.println(instances.get(0).ask("/measure"));
         return result;
     }
 

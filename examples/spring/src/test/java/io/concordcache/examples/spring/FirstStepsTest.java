@@ -16,11 +16,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The manual's way to three servers and an application on them, word by word in a shell, on ports that are free. */
+@Tag("system")
 class FirstStepsTest {
     private static final Path ROOT = Path.of("").toAbsolutePath().getParent().getParent();
     private static final Pattern SECTION = Pattern.compile("\n## Three servers.*?(?=\n## |\\z)", Pattern.DOTALL);

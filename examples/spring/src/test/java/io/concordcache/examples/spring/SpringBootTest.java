@@ -17,6 +17,7 @@ import java.util.concurrent.TimeUnit;
 import javax.cache.CacheManager;
 import org.hibernate.SessionFactory;
 import org.hibernate.stat.Statistics;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -107,6 +108,7 @@ class SpringBootTest {
     }
 
     @Test
+    @Tag("slow")
     void theExampleShowsBoth(@TempDir Path directory) throws Exception {
         Process example = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),

@@ -24,11 +24,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.h2.tools.Server;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The example as three executable jars on one database: each is a member, and no other server is needed. */
+@Tag("slow")
 class ThreeInstancesTest {
     private static final Pattern SERVING = Pattern.compile("serving (http://127.0.0.1:\\d+)/.*");
     private static final Pattern HITS =
@@ -45,8 +47,13 @@ class ThreeInstancesTest {
                     jar.toString(),
                     "--serve"));
             command.addAll(Arrays.asList(properties));
-            Process process =
-                    new ProcessBuilder(command).redirectError(errors.toFile()).start();
+            ProcessBuilder builder = new ProcessBuilder(command).redirectError(errors.toFile());
+            // As arguments: the launcher reports the variable on standard error, which must stay empty.
+            String tuning = builder.environment().remove("JDK_JAVA_OPTIONS");
+            if (tuning != null && !tuning.isBlank()) {
+                builder.command().addAll(1, List.of(tuning.split(" ")));
+            }
+            Process process = builder.start();
             CompletableFuture<String> address = new CompletableFuture<>();
             Thread reader = new Thread(() -> read(process, address));
             reader.setDaemon(true);

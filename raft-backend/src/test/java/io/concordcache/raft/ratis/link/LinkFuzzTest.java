@@ -8,8 +8,10 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import net.jqwik.api.Example;
+import net.jqwik.api.Tag;
 
 /** Bodies of frames as another side compressed them. */
+@Tag("sampled")
 class LinkFuzzTest {
     private static byte[] compressed(Compression how, int length) {
         byte[] plain = new byte[length];

@@ -27,6 +27,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -277,6 +278,7 @@ class LinkTest {
     }
 
     @Test
+    @Tag("slow")
     void whoDoesNotReadHoldsNobodyForLong() throws Exception {
         Seen here = new Seen();
         Link from = Link.connect(address(), "from", timer, LinkCompression.OFF, null, here);
@@ -320,6 +322,7 @@ class LinkTest {
     }
 
     @Test
+    @Tag("slow")
     void halfAFrameEndsTheLinkAndAWholeOneDoesNot() throws Exception {
         Seen there = new Seen();
         try (Socket from = new Socket(listener.getInetAddress(), listener.getLocalPort())) {

@@ -3,6 +3,7 @@ package io.concordcache.raft.ratis.log;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.concordcache.raft.fuzz.SampleSize;
 import io.concordcache.raft.settings.Durability;
 import java.io.Closeable;
 import java.io.IOException;
@@ -37,6 +38,7 @@ import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.util.SizeInBytes;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -143,8 +145,9 @@ class MemberLogTest {
     /** A follower's life: entries come, some again, some in place of others; the log is dropped, and the member starts again. */
     @ParameterizedTest
     @EnumSource(Durability.class)
+    @Tag("sampled")
     void hasWhatAListHas(Durability durability) throws Exception {
-        for (int seed = 0; seed < 12; seed++) {
+        for (int seed = 0; seed < SampleSize.of("log.seeds", 12); seed++) {
             Random random = new Random(seed);
             List<LogEntryProto> model = new ArrayList<>();
             MemberLog log = open(durability, -1);

@@ -1,0 +1,64 @@
+name: build
+
+on:
+  push:
+    branches: [main]
+  pull_request:
+
+permissions:
+  contents: read
+
+defaults:
+  run:
+    shell: bash
+
+jobs:
+  gate:
+    runs-on: ubuntu-latest
+    timeout-minutes: 90
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          fetch-depth: 0 # the API check builds the previous release
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 17
+      - run: sudo env "PATH=$PATH" "JAVA_HOME=$JAVA_HOME" .ci/run
+
+  newest-jdk:
+    runs-on: ubuntu-latest
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v5
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 25
+          cache: maven
+      - run: mvn -B -ntp verify -Pcoverage
+      - uses: actions/upload-artifact@v5
+        with:
+          name: coverage
+          path: tests/coverage/target/site/jacoco-aggregate
+
+  smoke:
+    strategy:
+      fail-fast: false
+      matrix:
+        include:
+          - os: macos-latest
+            launcher: concord
+          - os: windows-latest
+            launcher: concord.cmd
+    runs-on: ${{ matrix.os }}
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v5
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 17
+      - run: mvn -B -ntp install -Dmaven.test.skip=true
+      - run: mvn -B -ntp -f examples/hello compile exec:java
+      - run: server/target/concord/bin/${{ matrix.launcher }} --version

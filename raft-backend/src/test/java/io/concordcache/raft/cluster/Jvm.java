@@ -1,0 +1,27 @@
+package io.concordcache.raft.cluster;
+
+import java.lang.management.ManagementFactory;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Command lines for child JVMs, which inherit the JIT and GC options of the test JVM ({@code test.jvm.tuning} in the POM). */
+public final class Jvm {
+    private Jvm() {}
+
+    /** The inherited options. */
+    public static List<String> tuning() {
+        return ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
+                .filter(option -> option.startsWith("-XX:TieredStopAtLevel") || option.equals("-XX:+UseSerialGC"))
+                .toList();
+    }
+
+    /** A mutable list of the launcher, the inherited options and these arguments. */
+    public static List<String> command(String... arguments) {
+        List<String> command = new ArrayList<>();
+        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+        command.addAll(tuning());
+        command.addAll(List.of(arguments));
+        return command;
+    }
+}

@@ -1,0 +1,16 @@
+package io.concordcache.raft.fuzz;
+
+/**
+ * How many seeds or inputs a randomized test tries. The default tier tries the first twentieth, {@code -Pfull} all of them. A test
+ * that uses this has the tag {@code sampled}, by which the gate runs it again at its full size.
+ */
+public final class SampleSize {
+    private static final long DIVISOR = Long.getLong("test.sample.divisor", 1);
+
+    private SampleSize() {}
+
+    /** The value of the system property if it is set, else this tier's share of {@code full}. */
+    public static long of(String property, long full) {
+        return Long.getLong(property, Math.max(1, full / DIVISOR));
+    }
+}
