@@ -5,10 +5,12 @@ import java.net.URI;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.FileSystem;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,6 +31,8 @@ record ConcordUri(Kind kind, String location, List<RawValue> query) {
     private static final String JAR = "jar:";
     private static final String CLASSPATH = "classpath:";
     private static final String SERVERS = "//";
+    private static final Pattern DRIVE = Pattern.compile("/[A-Za-z]:");
+    private static final Pattern DRIVE_AS_HOST = Pattern.compile("//[A-Za-z]:/");
     private static final int HEX = 16;
 
     enum Kind {
@@ -75,11 +79,21 @@ record ConcordUri(Kind kind, String location, List<RawValue> query) {
                 "the cache manager's URI " + show(uri) + " has an unknown form; write " + FORMS);
     }
 
+    /**
+     * The location of a {@link Kind#FILE} in the syntax of a file system. URIs put a slash before a drive letter (RFC 8089, E.2),
+     * which Windows rejects in a path. {@code Path.of(URI)} knows that, but takes no relative paths.
+     */
+    String pathIn(FileSystem fileSystem) {
+        boolean hasDrives = fileSystem.getSeparator().equals("\\");
+        return hasDrives && DRIVE.matcher(location).lookingAt() ? location.substring(1) : location;
+    }
+
     private static String file(URI uri, String encoded) {
         String path = encoded;
         if (encoded.startsWith("//")) {
-            // An empty authority, as in file:///etc/concord.yaml.
-            path = encoded.substring(2);
+            // An empty authority, as in file:///etc/concord.yaml, or a drive in its place, as in
+            // file://C:/concord.yaml.
+            path = encoded.substring(DRIVE_AS_HOST.matcher(encoded).lookingAt() ? 1 : 2);
             if (!path.startsWith("/")) {
                 throw new ConfigurationException("the cache manager's URI " + show(uri)
                         + " names a file on another host; write concord:file:PATH with the path of a local file");

@@ -7,6 +7,8 @@ import java.net.URL;
 import java.net.URLConnection;
 import java.nio.charset.CharacterCodingException;
 import java.nio.file.AccessDeniedException;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.NoSuchFileException;
@@ -67,9 +69,14 @@ final class ConfigFile {
      * @param path relative to the working directory of the JVM, or absolute
      */
     static List<RawValue> read(String path) {
+        return read(path, FileSystems.getDefault());
+    }
+
+    /** Reads a file of the given file system. */
+    static List<RawValue> read(String path, FileSystem fileSystem) {
         Path file;
         try {
-            file = Path.of(path);
+            file = fileSystem.getPath(path);
         } catch (InvalidPathException e) {
             throw new ConfigurationException("the configuration file " + Text.quote(path) + " is no legal path", e);
         }

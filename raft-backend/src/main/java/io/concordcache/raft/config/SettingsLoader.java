@@ -1,6 +1,8 @@
 package io.concordcache.raft.config;
 
 import java.net.URI;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -47,6 +49,7 @@ public final class SettingsLoader {
 
     private final Map<String, String> environment;
     private final Map<String, String> systemProperties;
+    private final FileSystem fileSystem;
 
     /**
      * Reads the two given maps in place of the process's own.
@@ -55,6 +58,12 @@ public final class SettingsLoader {
      * @param systemProperties names that do not begin with {@code concord.} are ignored
      */
     public SettingsLoader(Map<String, String> environment, Map<String, String> systemProperties) {
+        this(environment, systemProperties, FileSystems.getDefault());
+    }
+
+    /** Reads the configuration file from the given file system. */
+    SettingsLoader(Map<String, String> environment, Map<String, String> systemProperties, FileSystem fileSystem) {
+        this.fileSystem = fileSystem;
         this.environment = Map.copyOf(environment);
         this.systemProperties = Map.copyOf(systemProperties);
     }
@@ -86,7 +95,7 @@ public final class SettingsLoader {
         List<RawValue> all = new ArrayList<>();
         switch (target.kind()) {
             case LOCAL -> {}
-            case FILE -> all.addAll(ConfigFile.read(target.location()));
+            case FILE -> all.addAll(ConfigFile.read(target.pathIn(fileSystem), fileSystem));
             case JAR -> all.addAll(ConfigFile.readJar(target.location()));
             case CLASSPATH -> all.addAll(ConfigFile.read(target.location(), loader));
             case SERVERS -> all.add(new RawValue(SettingTable.SERVERS.key(), target.location(), Origin.QUERY));
@@ -129,7 +138,7 @@ public final class SettingsLoader {
                 .retainAll(some.stream()
                         .map(each -> SettingTable.PROPERTY_PREFIX + each.key())
                         .toList());
-        return new SettingsLoader(variables, names);
+        return new SettingsLoader(variables, names, fileSystem);
     }
 
     /** The error for a key that is in no source's vocabulary. */

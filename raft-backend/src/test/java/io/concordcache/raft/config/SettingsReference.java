@@ -34,7 +34,7 @@ final class SettingsReference {
             | `concord:local` | a node alone, the default |
             | `concord:file:/etc/concord.yaml` | settings from a file; a relative path starts at the working \
             directory of the JVM |
-            | `file:/etc/concord.yaml`, `jar:file:/app.jar!/concord.yaml` | the same, as frameworks write it |
+            | `file:/etc/concord.yaml`, `file:/C:/app/concord.yaml`, `jar:file:/app.jar!/concord.yaml` | the same, as frameworks write it |
             | `concord:classpath:concord.yaml` | settings from a resource, found by the cache manager's class loader |
             | `concord://a:7800,b:7800` | a client of these servers |
 
