@@ -48,6 +48,8 @@ final class Forcing {
     private final ScheduledThreadPoolExecutor thread;
     private final AtomicBoolean due = new AtomicBoolean();
     private final Queue<LogFile> ended = new ConcurrentLinkedQueue<>();
+    /** A failed fsync may have dropped its pages, so no later one proves that the log is durable. */
+    private volatile @Nullable IOException failure;
 
     /** @param isAwaited whether somebody waits for the disk */
     Forcing(Target target, boolean isAwaited) {
@@ -76,7 +78,12 @@ final class Forcing {
     /** Nothing more is written to this file, which may be moved then. */
     void ended(LogFile file) throws IOException {
         if (!movesOpenFiles) {
-            file.forceAndClose();
+            try {
+                file.forceAndCloseUninterruptibly();
+            } catch (IOException e) {
+                failure = e;
+                throw e;
+            }
             return;
         }
         ended.add(file);
@@ -93,10 +100,16 @@ final class Forcing {
             if (file != null) {
                 file.force();
             }
+            IOException earlier = failure;
+            if (isAwaited && earlier != null) {
+                throw earlier;
+            }
             target.done();
         } catch (IOException | RuntimeException e) {
             if (isAwaited) {
-                target.failed(e instanceof IOException io ? io : new IOException(e));
+                IOException cause = e instanceof IOException io ? io : new IOException(e);
+                failure = cause;
+                target.failed(cause);
             } else if (FAILED.isDue()) {
                 LOG.warn(
                         "the log was not forced to the disk, so its end may be lost with the power{}",

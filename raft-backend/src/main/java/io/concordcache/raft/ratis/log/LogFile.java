@@ -72,8 +72,16 @@ final class LogFile implements Closeable {
         }
     }
 
-    /** Fsyncs and closes the file, on any thread. Waits for a {@link #force} in progress. */
+    /** As {@link #force}, and closes the file. */
     synchronized void forceAndClose() throws IOException {
+        try (file) {
+            force();
+            forcedAndClosed = true;
+        }
+    }
+
+    /** As {@link #forceAndClose}, on any thread; its errors lack the reason. Waits for a {@link #force} in progress. */
+    synchronized void forceAndCloseUninterruptibly() throws IOException {
         try (file) {
             file.getFD().sync();
             forcedAndClosed = true;

@@ -2,11 +2,14 @@ package io.concordcache.raft.ratis.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
+import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -20,11 +23,11 @@ class ForcingTest {
     @TempDir
     Path directory;
 
-    /** Holds the fsync thread after it has chosen its file, ends that file, and returns the outcome of the fsync. */
-    private static CompletableFuture<Void> rollOverDuringFsync(LogFile file, boolean movesOpenFiles) {
+    /** Holds the fsync thread after it has chosen its file, ends that file, and returns the outcomes of this and later fsyncs. */
+    private static List<String> rollOverDuringFsync(LogFile file, boolean movesOpenFiles) {
         CompletableFuture<Void> begun = new CompletableFuture<>();
         CompletableFuture<Void> rolledOver = new CompletableFuture<>();
-        CompletableFuture<Void> outcome = new CompletableFuture<>();
+        List<String> outcomes = new CopyOnWriteArrayList<>();
         Forcing.Target target = new Forcing.Target() {
             @Override
             public LogFile begins() {
@@ -35,12 +38,12 @@ class ForcingTest {
 
             @Override
             public void done() {
-                outcome.complete(null);
+                outcomes.add("durable");
             }
 
             @Override
             public void failed(IOException cause) {
-                outcome.completeExceptionally(cause);
+                outcomes.add("failed");
             }
         };
         Forcing forcing = new Forcing(target, true, movesOpenFiles);
@@ -56,25 +59,25 @@ class ForcingTest {
             rolledOver.complete(null);
             forcing.close();
         }
-        return outcome;
+        await().atMost(TIMEOUT).until(forcing::hasEnded);
+        return outcomes;
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void aRolloverClosesTheFileWithoutFailingTheFsync(boolean movesOpenFiles) throws IOException {
         LogFile file = LogFile.create(directory.resolve("log"), true);
-        assertThat(rollOverDuringFsync(file, movesOpenFiles)).succeedsWithin(TIMEOUT);
+        assertThat(rollOverDuringFsync(file, movesOpenFiles)).containsOnly("durable");
         assertThatIOException().isThrownBy(() -> file.append(new byte[1], 0, 1));
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void aFileThatCannotBeSyncedIsNotReportedDurable(boolean movesOpenFiles) throws IOException {
+    void aFileThatCannotBeSyncedIsNeverReportedDurable(boolean movesOpenFiles) throws IOException {
         LogFile file = LogFile.create(directory.resolve("log"), true);
         file.close();
         assertThat(rollOverDuringFsync(file, movesOpenFiles))
-                .failsWithin(TIMEOUT)
-                .withThrowableThat()
-                .withCauseInstanceOf(IOException.class);
+                .hasSizeGreaterThan(1)
+                .containsOnly("failed");
     }
 }
