@@ -408,13 +408,17 @@ final class Injector {
         Disks.delete(nodes.data(id));
         nodes.renew(id);
         long began = System.nanoTime();
+        join(id, other);
+        return new Injected(id, began, "is " + nodes.member(id).id() + " now");
+    }
+
+    /** Starts a member with {@code join}, and adds it through another one. */
+    void join(String id, String through) {
         String said = said(nodes.start(id, "join"));
         if (!said.equals("up")) {
             throw new WrongException(id + " cannot join: " + said);
         }
-        String now = nodes.member(id).id();
-        admin(other, "add " + nodes.member(id), now, true);
-        return new Injected(id, began, "is " + now + " now");
+        admin(through, "add " + nodes.member(id), nodes.member(id).id(), true);
     }
 
     // Disks

@@ -162,10 +162,22 @@ final class Together {
                         .filter(Objects::nonNull)
                         .findFirst()
                         .orElse(null));
+        // A replacement with a new name is not in the survivors' configured list, so it is told to join again.
+        List<String> unlisted = new ArrayList<>();
         for (int i = 0; i < lost.size(); i++) {
-            Injector.awaitUp(lost.get(i), starts.get(i));
+            String id = lost.get(i);
+            boolean isRenamed = !nodes.member(id).id().equals(id);
+            if (isRenamed && Injector.said(starts.get(i)).contains("start it with join")) {
+                unlisted.add(id);
+            } else {
+                Injector.awaitUp(id, starts.get(i));
+            }
         }
-        return new Injected(String.join(" ", lost), began, "");
+        for (String id : unlisted) {
+            lose(id);
+            injector.join(id, with.get(0));
+        }
+        return new Injected(String.join(" ", lost), began, unlisted.isEmpty() ? "" : "added again: " + unlisted);
     }
 
     private void lose(String id) {
