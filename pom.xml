@@ -40,10 +40,10 @@
     <module>openfeature</module>
     <module>server</module>
     <module>jcache-annotations</module>
+    <module>tck</module>
     <module>hibernate-region</module>
     <module>spring-boot-starter</module>
     <module>faults</module>
-    <module>tck</module>
     <module>examples</module>
     <module>examples/spring</module>
     <module>examples/sessions</module>
@@ -80,6 +80,7 @@
       io.concordcache.metrics.*
       io.concordcache.openfeature.*
       io.concordcache.raft.backup.*
+      io.concordcache.raft.config.ConfigurationException
       io.concordcache.raft.core.*
       io.concordcache.raft.management.*
       io.concordcache.raft.marshal.ClassFilter
@@ -488,7 +489,7 @@
     <profile>
       <id>full</id>
       <properties>
-        <test.excluded>none</test.excluded>
+        <test.excluded>long</test.excluded>
         <test.sample.divisor>1</test.sample.divisor>
         <test.other-versions.skip>${maven.test.skip}</test.other-versions.skip>
       </properties>

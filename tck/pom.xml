@@ -85,12 +85,13 @@
   </dependencies>
 
   <profiles>
-    <!-- The TCK has no tags, so a run that selects tests by tag would fail here for finding none. -->
+    <!-- The TCK has no tags, so the run of only what -Pfull adds would fail here for finding no test. -->
     <profile>
       <id>selected-by-tag</id>
       <activation>
         <property>
           <name>groups</name>
+          <value>slow,system,sampled</value>
         </property>
       </activation>
       <properties>

@@ -36,7 +36,7 @@ jobs:
           distribution: temurin
           java-version: 25
           cache: maven
-      - run: mvn -B -ntp verify -Pcoverage
+      - run: mvn -B -ntp verify -Pcoverage -Dtest.jvm.tuning= # with the default JIT compilers and GC
       - uses: actions/upload-artifact@v5
         with:
           name: coverage

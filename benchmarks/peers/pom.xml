@@ -26,6 +26,7 @@
   </modules>
 
   <properties>
+    <maven.deploy.skip>true</maven.deploy.skip>
     <!-- the versions that a peer brings are its own affair -->
     <enforcer.skip>true</enforcer.skip>
   </properties>

@@ -17,6 +17,7 @@
   <description>A web application for WildFly and Open Liberty</description>
 
   <properties>
+    <maven.deploy.skip>true</maven.deploy.skip>
     <wildfly.home>${project.build.directory}/wildfly-${wildfly.version}</wildfly.home>
     <liberty.home>${project.build.directory}/wlp</liberty.home>
     <liberty.libraries>${project.build.directory}/libraries</liberty.libraries>

@@ -15,6 +15,10 @@
   <name>Concord examples in Quarkus</name>
   <description>An application with Quarkus</description>
 
+  <properties>
+    <maven.deploy.skip>true</maven.deploy.skip>
+  </properties>
+
   <dependencyManagement>
     <dependencies>
       <dependency>

@@ -41,6 +41,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -201,6 +202,7 @@ class GuardIT {
     }
 
     @Test
+    @Tag("slow")
     void aNewFileCountsAndABrokenOneDoesNot() throws Exception {
         Path file = directory.resolve("changing");
         Files.writeString(file, Port.grant("reader", "read orders"));

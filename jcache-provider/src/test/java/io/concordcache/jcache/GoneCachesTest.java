@@ -13,6 +13,7 @@ import javax.cache.Cache;
 import javax.cache.CacheManager;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What a client has of caches that others end, or that end with a server that keeps nothing. */
@@ -106,6 +107,7 @@ class GoneCachesTest {
     }
 
     @Test
+    @Tag("slow")
     void sessionsOfClientsOutliveAServerThatKeepsNothing() {
         CacheManager client = client("?caches.default.read-level=session");
         Cache<String, Integer> cache = create(client, "session");

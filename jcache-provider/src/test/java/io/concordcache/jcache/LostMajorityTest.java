@@ -17,9 +17,11 @@ import javax.cache.Cache;
 import javax.cache.CacheManager;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** An application that runs on while most members of its cluster lose what they have. */
+@Tag("slow")
 class LostMajorityTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 

@@ -31,11 +31,13 @@ import javax.cache.configuration.MutableCacheEntryListenerConfiguration;
 import javax.cache.configuration.MutableConfiguration;
 import javax.cache.event.CacheEntryUpdatedListener;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Buckets of Bucket4j that three members share, as its manual sets them up: no token is given away twice. */
 @Timeout(120)
+@Tag("slow")
 class RateLimitsTest {
     private static final int MEMBERS = 3;
     private static final int THREADS = 3;

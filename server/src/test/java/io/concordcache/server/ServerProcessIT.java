@@ -223,10 +223,13 @@ class ServerProcessIT {
         for (int i = 0; i < 2; i++) { // the second makes it, if no other test has
             assertThat(run("--version").err()).isEmpty();
         }
-        await().atMost(PATIENCE).until(() -> {
-            run("--version");
-            return hasArchive(folder);
-        });
+        // The archive is built at the lowest priority, so frequent polls would starve it.
+        await().atMost(Duration.ofSeconds(150))
+                .pollInterval(Duration.ofSeconds(3))
+                .until(() -> {
+                    run("--version");
+                    return hasArchive(folder);
+                });
         startServer("a", "a=127.0.0.1:" + freePorts(1).get(0));
         Process server = servers.get("a");
         assertThat(server.inputReader().readLine()).startsWith("serving");

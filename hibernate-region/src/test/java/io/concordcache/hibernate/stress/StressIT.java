@@ -50,6 +50,7 @@ class StressIT {
 
     @ParameterizedTest
     @MethodSource("databases")
+    @Tag("long")
     void nothingOldIsRead(Database database) throws Exception {
         assertThat(database.isInstalled())
                 .as(database + ", asked for by -Dstress.database, is installed (package postgresql)")

@@ -15,6 +15,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -170,6 +171,7 @@ class FaultsIT extends FaultsFixture {
     // Processes
 
     @Test
+    @Tag("long")
     void nothingAcknowledgedIsLostWhenLeadersAreKilled() throws Exception {
         int kills = Integer.getInteger("concord.faults.kills", 2);
         List<Long> gaps = new ArrayList<>();
@@ -189,6 +191,7 @@ class FaultsIT extends FaultsFixture {
     }
 
     @Test
+    @Tag("long")
     void aRollingRestartLosesNothing() throws Exception {
         List<Long> gaps = new ArrayList<>();
         for (String id : ids) {
@@ -208,6 +211,7 @@ class FaultsIT extends FaultsFixture {
     }
 
     @Test
+    @Tag("long")
     void aLeaderThatSleptRejoinsAndServesNothingStale() throws Exception {
         int seconds = Integer.getInteger("concord.faults.pause", 4);
         String sleeper = cluster.leader();
@@ -318,6 +322,7 @@ class FaultsIT extends FaultsFixture {
     // Members
 
     @Test
+    @Tag("long")
     void aMemberWithoutItsDirectoryComesBackUnderLoad() throws Exception {
         String lost = cluster.others(cluster.leader()).get(0);
         String stays = cluster.others(lost).get(0);
@@ -332,6 +337,7 @@ class FaultsIT extends FaultsFixture {
     }
 
     @Test
+    @Tag("long")
     void aMemberThatLagsGetsASnapshot() throws Exception {
         String lags = cluster.others(cluster.leader()).get(0);
         String goesOn = cluster.others(lags).get(0);
@@ -343,6 +349,7 @@ class FaultsIT extends FaultsFixture {
     }
 
     @Test
+    @Tag("long")
     void aMemberWhoseDiskIsFullComesBackWhenThereIsSpace() throws Exception {
         String full = cluster.leader();
         String other = cluster.others(full).get(0);

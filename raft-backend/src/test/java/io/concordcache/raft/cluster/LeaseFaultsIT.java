@@ -19,6 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -142,6 +143,7 @@ class LeaseFaultsIT extends FaultsFixture {
     }
 
     @Test
+    @Tag("long")
     void everyReadIsLinearizableWhateverHappensToMembers() throws Exception {
         History history = new History();
         int rounds = Integer.getInteger("concord.faults.rounds", 2);

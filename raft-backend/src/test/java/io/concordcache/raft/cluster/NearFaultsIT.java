@@ -11,6 +11,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.IntSupplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -123,6 +124,7 @@ class NearFaultsIT extends FaultsFixture {
 
     /** The feed lives, but whoever sends it does not hear of the writes. */
     @Test
+    @Tag("long")
     void aClientOfAMemberThatIsCutOffServesNoCopyBeyondItsBound() throws Exception {
         String cutOff = cluster.others(cluster.leader()).get(0);
         String writes = cluster.others(cutOff).get(0);

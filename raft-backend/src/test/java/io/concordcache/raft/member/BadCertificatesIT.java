@@ -40,11 +40,13 @@ import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509TrustManager;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Certificates that are wrong, missing, broken or replaced: whoever has them is refused, and the member goes on. */
 @Timeout(120)
+@Tag("slow")
 class BadCertificatesIT extends BadInputFixture {
     /** Certificates that a member would refuse to use itself; trusts everybody. */
     private static SSLContext context(Authority.Issued issued) throws Exception {

@@ -35,6 +35,7 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -43,6 +44,7 @@ import org.junit.jupiter.api.Timeout;
  * members serve, with what they had.
  */
 @Timeout(120)
+@Tag("slow")
 class BadInputIT extends BadInputFixture {
     private static Request.Append append(long sequence, ClientId client, Command... commands) {
         return new Request.Append(new LogEntry(0, client, sequence, 0, List.of(commands)), "");

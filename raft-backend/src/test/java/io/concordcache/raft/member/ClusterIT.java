@@ -192,6 +192,7 @@ class ClusterIT {
     }
 
     @Test
+    @Tag("slow")
     void aClientThatComesToAMemberThatIsBehindHearsNothingAgain() throws Exception {
         try (LocalCluster cluster = LocalCluster.start(3)) {
             Member behind = cluster.members().get(0);

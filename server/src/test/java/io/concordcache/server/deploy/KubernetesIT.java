@@ -67,6 +67,7 @@ class KubernetesIT {
     }
 
     @Test
+    @Tag("long")
     void serversWithoutVolumesLoseNothing() throws Exception {
         StatefulSet servers = Recipes.only(StatefulSet.class, "servers-memory.yaml");
         try (Platform platform = new Platform(directory, HOSTS)) {
@@ -128,6 +129,7 @@ class KubernetesIT {
     }
 
     @Test
+    @Tag("long")
     void membersInAnApplicationLoseNothing() throws Exception {
         StatefulSet application = Recipes.only(StatefulSet.class, "embedded.yaml");
         PodSpec client = client();
@@ -142,6 +144,7 @@ class KubernetesIT {
 
     /** From three instances to five, all replaced by others, and down to one. */
     @Test
+    @Tag("long")
     void instancesOfADeploymentComeAndGoAndLoseNothing() throws Exception {
         Deployment application = Recipes.only(Deployment.class, "deployment.yaml");
         String service =

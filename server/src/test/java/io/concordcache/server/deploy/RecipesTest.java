@@ -2,7 +2,6 @@ package io.concordcache.server.deploy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.concordcache.raft.config.ServerSettings;
 import io.concordcache.raft.config.SettingsLoader;
@@ -188,7 +187,6 @@ class RecipesTest {
     @Test
     @Tag("system")
     void systemdUnderstandsTheUnit(@TempDir Path directory) throws Exception {
-        assumeTrue(Files.isExecutable(Path.of("/usr/bin/systemd-analyze")), "Debian has it in the package systemd");
         String unit = Files.readString(Recipes.DEPLOY.resolve("concord.service"));
         assertThat(verify(directory, unit)).isEmpty();
         assertThat(verify(directory, unit.replace("StateDirectory", "StateDirektory")))

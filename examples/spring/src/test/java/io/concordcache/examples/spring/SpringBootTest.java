@@ -23,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.springframework.context.ConfigurableApplicationContext;
 
 /** Spring Boot with exactly the properties that the manual shows. */
+@Tag("slow")
 class SpringBootTest {
     /** What two applications in one JVM have in common: without a directory each has a store of its own. */
     private static Map<String, String> shared(Path directory) {
@@ -108,7 +109,6 @@ class SpringBootTest {
     }
 
     @Test
-    @Tag("slow")
     void theExampleShowsBoth(@TempDir Path directory) throws Exception {
         Process example = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
