@@ -125,7 +125,8 @@ public final class Authority {
                 sequence(time(start), time(end)),
                 name(subject),
                 publicKey,
-                tagged(0xa3, extensions));
+                // RFC 5280 forbids an empty list of alternative names, and JDK 25 rejects it
+                authority || hosts.length > 0 ? tagged(0xa3, extensions) : new byte[0]);
         try {
             Signature signature = Signature.getInstance("SHA256withECDSA");
             signature.initSign(signer.getPrivate());

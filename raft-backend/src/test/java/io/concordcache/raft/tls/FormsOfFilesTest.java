@@ -18,6 +18,7 @@ import java.security.cert.Certificate;
 import java.security.cert.CertificateFactory;
 import java.security.interfaces.ECPrivateKey;
 import java.security.interfaces.RSAPrivateCrtKey;
+import java.security.spec.InvalidKeySpecException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
@@ -208,7 +209,21 @@ class FormsOfFilesTest {
                         "ENCRYPTED PRIVATE KEY",
                         new EncryptedPrivateKeyInfo(cipher.getParameters(), bytes).getEncoded()));
         read(withPassword(settings, "password"));
-        refused(withPassword(settings, PASSWORD), "passwords of ASCII alone", "openssl pkcs8 -topk8");
+        if (jdkAcceptsNonAsciiPasswords()) {
+            refused(withPassword(settings, PASSWORD), "the password is wrong");
+        } else {
+            refused(withPassword(settings, PASSWORD), "passwords of ASCII alone", "openssl pkcs8 -topk8");
+        }
+    }
+
+    /** JDK 25 does, JDK 17 does not. */
+    private static boolean jdkAcceptsNonAsciiPasswords() throws Exception {
+        try {
+            SecretKeyFactory.getInstance("PBEWithSHA1AndDESede").generateSecret(new PBEKeySpec(PASSWORD.toCharArray()));
+            return true;
+        } catch (InvalidKeySpecException e) {
+            return false;
+        }
     }
 
     @Test

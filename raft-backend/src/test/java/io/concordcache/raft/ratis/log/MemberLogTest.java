@@ -409,7 +409,6 @@ class MemberLogTest {
         }
     }
 
-    /** Who was partitioned while it led has entries that nobody committed. If it leads again it must not send them. */
     /** Each new term begins a file, and the last one is the only one that is not complete. */
     @Test
     void aLogThatIsClosedWhileItIsWrittenToOpensAgain() throws Exception {
@@ -449,6 +448,7 @@ class MemberLogTest {
         }
     }
 
+    /** Who was partitioned while it led has entries that nobody committed. If it leads again it must not send them. */
     @Test
     void nobodyIsSentWhatASnapshotReplaced() throws Exception {
         try (MemberLog log = open(Durability.DISK, -1)) {
