@@ -9,6 +9,7 @@ for %%j in (java.exe) do set "_java=%%~$PATH:j"
 if not defined JAVA_HOME goto checkJava
 set "_java=%JAVA_HOME:"=%\bin\java.exe"
 :checkJava
+if not defined _java goto noJava
 if not exist "%_java%" goto noJava
 
 rem Short commands exit before the optimizing JIT compiler pays off.
