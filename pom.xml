@@ -631,6 +631,14 @@
                 </goals>
                 <configuration>
                   <skip>${maven.deploy.skip}</skip>
+                  <!-- the module's own jar, for the internal types that API classes use -->
+                  <additionalDependencies>
+                    <additionalDependency>
+                      <groupId>${project.groupId}</groupId>
+                      <artifactId>${project.artifactId}</artifactId>
+                      <version>${project.version}</version>
+                    </additionalDependency>
+                  </additionalDependencies>
                 </configuration>
               </execution>
             </executions>
@@ -864,8 +872,6 @@
             <legacyMode>true</legacyMode>
             <skippedModules>concord-faults,concord-examples,concord-examples-spring,concord-examples-sessions,concord-tck,concord-benchmarks</skippedModules>
             <sourceFileIncludes>${api.sources}</sourceFileIncludes>
-            <!-- legacyMode passes no source path, on which Javadoc finds the internal types that API classes use -->
-            <additionalOptions>-sourcepath '${project.build.sourceDirectory}'</additionalOptions>
           </configuration>
         </plugin>
       </plugins>
