@@ -35,6 +35,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -71,6 +72,23 @@ public final class MemberStore implements CacheStore {
      */
     public static MemberStore start(MemberSettings settings) {
         return new MemberStore(settings, MemberStarts.serving(settings, new Users()));
+    }
+
+    /**
+     * As {@link #start(MemberSettings)}, with access to the store while it waits for its cluster.
+     *
+     * @param opened called once, as soon as the store answers {@link #metrics}, {@link #admin} and {@link #close}
+     */
+    public static MemberStore start(MemberSettings settings, Consumer<MemberStore> opened) {
+        MemberStore store = open(settings);
+        try {
+            opened.accept(store);
+            store.awaitService();
+            return store;
+        } catch (RuntimeException | Error e) {
+            store.close();
+            throw e;
+        }
     }
 
     /** With a member that may not know a leader yet, see {@link #awaitService}. */

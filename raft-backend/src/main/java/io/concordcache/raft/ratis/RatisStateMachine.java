@@ -80,6 +80,9 @@ public final class RatisStateMachine extends BaseStateMachine {
 
         /** An entry cannot be applied, so this replica is of no use any more. */
         default void applyFailed(String what, Throwable cause) {}
+
+        /** The leader's log conflicts with entries that this member has applied; it needs a new copy of the data. */
+        default void diverged(String why) {}
     }
 
     /** Looks at what comes into the log of this member, whether it goes on to listen or not. */

@@ -11,11 +11,23 @@ import org.jspecify.annotations.Nullable;
  * @param leader id of the member that leads, null if none is known
  * @param term the newest Raft term heard of
  * @param members all that belong to it, and those that are being added, by id
+ * @param id unique to one bootstrap of the cluster, as the member that was asked has it; null for a single node, for a member
+ *     that has no cluster yet, and until all members have been upgraded from release 0.2.0
  */
-public record ClusterStatus(String cluster, @Nullable String leader, long term, List<MemberStatus> members) {
+public record ClusterStatus(
+        String cluster,
+        @Nullable String leader,
+        long term,
+        List<MemberStatus> members,
+        @Nullable String id) {
 
     public ClusterStatus {
         members = List.copyOf(members);
+    }
+
+    /** A status without a cluster id. */
+    public ClusterStatus(String cluster, @Nullable String leader, long term, List<MemberStatus> members) {
+        this(cluster, leader, term, members, null);
     }
 
     /** The name of the member that leads, see {@link Member#name}; null if none is known. */
@@ -29,7 +41,8 @@ public record ClusterStatus(String cluster, @Nullable String leader, long term, 
                 cluster,
                 leader,
                 term,
-                members.stream().map(member -> member.withClients(null)).toList());
+                members.stream().map(member -> member.withClients(null)).toList(),
+                id);
     }
 
     /** What a member does in the group. */
