@@ -424,6 +424,11 @@ final class StoreView implements CacheStore {
     }
 
     @Override
+    public void checkLinearizableRead(Duration timeout) {
+        store.checkLinearizableRead(timeout);
+    }
+
+    @Override
     public long nowMillis() {
         return store.nowMillis();
     }

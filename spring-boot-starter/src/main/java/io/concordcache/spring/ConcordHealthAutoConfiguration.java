@@ -4,6 +4,7 @@ import io.concordcache.jcache.ConcordCacheManager;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.Health;
 import io.concordcache.raft.store.StoreException;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,20 +20,23 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.util.function.SingletonSupplier;
 
 /**
- * The component {@code concord} of Actuator's health: up while reads of every level and writes are answered. {@code
+ * The component {@code concord} of Actuator's health: up while the store can serve a linearizable read. {@code
  * management.health.concord.enabled=false} takes it away.
  */
 @AutoConfiguration(after = ConcordAutoConfiguration.class)
 @ConditionalOnBean(ConcordCacheManager.class)
 public class ConcordHealthAutoConfiguration {
     private static final String NAME = "concord";
+    private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(2);
 
     /** For Spring. */
     public ConcordHealthAutoConfiguration() {}
 
     private static Map<String, @Nullable Object> details(Health is, CacheStore store) {
         Map<String, @Nullable Object> details = new LinkedHashMap<>();
-        details.put("members", members(store));
+        boolean isClientWithoutLeader =
+                is.role() == null && is.leader() == null; // a second attempt would only time out
+        details.put("members", isClientWithoutLeader ? List.of() : members(store));
         details.put("lag", is.lag());
         details.put("leader", is.leader());
         details.put("lastError", is.lastError());
@@ -42,7 +46,7 @@ public class ConcordHealthAutoConfiguration {
 
     private static List<String> members(CacheStore store) {
         try {
-            return store.admin().status().members().stream()
+            return store.admin().status(STATUS_TIMEOUT).members().stream()
                     .map(member -> member.member().name())
                     .toList();
         } catch (StoreException e) {

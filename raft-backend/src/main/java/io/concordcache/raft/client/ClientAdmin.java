@@ -15,11 +15,14 @@ import java.time.Duration;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /** Hands administration to a member. */
 final class ClientAdmin implements ClusterAdmin {
     private static final Duration ADMIN_TIMEOUT = Duration.ofSeconds(80);
+    private static final Duration RECOVERY_TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
     private final Servers servers;
     private final Channels channels;
@@ -33,7 +36,12 @@ final class ClientAdmin implements ClusterAdmin {
 
     @Override
     public ClusterStatus status() {
-        if (servers.ask(new Request.Status(true), operationTimeout) instanceof Response.Status status) {
+        return status(operationTimeout);
+    }
+
+    @Override
+    public ClusterStatus status(Duration timeout) {
+        if (servers.ask(new Request.Status(true), timeout) instanceof Response.Status status) {
             return status.status();
         }
         throw new StoreUnavailableException("a member did not answer as it should");
@@ -51,10 +59,31 @@ final class ClientAdmin implements ClusterAdmin {
         servers.refresh(operationTimeout);
     }
 
+    /** Recovery restarts the member's Raft server, which can close the connection before the response is sent. */
     @Override
     public void recover() {
-        change(new Request.Recover());
+        try {
+            change(new Request.Recover());
+        } catch (OutcomeUnknownException e) {
+            awaitLeader(e);
+        }
         servers.refresh(operationTimeout);
+    }
+
+    /** @throws OutcomeUnknownException the one given, if no leader appears in time */
+    private void awaitLeader(OutcomeUnknownException unanswered) {
+        long deadline = System.nanoTime() + RECOVERY_TIMEOUT.toNanos();
+        while (System.nanoTime() - deadline < 0 && !Thread.currentThread().isInterrupted()) {
+            try {
+                if (status().leader() != null) {
+                    return;
+                }
+            } catch (StoreUnavailableException e) {
+                // the member is still restarting
+            }
+            LockSupport.parkNanos(POLL_INTERVAL.toNanos());
+        }
+        throw unanswered;
     }
 
     @Override

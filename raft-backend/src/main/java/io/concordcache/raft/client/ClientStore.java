@@ -354,6 +354,12 @@ public final class ClientStore implements CacheStore {
                 sizedCaches().stream().map(Response.SizedCache::info).toList());
     }
 
+    /** Leaves time to fail over to a second member, as a read would. */
+    @Override
+    public void checkLinearizableRead(Duration timeout) {
+        var unused = servers.ask(new Request.Fence(), timeout, timeout.dividedBy(2));
+    }
+
     @Override
     public boolean canLoseCaches() {
         return true;

@@ -184,6 +184,11 @@ final class Servers {
 
     /** Asks one member after the other until one answers, or the time is over. */
     Response ask(Request request, Duration timeout) {
+        return ask(request, timeout, Duration.ofMillis(Math.max(ATTEMPT_MILLIS, timeout.toMillis() / 2)));
+    }
+
+    /** @param attempt how long to wait for one member before asking the next */
+    Response ask(Request request, Duration timeout, Duration attempt) {
         long deadline = System.nanoTime() + timeout.toNanos();
         StoreException last = null;
         int refused = 0;
@@ -201,7 +206,7 @@ final class Servers {
             }
             Member asked = current();
             try {
-                long patience = Math.min(left, Math.max(ATTEMPT_MILLIS, timeout.toMillis() / 2));
+                long patience = Math.min(left, attempt.toMillis());
                 Response response = channels.call(asked, request, Duration.ofMillis(patience))
                         .get(patience + ATTEMPT_MILLIS, TimeUnit.MILLISECONDS);
                 StoreException failure = Replies.failure(response);

@@ -63,6 +63,11 @@ final class MemberLife {
         return beginsAnew;
     }
 
+    /** Whether {@link #awaitService} has returned. */
+    boolean hasStarted() {
+        return served;
+    }
+
     /** Waits until the member serves; one that is joining, until it waits to be added. */
     void awaitService() {
         if (parts.cluster == null) {

@@ -24,6 +24,7 @@ import io.concordcache.raft.store.ReadLevel;
 import io.concordcache.raft.store.StartException;
 import io.concordcache.raft.store.StoreMetrics;
 import io.concordcache.raft.store.StoreObserver;
+import io.concordcache.raft.store.StoreUnavailableException;
 import io.concordcache.raft.store.Succession;
 import io.concordcache.raft.store.Tracing;
 import java.io.IOException;
@@ -218,6 +219,14 @@ public final class MemberStore implements CacheStore {
     @Override
     public List<CacheInfo> caches() {
         return parts().reads.caches();
+    }
+
+    @Override
+    public void checkLinearizableRead(Duration timeout) {
+        parts().consistency.checkLinearizableRead(timeout);
+        if (!life.hasStarted()) {
+            throw new StoreUnavailableException("this member is still starting");
+        }
     }
 
     @Override

@@ -100,15 +100,27 @@ final class ReadConsistency {
         }
     }
 
+    /** Passes the barrier as a linearizable read would, without requesting a lease. */
+    void checkLinearizableRead(Duration timeout) {
+        replica.checkReadable();
+        if (!alone) {
+            awaitBarrier(timeout);
+        }
+    }
+
     private void awaitBarrier() {
+        awaitBarrier(operationTimeout);
+    }
+
+    private void awaitBarrier(Duration timeout) {
         CompletableFuture<Void> pass = barrier.await();
         try {
-            pass.get(operationTimeout.toMillis(), TimeUnit.MILLISECONDS);
+            pass.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
         } catch (TimeoutException e) {
             pass.cancel(false);
             throw new StoreUnavailableException(
                     "not read: no majority of the members answered within "
-                            + operationTimeout.toMillis()
+                            + timeout.toMillis()
                             + " ms, so this one cannot tell whether it is up to date; reads of level SESSION and EVENTUAL"
                             + " go on",
                     e);

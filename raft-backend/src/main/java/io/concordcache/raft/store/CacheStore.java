@@ -79,6 +79,16 @@ public interface CacheStore extends AutoCloseable {
     List<CacheInfo> caches();
 
     /**
+     * Checks that this store can serve a linearizable read now, by making one that returns no data. {@link Health} uses it.
+     *
+     * @param timeout replaces the operation timeout for this call
+     * @throws StoreException if the read fails or times out; the message says why
+     */
+    default void checkLinearizableRead(Duration timeout) {
+        var unused = caches();
+    }
+
+    /**
      * Tells a store whose members are elsewhere that their log began anew, as that of a server does which keeps nothing: what
      * was seen of it before counts no more. Others do nothing.
      */

@@ -1,6 +1,7 @@
 package io.concordcache.raft.store;
 
 import io.concordcache.raft.store.RequestRejectedException.Reason;
+import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,6 +12,13 @@ public interface ClusterAdmin {
 
     /** Asks all members; those that do not answer stand in it as unreachable. */
     ClusterStatus status();
+
+    /**
+     * As {@link #status()}, with a limit on how long a client waits for a member. A member always answers within about a second.
+     */
+    default ClusterStatus status(Duration timeout) {
+        return status();
+    }
 
     /**
      * Takes a member in. It must run already, started with {@code join} and an empty directory.

@@ -10,15 +10,15 @@ import org.jspecify.annotations.Nullable;
  * Whether a store can serve, in a form that health checks show: a {@code HealthIndicator} of Spring Boot, for example, is
  * {@code Health.of(store)} and an {@code if}.
  *
- * @param healthy whether reads of every level and writes are answered
+ * @param healthy whether a quorum follows a leader and this store has just served a linearizable read
  * @param role of the member in this JVM, null for a client
  * @param leader id of the member that leads, null if none is known
  * @param lag entries of the leader's log that are not applied at this member, at a client at the member that is furthest
  *     behind of those that answer; -1 if not known
  * @param quorum whether a majority of the members answers and follows the leader
  * @param leaderUptime since when this member knows this leader; null if not known
- * @param lastError what is wrong, null if nothing is known to be; a member that is away is named here even if a majority
- *     remains
+ * @param lastError why the store is not healthy. For a healthy store it names a member that is unreachable or impaired, and is null
+ *     if there is none
  */
 public record Health(
         boolean healthy,
@@ -29,18 +29,46 @@ public record Health(
         @Nullable Duration leaderUptime,
         @Nullable String lastError) {
 
+    /** For the read, and again for the status; together they stay below the usual probe timeout of five seconds. */
+    private static final Duration STEP_TIMEOUT = Duration.ofSeconds(2);
+
     /**
-     * Asks the members, which takes up to a second when one of them is away, or up to the operation timeout at a client. Never
-     * throws for what is wrong with the store: it is told by the answer.
+     * Gets the status of all members and makes a linearizable read. Blocks for about four seconds at most, whatever the operation
+     * timeout is. Never throws for a failure of the store: the result reports it.
      */
     public static Health of(CacheStore store) {
         StoreMetrics.MemberMetrics member = store.metrics().member();
-        Duration uptime = member == null || member.leader() == null ? null : Duration.ofMillis(member.leaderMillis());
         try {
-            return of(store.admin().status(), member == null ? null : member.id(), uptime);
+            return member == null ? ofClient(store) : ofMember(store, member);
         } catch (StoreException e) {
             return broken(e);
         }
+    }
+
+    private static Health ofMember(CacheStore store, StoreMetrics.MemberMetrics member) {
+        Duration uptime = member.leader() == null ? null : Duration.ofMillis(member.leaderMillis());
+        Health health = of(store.admin().status(), member.id(), uptime);
+        return health.healthy ? health.after(readFailure(store)) : health;
+    }
+
+    /** Reads first: that fails over to a member that can serve, whose status is the one that counts. */
+    private static Health ofClient(CacheStore store) {
+        String failure = readFailure(store);
+        Health health = of(store.admin().status(STEP_TIMEOUT), null, null);
+        return health.healthy ? health.after(failure) : health;
+    }
+
+    private static @Nullable String readFailure(CacheStore store) {
+        try {
+            store.checkLinearizableRead(STEP_TIMEOUT);
+            return null;
+        } catch (StoreException e) {
+            return "cannot serve a linearizable read: " + e.getMessage();
+        }
+    }
+
+    private Health after(@Nullable String readFailure) {
+        return readFailure == null ? this : new Health(false, role, leader, lag, quorum, leaderUptime, readFailure);
     }
 
     private static Health broken(StoreException failure) {
@@ -48,7 +76,7 @@ public record Health(
     }
 
     /**
-     * What a status says of health.
+     * What a status alone says about health; {@link #of(CacheStore)} also makes a read.
      *
      * @param self id or name of the member in this JVM, null for a client
      * @param leaderUptime since when the leader is known to lead, null if not known
@@ -70,11 +98,16 @@ public record Health(
                 lag(status, own),
                 quorum,
                 leader == null ? null : leaderUptime,
-                lastError(status, own));
+                lastError(status, own, quorum));
     }
 
     private static boolean follows(MemberStatus member) {
         return member.role().follows();
+    }
+
+    /** A replica keeps its role in the status when it does not answer. */
+    private static boolean isSilent(MemberStatus member) {
+        return member.role() == Role.UNREACHABLE || (member.role() == Role.REPLICA && member.lastIndex() < 0);
     }
 
     /** By its id, or by the name that stays; while a member comes back there may be two of one name. */
@@ -101,14 +134,32 @@ public record Health(
         return slowest < 0 ? -1 : Math.max(0, leader.lastIndex() - slowest);
     }
 
-    private static @Nullable String lastError(ClusterStatus status, @Nullable MemberStatus own) {
+    private static @Nullable String lastError(ClusterStatus status, @Nullable MemberStatus own, boolean quorum) {
         if (own != null && own.problem() != null) {
             return own.problem();
         }
+        String other = problemOfAnyMember(status);
+        if (!quorum) {
+            String cause = status.leader() == null ? "no leader is known" : "no quorum follows the leader";
+            if (other != null) {
+                return cause + "; " + other;
+            }
+            return status.leader() == null ? cause + "; perhaps one is being elected" : cause;
+        }
+        if (own != null && !follows(own)) {
+            return own.role() == Role.JOINING
+                    ? "this member has not been added to the cluster yet"
+                    : "this member does not follow the leader " + status.leaderName();
+        }
+        return other;
+    }
+
+    /** Prefers what a member reports about itself, which names the remedy, to the fact that one does not answer. */
+    private static @Nullable String problemOfAnyMember(ClusterStatus status) {
         return status.members().stream()
                 .filter(member -> member.problem() != null)
-                .findFirst()
+                .min(Comparator.comparing(Health::isSilent))
                 .map(member -> member.member().name() + ": " + member.problem())
-                .orElse(status.leader() == null ? "no leader is known; perhaps one is being elected" : null);
+                .orElse(null);
     }
 }

@@ -89,6 +89,18 @@ class HealthTest {
                 status("a", member("a", Role.LEADER, 100, 100, null), member("d", Role.JOINING, 5, 5, null));
         assertThat(Health.of(status, "a", UPTIME).healthy()).isTrue();
         assertThat(Health.of(status, "d", UPTIME).healthy()).isFalse();
+        assertThat(Health.of(status, "d", UPTIME).lastError()).contains("has not been added");
+    }
+
+    @Test
+    void aClientWithoutAQuorumReportsTheAdviceOfTheSurvivor() {
+        ClusterStatus status = status(
+                null,
+                MemberStatus.unreachable(new Member("a", "a", 7800), "away"),
+                MemberStatus.silentReplica(new Member("b", "b", 7800), "away"),
+                member("c", Role.CANDIDATE, 100, 100, "run concord members recover"));
+        assertThat(Health.of(status, null, null).lastError())
+                .isEqualTo("no leader is known; c: run concord members recover");
     }
 
     @Test

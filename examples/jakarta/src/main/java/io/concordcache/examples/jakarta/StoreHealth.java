@@ -23,6 +23,7 @@ public class StoreHealth implements HealthCheck {
                 .status(is.healthy())
                 .withData("leader", String.valueOf(is.leader()))
                 .withData("lag", is.lag())
+                .withData("lastError", String.valueOf(is.lastError()))
                 .build();
     }
 }
