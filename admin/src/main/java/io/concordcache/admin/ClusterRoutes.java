@@ -39,7 +39,8 @@ final class ClusterRoutes {
                 Route.any("/v1/members", request -> members()),
                 Route.cluster("POST", "/v1/members", this::add),
                 Route.cluster("DELETE", "/v1/members/{member}", this::remove),
-                Route.cluster("POST", "/v1/leader", this::transfer));
+                Route.cluster("POST", "/v1/leader", this::transfer),
+                Route.cluster("POST", "/v1/recover", this::recover));
     }
 
     private synchronized Health health() {
@@ -114,6 +115,7 @@ final class ClusterRoutes {
         }
         return Answer.json(Json.object(
                 "cluster", status.cluster(),
+                "clusterId", status.id(),
                 "self", own == null ? null : own.id(),
                 "leader", status.leaderName(),
                 "term", status.term(),
@@ -157,6 +159,12 @@ final class ClusterRoutes {
         String to = Json.optional(body, "member");
         request.note(to);
         store.admin().transferLeadership(to == null ? null : member(to));
+        return Answer.json(Json.object("leader", store.admin().status().leaderName()));
+    }
+
+    private Answer recover(HttpRequest request) throws IOException {
+        var unused = Json.object(request.jsonBody(), Set.of());
+        store.admin().recover();
         return Answer.json(Json.object("leader", store.admin().status().leaderName()));
     }
 

@@ -109,6 +109,14 @@ class MembersIT {
         assertThat(health.get("lastError").getAsString()).isNotBlank();
         assertThat(call(0, "GET", "health/live", "").status()).isEqualTo(200);
         assertThat(call(0, "GET", "metrics", "").body()).contains("concord_member_serving");
+
+        // The survivor reports its status and recovers without a quorum.
+        await().atMost(PATIENCE).until(() -> leaderAt(0).isEmpty());
+        await().atMost(PATIENCE)
+                .untilAsserted(() ->
+                        assertThat(call(0, "POST", "v1/recover", "{}").body()).contains("\"leader\":\"m1\""));
+        await().atMost(PATIENCE).until(() -> call(0, "GET", "health/ready", "").status() == 200);
+        assertThat(call(0, "POST", "v1/recover", "{}").status()).isEqualTo(409);
     }
 
     private String leaderAt(int at) throws Exception {

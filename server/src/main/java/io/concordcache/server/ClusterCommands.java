@@ -1,8 +1,11 @@
 package io.concordcache.server;
 
+import io.concordcache.raft.client.AdminClient;
 import io.concordcache.raft.client.ClientStore;
+import io.concordcache.raft.store.ClusterAdmin;
 import io.concordcache.raft.store.ClusterStatus;
 import io.concordcache.raft.store.ClusterStatus.MemberStatus;
+import io.concordcache.raft.store.Health;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.StoreMetrics.LeasedClients;
 import java.util.ArrayList;
@@ -34,17 +37,17 @@ final class ClusterCommands {
     @Command(
             name = "status",
             description = {
-                "Shows who leads, and how far each member is.",
+                "Shows the leader and the progress of each member. Works without a quorum; exits with 1 if there is no leader.",
                 "clients: how many answer reads from copies, under a lease of the member; copies: keys that they may hold;"
                         + " drops: how often one was told to drop copies; awaited: drops that are not answered, for which"
                         + " writes wait."
             },
             footerHeading = "%nExamples:%n",
             footer = {"  concord status", "  concord status --servers a:7800,b:7800 --output json"})
-    static final class Status extends StoreCommand {
+    static final class Status extends SingleServerCommand {
         @Override
-        int run(ClientStore store) {
-            ClusterStatus status = store.admin().status();
+        int run(AdminClient server) {
+            ClusterStatus status = server.admin().status();
             List<Map<String, @Nullable Object>> rows = new ArrayList<>();
             for (MemberStatus member : status.members()) {
                 LeasedClients clients = member.clients();
@@ -64,8 +67,20 @@ final class ClusterCommands {
                         "awaited", clients == null ? null : clients.waiting(),
                         "problem", member.problem()));
             }
-            target.output().many(rows, "no members");
-            return status.leader() == null ? Main.FAILED : 0;
+            target.output()
+                    .many(
+                            rows,
+                            "no members",
+                            Output.row(
+                                    "cluster-id",
+                                    status.id(),
+                                    "reported-by",
+                                    server.member().name()));
+            if (status.leader() == null) {
+                target.printError(String.valueOf(Health.of(status, null, null).lastError()));
+                return Main.FAILED;
+            }
+            return 0;
         }
     }
 
@@ -81,10 +96,10 @@ final class ClusterCommands {
             description = "Lists the members.",
             footerHeading = "%nExamples:%n",
             footer = "  concord members list --output json")
-    static final class MembersList extends StoreCommand {
+    static final class MembersList extends SingleServerCommand {
         @Override
-        int run(ClientStore store) {
-            ClusterStatus status = store.admin().status();
+        int run(AdminClient server) {
+            ClusterStatus status = server.admin().status();
             List<Map<String, @Nullable Object>> rows = new ArrayList<>();
             for (MemberStatus member : status.members()) {
                 rows.add(Output.row(
@@ -134,7 +149,7 @@ final class ClusterCommands {
 
         @Override
         int run(ClientStore store) {
-            requireMember(store, id);
+            requireMember(store.admin(), id);
             store.admin().removeMember(id);
             print("removed", id);
             return 0;
@@ -144,27 +159,27 @@ final class ClusterCommands {
     @Command(
             name = "recover",
             description = {
-                "Goes on without members that are lost for good, if these are half of all or more.",
-                "The member that --servers names keeps what it has; what only the lost ones had is gone. Those that start again with"
-                        + " an empty directory are taken in by themselves."
+                "Restores a quorum after half or more of the voters are permanently lost.",
+                "Send it to any surviving member. Writes that only the lost members had are gone. Lost members that restart with an"
+                        + " empty directory rejoin automatically."
             },
             footerHeading = "%nExamples:%n",
             footer = "  concord members recover --servers c:7800")
-    static final class MembersRecover extends StoreCommand {
+    static final class MembersRecover extends SingleServerCommand {
         @Mixin
         private Confirmation confirmation;
 
         @Override
         public Integer call() {
             confirmation.ask(
-                    "go on without the members that do not answer; if one of them still runs, the cluster falls in two");
+                    "continue without the members that do not answer; if they are still running, there will be two clusters");
             return super.call();
         }
 
         @Override
-        int run(ClientStore store) {
-            store.admin().recover();
-            print("leader", store.admin().status().leaderName());
+        int run(AdminClient server) {
+            server.admin().recover();
+            print("leader", server.admin().status().leaderName());
             return 0;
         }
     }
@@ -187,7 +202,7 @@ final class ClusterCommands {
 
         @Override
         int run(ClientStore store) {
-            requireMember(store, id);
+            requireMember(store.admin(), id);
             store.admin().transferLeadership(id);
             print("leader", store.admin().status().leaderName());
             return 0;
@@ -199,25 +214,25 @@ final class ClusterCommands {
             description = "Makes a member, or all, take a snapshot and shorten the log.",
             footerHeading = "%nExamples:%n",
             footer = {"  concord snapshot", "  concord snapshot a:7800"})
-    static final class TakeSnapshot extends StoreCommand {
+    static final class TakeSnapshot extends SingleServerCommand {
         @Parameters(arity = "0..1", paramLabel = "ID", description = "the member's id; all if not given")
         private @Nullable String id;
 
         @Override
-        int run(ClientStore store) {
-            requireMember(store, id);
-            store.admin().snapshot(id);
+        int run(AdminClient server) {
+            requireMember(server.admin(), id);
+            server.admin().snapshot(id);
             print("snapshot", id == null ? "all" : id);
             return 0;
         }
     }
 
     /** @param id null for none in particular */
-    private static void requireMember(ClientStore store, @Nullable String id) {
+    private static void requireMember(ClusterAdmin admin, @Nullable String id) {
         if (id == null) {
             return;
         }
-        List<String> ids = store.admin().status().members().stream()
+        List<String> ids = admin.status().members().stream()
                 .map(status -> status.member().name())
                 .toList();
         if (!ids.contains(id)) {

@@ -56,6 +56,18 @@ final class Output {
         out.flush();
     }
 
+    /** Several records that share some fields: a table shows those once below it, JSON in each record. */
+    void many(List<Map<String, @Nullable Object>> rows, String none, Map<String, @Nullable Object> shared) {
+        if (format == Format.JSON) {
+            rows.forEach(row -> row.putAll(shared));
+            many(rows, none);
+        } else {
+            many(rows, none);
+            out.println();
+            one(shared);
+        }
+    }
+
     private void table(List<Map<String, @Nullable Object>> rows) {
         List<String> names = List.copyOf(rows.get(0).keySet());
         List<List<String>> lines = new ArrayList<>();

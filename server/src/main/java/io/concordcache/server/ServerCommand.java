@@ -1,12 +1,10 @@
 package io.concordcache.server;
 
-import io.concordcache.admin.AdminServer;
 import io.concordcache.admin.AdminSettings;
 import io.concordcache.raft.config.CommandOption;
 import io.concordcache.raft.config.HostPort;
 import io.concordcache.raft.config.ServerSettings;
 import io.concordcache.raft.config.SettingsLoader;
-import io.concordcache.raft.management.StoreBean;
 import io.concordcache.raft.member.MemberStore;
 import io.concordcache.raft.settings.ClusterSettings;
 import io.concordcache.raft.store.ClusterStatus;
@@ -18,7 +16,6 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Callable;
-import java.util.concurrent.CountDownLatch;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -96,38 +93,23 @@ final class ServerCommand implements Callable<Integer> {
         ClusterSettings cluster = Objects.requireNonNull(settings.member().cluster());
         Member self = cluster.self();
         String clusterName = settings.member().clusterName();
-        MemberStore store = MemberStore.start(settings.member());
-        AdminServer adminServer;
-        try {
-            adminServer = adminSettings == null ? null : AdminServer.start(store, adminSettings);
-        } catch (RuntimeException e) {
-            store.close();
-            throw e;
+        ServerRuntime runtime = new ServerRuntime(adminSettings);
+        Runtime.getRuntime().addShutdownHook(new Thread(runtime::close, "concord-end"));
+        MemberStore store = runtime.start(settings.member());
+        if (store != null) {
+            ClusterStatus status = store.admin().status();
+            System.out.println(
+                    cluster.joining() && !cluster.takesIn()
+                            ? self + " waits to be added to cluster '" + clusterName + "': concord members add " + self
+                            : "serving cluster '" + clusterName + "' as " + self + ": "
+                                    + status.members().size() + " member"
+                                    + (status.members().size() == 1 ? "" : "s") + ", leader " + status.leaderName());
+            String url = runtime.adminUrl();
+            if (url != null) {
+                System.out.println("administered at " + url);
+            }
         }
-        StoreBean.Registration bean = StoreBean.register(store);
-        CountDownLatch ended = new CountDownLatch(1);
-        Runtime.getRuntime()
-                .addShutdownHook(new Thread(
-                        () -> {
-                            if (adminServer != null) {
-                                adminServer.close();
-                            }
-                            bean.close();
-                            store.close();
-                            ended.countDown();
-                        },
-                        "concord-end"));
-        ClusterStatus status = store.admin().status();
-        System.out.println(
-                cluster.joining()
-                        ? self + " waits to be added to cluster '" + clusterName + "': concord members add " + self
-                        : "serving cluster '" + clusterName + "' as " + self + ": "
-                                + status.members().size() + " member"
-                                + (status.members().size() == 1 ? "" : "s") + ", leader " + status.leaderName());
-        if (adminServer != null) {
-            System.out.println("administered at " + adminServer.url());
-        }
-        ended.await();
+        runtime.awaitClosed();
         return 0;
     }
 

@@ -5,7 +5,7 @@ import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 
-/** A command that asks a cluster. */
+/** A command that needs a cluster with a quorum. */
 abstract class StoreCommand implements Callable<Integer> {
     @Mixin
     protected Target target;

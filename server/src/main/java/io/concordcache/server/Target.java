@@ -1,5 +1,6 @@
 package io.concordcache.server;
 
+import io.concordcache.raft.client.AdminClient;
 import io.concordcache.raft.client.ClientStore;
 import io.concordcache.raft.config.CommandSettings;
 import io.concordcache.raft.config.SettingsLoader;
@@ -64,21 +65,37 @@ final class Target {
         return given;
     }
 
+    /** Connects to the cluster, and waits until it has a quorum. */
     ClientStore connect() {
+        return ClientStore.connect(settings());
+    }
+
+    /** Connects to one of the servers, which needs no quorum. */
+    AdminClient connectToServer() {
+        return AdminClient.connect(settings());
+    }
+
+    private ClientSettings settings() {
         Map<String, String> given = given();
         SettingsFile.checkOptions(spec, given);
         ClientSettings settings = CommandSettings.load(SettingsLoader.ofThisProcess(), file.path(), given);
-        return ClientStore.connect(new ClientSettings(
+        return new ClientSettings(
                 settings.clusterName(),
                 settings.servers(),
                 settings.tls(),
                 settings.token(),
                 timeout,
-                settings.limits()));
+                settings.limits());
     }
 
     Output output() {
         return new Output(spec.commandLine().getOut(), format);
+    }
+
+    /** Explains a failure on the error output. */
+    void printError(String message) {
+        spec.commandLine().getErr().println("concord: " + message);
+        spec.commandLine().getErr().flush();
     }
 
     static CacheInfo cache(ClientStore store, String name) {

@@ -1,0 +1,69 @@
+package io.concordcache.raft.client;
+
+import io.concordcache.raft.log.EngineLog;
+import io.concordcache.raft.ratis.link.Channels;
+import io.concordcache.raft.ratis.link.LinkCompression;
+import io.concordcache.raft.ratis.link.RatisVersion;
+import io.concordcache.raft.settings.ClientSettings;
+import io.concordcache.raft.store.ClusterAdmin;
+import io.concordcache.raft.store.Member;
+import io.concordcache.raft.store.StartException;
+import io.concordcache.raft.store.Traces;
+import io.concordcache.raft.tls.Tls;
+import io.concordcache.raft.tls.TlsSettings;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A connection to one server for administration. Unlike {@link ClientStore} it needs no quorum, and it talks to a server that the
+ * settings name, not to another member that this server knows.
+ */
+public final class AdminClient implements AutoCloseable {
+    private final @Nullable Tls tls;
+    private final Channels channels;
+    private final Member member;
+    private final ClusterAdmin admin;
+
+    /**
+     * Connects to the server that {@link ServerSelector} chooses.
+     *
+     * @throws StartException if no server answers within the operation timeout, or all refuse this client
+     */
+    public static AdminClient connect(ClientSettings settings) {
+        RatisVersion.warnOnMismatch();
+        EngineLog.quiet();
+        return new AdminClient(settings);
+    }
+
+    private AdminClient(ClientSettings settings) {
+        TlsSettings secured = settings.tls();
+        tls = secured == null ? null : Tls.open(secured);
+        channels = new Channels(settings.clusterName(), LinkCompression.OFF, tls, settings.token(), Traces.found());
+        try {
+            member = new ServerSelector(settings, channels).select();
+        } catch (RuntimeException e) {
+            close();
+            throw e;
+        }
+        admin = new ClientAdmin(
+                new Servers(List.of(member), channels, () -> {}), channels, settings.operationTimeout());
+    }
+
+    /** The server, by the id that it reports and the address in the settings. */
+    public Member member() {
+        return member;
+    }
+
+    /** The cluster as that server sees it. */
+    public ClusterAdmin admin() {
+        return admin;
+    }
+
+    @Override
+    public void close() {
+        channels.close();
+        if (tls != null) {
+            tls.close();
+        }
+    }
+}

@@ -1,0 +1,90 @@
+package io.concordcache.server;
+
+import io.concordcache.admin.AdminServer;
+import io.concordcache.admin.AdminSettings;
+import io.concordcache.raft.management.StoreBean;
+import io.concordcache.raft.member.MemberStore;
+import io.concordcache.raft.settings.MemberSettings;
+import io.concordcache.raft.store.StartException;
+import io.concordcache.raft.store.StoreException;
+import java.util.concurrent.CountDownLatch;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The member, admin port and JMX bean of a server process. The admin port opens before the member has a quorum, because that is
+ * when an operator needs it. One thread starts the runtime; any thread may close it at any time.
+ */
+final class ServerRuntime implements AutoCloseable {
+    private final @Nullable AdminSettings adminSettings;
+    private final CountDownLatch closed = new CountDownLatch(1);
+
+    // Guarded by this.
+    private @Nullable MemberStore store;
+    private @Nullable AdminServer admin;
+    private StoreBean.@Nullable Registration bean;
+    private boolean closing;
+
+    /** @param adminSettings null for no admin port */
+    ServerRuntime(@Nullable AdminSettings adminSettings) {
+        this.adminSettings = adminSettings;
+    }
+
+    /**
+     * Starts the member and blocks until it serves.
+     *
+     * @return null if the runtime was closed first
+     * @throws StartException if the member or the admin port cannot start
+     */
+    @Nullable
+    MemberStore start(MemberSettings settings) {
+        try {
+            MemberStore started = MemberStore.start(settings, this::opened);
+            return isClosing() ? null : started;
+        } catch (StartException | StoreException e) {
+            if (isClosing()) {
+                return null;
+            }
+            throw e;
+        }
+    }
+
+    private synchronized void opened(MemberStore opened) {
+        if (closing) {
+            throw new StartException("the server is shutting down");
+        }
+        store = opened;
+        admin = adminSettings == null ? null : AdminServer.start(opened, adminSettings);
+        bean = StoreBean.register(opened);
+    }
+
+    private synchronized boolean isClosing() {
+        return closing;
+    }
+
+    /** Null if there is no admin port. */
+    synchronized @Nullable String adminUrl() {
+        return admin == null ? null : admin.url();
+    }
+
+    void awaitClosed() throws InterruptedException {
+        closed.await();
+    }
+
+    /** Aborts a start that still waits for a quorum, and shuts the member down gracefully. */
+    @Override
+    public void close() {
+        synchronized (this) {
+            closing = true;
+            if (admin != null) {
+                admin.close();
+            }
+            if (bean != null) {
+                bean.close();
+            }
+            if (store != null) {
+                store.close();
+            }
+        }
+        closed.countDown();
+    }
+}
