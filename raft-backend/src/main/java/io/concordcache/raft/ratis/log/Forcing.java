@@ -35,8 +35,8 @@ final class Forcing {
         @Nullable
         LogFile begins();
 
-        /** What was written before {@link #begins} is kept by the disk. */
-        void done();
+        /** The content of all files written before {@link #begins} is fsynced. An exception counts as a failed fsync. */
+        void done() throws IOException;
 
         /** The disk may have kept nothing since the last force that was done. */
         void failed(IOException cause);

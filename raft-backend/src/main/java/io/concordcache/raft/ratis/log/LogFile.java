@@ -3,6 +3,8 @@ package io.concordcache.raft.ratis.log;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 
 /**
@@ -12,6 +14,7 @@ import java.nio.file.Path;
 final class LogFile implements Closeable {
     private static final byte[] ZEROS = new byte[1 << 18];
 
+    private final Path path;
     private final RandomAccessFile file;
     /** Whether it is made longer in advance, so that a force has only entries to write. */
     private final boolean inAdvance;
@@ -21,7 +24,8 @@ final class LogFile implements Closeable {
     /** Guarded by this. */
     private boolean forcedAndClosed;
 
-    private LogFile(RandomAccessFile file, long end, boolean inAdvance) {
+    private LogFile(Path path, RandomAccessFile file, long end, boolean inAdvance) {
+        this.path = path;
         this.file = file;
         this.end = end;
         this.allocated = end;
@@ -30,7 +34,7 @@ final class LogFile implements Closeable {
 
     /** A new one, with the header. */
     static LogFile create(Path path, boolean inAdvance) throws IOException {
-        LogFile created = new LogFile(new RandomAccessFile(path.toFile(), "rw"), 0, inAdvance);
+        LogFile created = new LogFile(path, new RandomAccessFile(path.toFile(), "rw"), 0, inAdvance);
         try {
             created.append(LogFormat.header(), 0, LogFormat.HEADER_BYTES);
             return created;
@@ -40,13 +44,17 @@ final class LogFile implements Closeable {
         }
     }
 
-    /** One that has entries up to there; what follows is cut off. */
+    /** One that has entries up to there; what follows is cut off. Fsyncs it, which a killed process may not have done. */
     static LogFile open(Path path, long end, boolean inAdvance) throws IOException {
+        if (!Files.exists(path)) {
+            throw new NoSuchFileException(path.toString()); // it would be created, and filled with zeros
+        }
         RandomAccessFile file = new RandomAccessFile(path.toFile(), "rw");
         try {
             file.setLength(end);
             file.seek(end);
-            return new LogFile(file, end, inAdvance);
+            DurableFiles.syncFile(path);
+            return new LogFile(path, file, end, inAdvance);
         } catch (IOException e) {
             file.close();
             throw e;
@@ -68,6 +76,7 @@ final class LogFile implements Closeable {
     /** Fsyncs what was written, unless {@link #forceAndClose} has done so. Not on a thread that may be interrupted. */
     synchronized void force() throws IOException {
         if (!forcedAndClosed) {
+            DurableFiles.beforeSync(path);
             file.getChannel().force(false);
         }
     }
@@ -83,6 +92,7 @@ final class LogFile implements Closeable {
     /** As {@link #forceAndClose}, on any thread; its errors lack the reason. Waits for a {@link #force} in progress. */
     synchronized void forceAndCloseUninterruptibly() throws IOException {
         try (file) {
+            DurableFiles.beforeSync(path);
             file.getFD().sync();
             forcedAndClosed = true;
         }

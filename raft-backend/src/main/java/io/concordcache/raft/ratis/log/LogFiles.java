@@ -3,33 +3,27 @@ package io.concordcache.raft.ratis.log;
 import io.concordcache.raft.log.Log;
 import io.concordcache.raft.wire.CorruptDataException;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
+import java.io.RandomAccessFile;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.zip.CRC32C;
 import org.slf4j.Logger;
 
 /**
- * Looks at the files of a log before it is opened. An entry that seems longer than the file may be one that a crash cut off, or
- * a damaged one that others follow: then acknowledged entries would be taken away without a word. A crash may also leave the
- * beginning of the last entry, and zeros, since files are made longer in advance.
+ * Checks the files of a log before it is opened. A {@link TornWrites torn write} is dropped if it is the last entry, or lies
+ * beyond the {@link SyncedIndexFile last fsync}; then all that follows it is dropped too. Any other damage is refused, because it
+ * would silently take acknowledged entries away.
  */
 public final class LogFiles {
     private static final Logger LOG = Log.of(LogFiles.class);
     private static final Pattern NAME = Pattern.compile("log_(?:(\\d+)-(\\d+)|inprogress_(\\d+))");
     private static final byte[] HEADER = LogFormat.header();
-    /** What each message begins with: the tag of its first field, the term. */
-    private static final byte FIRST_TAG = 0x08;
 
     private LogFiles() {}
 
@@ -41,31 +35,43 @@ public final class LogFiles {
     }
 
     /**
-     * Checks all files, and drops the last entry if a crash left only its beginning.
+     * Checks all files, and drops a torn tail.
      *
      * @param snapshotIndex up to where a snapshot goes, -1 for none
      * @return index of the last entry, -1 if there is none
      * @throws CorruptDataException if an entry is damaged or missing
      */
     public static long check(Path current, long snapshotIndex) throws IOException {
+        long recorded = SyncedIndexFile.read(current);
         long last = -1;
         long next = snapshotIndex + 1;
-        boolean isFirst = true;
         List<Segment> segments = segments(current);
-        for (Segment segment : segments) {
-            if (isFirst ? segment.first > next : segment.first != next) {
+        for (int i = 0; i < segments.size(); i++) {
+            Segment segment = segments.get(i);
+            List<Segment> rest = segments.subList(i, segments.size());
+            List<Segment> later = rest.subList(1, rest.size());
+            // A file gets its closed name after its fsync, and after that of all files before it.
+            long synced = rest.stream().allMatch(Segment::isOpen) ? recorded : SyncedIndexFile.ALL;
+            if (segment.first > next && next > synced) {
+                dropUnsynced(rest);
+                break;
+            }
+            if (i == 0 ? segment.first > next : segment.first != next) {
                 throw new CorruptDataException("the log in " + current + " is corrupted: the entries from " + next
                         + " to " + (segment.first - 1) + " are missing");
             }
-            isFirst = false;
-            last = check(segment, Files.readAllBytes(segment.path));
+            Valid valid = scan(segment, Files.readAllBytes(segment.path), synced, later.isEmpty());
+            last = valid.last;
             next = last + 1;
-            if (segment.isOpen() && last >= segment.first && !segment.equals(segments.get(segments.size() - 1))) {
-                // A log that was closed while a new term began may have left it so.
-                Files.move(
-                        segment.path,
-                        segment.path.resolveSibling("log_" + segment.first + "-" + last),
-                        StandardCopyOption.ATOMIC_MOVE);
+            if (valid.isTorn) {
+                dropUnsynced(later);
+                truncate(segment, valid);
+                break;
+            }
+            if (segment.isOpen() && last >= segment.first && !later.isEmpty() && later.get(0).first == next) {
+                // The process ended between a rollover and its fsync.
+                DurableFiles.syncFile(segment.path);
+                DurableFiles.move(segment.path, segment.path.resolveSibling("log_" + segment.first + "-" + last));
             }
         }
         return last;
@@ -82,6 +88,8 @@ public final class LogFiles {
         for (Segment segment : segments(current)) {
             Files.delete(segment.path);
         }
+        Files.deleteIfExists(current.resolve(SyncedIndexFile.NAME));
+        DurableFiles.syncDirectory(current);
     }
 
     /** The files of a log, in its order. */
@@ -103,109 +111,74 @@ public final class LogFiles {
         return segments;
     }
 
-    /** Returns the index of the last entry. */
-    private static long check(Segment segment, byte[] bytes) throws IOException {
+    /** The valid entries of a file end with this index, at this offset; a torn write may follow them. */
+    private record Valid(long last, int bytes, boolean isTorn) {}
+
+    /**
+     * @param synced up to which index damage cannot be a torn write, except in the last entry of the log
+     * @param isLast whether no file follows
+     */
+    private static Valid scan(Segment segment, byte[] bytes, long synced, boolean isLast) {
+        int written = TornWrites.lengthWithoutZeros(bytes);
         int header = Arrays.mismatch(HEADER, Arrays.copyOf(bytes, Math.min(bytes.length, HEADER.length)));
         if (header >= 0) {
-            if (!segment.isOpen() || withoutZeros(bytes) > header) {
+            boolean isUnwritten = segment.first > synced && TornWrites.hasZeroSector(bytes, header, header + 1);
+            if (!segment.isOpen() || (written > header && !isUnwritten)) {
                 throw corrupt(segment, 0, "its header is damaged");
             }
-            return segment.first - 1;
+            return new Valid(segment.first - 1, 0, written > header);
         }
         int at = HEADER.length;
         long index = segment.first;
         while (index <= segment.last && at < bytes.length && bytes[at] != 0) {
             int end = LogFormat.end(bytes, at);
             if (end < 0 || !LogFormat.isWhole(bytes, at, end)) {
-                broken(segment, bytes, at, end, index);
-                return index - 1;
+                break;
             }
             at = end;
             index++;
         }
-        if (!segment.isOpen() && index <= segment.last) {
-            throw corrupt(segment, at, "it ends before entry " + index + ", but should go on to " + segment.last);
+        if (index > segment.last || (segment.isOpen() && written <= at)) {
+            return new Valid(index - 1, at, false);
         }
-        if (segment.isOpen() && withoutZeros(bytes) > at) {
-            throw corrupt(segment, at, "something follows the end of the entries, which is before entry " + index);
+        boolean hasLength = at < bytes.length && bytes[at] != 0;
+        if (segment.isOpen() && TornWrites.isTorn(bytes, at)) {
+            // Zeros in place of the length may hide any number of entries.
+            boolean mayBeLast = isLast && (hasLength || index == synced);
+            if (index > synced || (mayBeLast && TornWrites.isLastEntry(bytes, at))) {
+                return new Valid(index - 1, at, true);
+            }
         }
-        return index - 1;
+        if (hasLength) {
+            throw corrupt(segment, at, "entry " + index + " is damaged");
+        }
+        throw corrupt(
+                segment,
+                at,
+                segment.isOpen()
+                        ? "something follows the end of the entries, which is before entry " + index
+                        : "it ends before entry " + index + ", but should go on to " + segment.last);
     }
 
-    private static void broken(Segment segment, byte[] bytes, int at, int end, long index) throws IOException {
-        if (!segment.isOpen() || hasEntry(bytes, at + 1) || isWholeButForItsLength(bytes, at)) {
-            throw corrupt(segment, at, "entry " + index + " is damaged");
+    /** Deletes the last file first, so that a crash leaves no gap. */
+    private static void dropUnsynced(List<Segment> tail) throws IOException {
+        for (int i = tail.size() - 1; i >= 0; i--) {
+            Path file = tail.get(i).path;
+            LOG.warn("{} is dropped: it follows entries that a power loss took before their fsync", file);
+            Files.delete(file);
+            DurableFiles.syncParent(file);
         }
-        if (end < 0) {
-            return; // cut off at the end of the file, which who opens it drops
-        }
-        if (withoutZeros(bytes) > end - Integer.BYTES) {
-            throw corrupt(segment, at, "entry " + index + " is damaged");
-        }
+    }
+
+    private static void truncate(Segment segment, Valid valid) throws IOException {
         LOG.warn(
-                "{} ends with the beginning of entry {}, as a crash leaves it; this entry is dropped, it was not stable yet",
+                "{} ends with a torn write, as a crash leaves it; the log is truncated before entry {}",
                 segment.path,
-                index);
-        try (FileChannel file = FileChannel.open(segment.path, StandardOpenOption.WRITE)) {
-            file.truncate(at);
-            file.force(true);
+                valid.last + 1);
+        try (RandomAccessFile file = new RandomAccessFile(segment.path.toFile(), "rw")) {
+            file.setLength(valid.bytes);
         }
-    }
-
-    /** Whether an entry begins anywhere from there on, so that what is before was not the last. */
-    private static boolean hasEntry(byte[] bytes, int from) {
-        for (int at = from; at < bytes.length; at++) {
-            int end = bytes[at] == 0 ? -1 : LogFormat.end(bytes, at);
-            int message = at + 1;
-            while (message < bytes.length && bytes[message - 1] < 0) {
-                message++;
-            }
-            if (end > message + Integer.BYTES && bytes[message] == FIRST_TAG && LogFormat.isWhole(bytes, at, end)) {
-                return true;
-            }
-        }
-        return false;
-    }
-
-    /** Whether the last entry is all there, and only says that it is longer: a crash does not leave this. */
-    private static boolean isWholeButForItsLength(byte[] bytes, int at) {
-        int written = withoutZeros(bytes);
-        int last = Math.min(written + Integer.BYTES, bytes.length); // the checksum may end with zeros
-        for (int end = Math.max(written, at + Integer.BYTES + 2); end <= last; end++) {
-            for (int lengthBytes = 1; lengthBytes <= LogFormat.LONGEST_LENGTH; lengthBytes++) {
-                int message = end - Integer.BYTES - at - lengthBytes;
-                byte[] length = varint(message);
-                if (message > 0 && length.length == lengthBytes) {
-                    CRC32C crc = new CRC32C();
-                    crc.update(length);
-                    crc.update(bytes, at + lengthBytes, message);
-                    if ((int) crc.getValue() == ByteBuffer.wrap(bytes).getInt(end - Integer.BYTES)) {
-                        return true;
-                    }
-                }
-            }
-        }
-        return false;
-    }
-
-    private static byte[] varint(int number) {
-        byte[] bytes = new byte[LogFormat.LONGEST_LENGTH];
-        int length = 0;
-        int rest = number;
-        while ((rest & ~0x7f) != 0) {
-            bytes[length++] = (byte) ((rest & 0x7f) | 0x80);
-            rest >>>= 7;
-        }
-        bytes[length++] = (byte) rest;
-        return Arrays.copyOf(bytes, length);
-    }
-
-    private static int withoutZeros(byte[] bytes) {
-        int length = bytes.length;
-        while (length > 0 && bytes[length - 1] == 0) {
-            length--;
-        }
-        return length;
+        DurableFiles.syncFile(segment.path);
     }
 
     private static CorruptDataException corrupt(Segment segment, int at, String why) {

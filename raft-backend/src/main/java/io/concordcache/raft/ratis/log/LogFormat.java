@@ -70,7 +70,7 @@ final class LogFormat {
         return sum(bytes, at, checked) == ByteBuffer.wrap(bytes).getInt(checked);
     }
 
-    private static int sum(byte[] bytes, int from, int to) {
+    static int sum(byte[] bytes, int from, int to) {
         CRC32C sum = new CRC32C();
         sum.update(bytes, from, to - from);
         return (int) sum.getValue();

@@ -5,7 +5,6 @@ import io.concordcache.raft.settings.Durability;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -65,6 +64,9 @@ public final class MemberLog implements RaftLog {
         /** The disk keeps more than before, where somebody waits for that. */
         void forced();
 
+        /** The leader's snapshot is in place. It must be durable when this returns, because the log before it is deleted next. */
+        default void snapshotInstalled() throws IOException {}
+
         /**
          * Nothing more is written.
          *
@@ -82,6 +84,7 @@ public final class MemberLog implements RaftLog {
 
     private final boolean isForced;
     private final @Nullable Forcing forcing;
+    private final @Nullable SyncedIndexFile syncedIndex;
     private final Listener listener;
 
     /** Guards what is written. */
@@ -94,6 +97,12 @@ public final class MemberLog implements RaftLog {
     private final Commits commits = new Commits(this::getTermIndex);
 
     private final Queue<Waiter> waiters = new ArrayDeque<>();
+    /** Full segments that keep their open name until they are fsynced: a closed name promises all its entries. */
+    private final List<Segment> unsealed = new ArrayList<>();
+    /** Those of them that the running fsync covers. */
+    private final List<Segment> sealable = new ArrayList<>();
+    /** Counts the files created, so that the fsync thread knows when the directory needs an fsync. */
+    private long createdFiles;
 
     /** The one that is written to, null before the first entry. */
     private volatile @Nullable Segment newest;
@@ -106,7 +115,7 @@ public final class MemberLog implements RaftLog {
     /** As {@link #installed}, or up to where the snapshot went with which the log was opened. */
     private volatile long replaced = NONE;
     /** Up to where the force that goes on covers the log. */
-    private long covered = NONE;
+    private volatile long covered = NONE;
 
     private volatile boolean opened;
     private volatile boolean closed;
@@ -122,6 +131,7 @@ public final class MemberLog implements RaftLog {
                 ? null
                 : storage.getStorageDir().getCurrentDir().toPath();
         this.forcing = directory == null ? null : new Forcing(new Forced(), isForced);
+        this.syncedIndex = directory == null ? null : new SyncedIndexFile(directory);
     }
 
     // Start and end
@@ -137,6 +147,9 @@ public final class MemberLog implements RaftLog {
         }
         TermIndex end = last;
         flushed = Math.max(snapshotIndex, end == null ? NONE : end.getIndex());
+        if (syncedIndex != null) {
+            syncedIndex.open(flushed);
+        }
         if (end != null && end.getIndex() < snapshotIndex) {
             var unused = onSnapshotInstalled(snapshotIndex);
         }
@@ -200,6 +213,13 @@ public final class MemberLog implements RaftLog {
         }
         if (forcing != null) {
             forcing.close();
+        }
+        if (syncedIndex != null) {
+            try {
+                syncedIndex.close(getNextIndex() - 1);
+            } catch (IOException e) {
+                LOG.debug("the next start takes the log in {} for one that crashed", directory, e);
+            }
         }
         metrics.unregister();
     }
@@ -338,6 +358,9 @@ public final class MemberLog implements RaftLog {
     @Override
     public void persistMetadata(RaftStorageMetadata metadata) throws IOException {
         storage.getMetadataFile().persist(metadata);
+        if (directory != null) {
+            DurableFiles.syncDirectory(directory); // Ratis fsyncs the content, but not the rename
+        }
     }
 
     @Override
@@ -542,31 +565,38 @@ public final class MemberLog implements RaftLog {
         Segment next = new Segment(first, path);
         if (path != null) {
             file = LogFile.create(path, isForced);
+            createdFiles++;
         }
         segments.put(first, next);
         newest = next;
         return next;
     }
 
-    /** Closes the file that is written to, and gives it its last name if another follows. */
+    /** Hands the current file to the fsync thread, which closes it, and seals it if another follows. */
     private void endFile(boolean isLast) throws IOException {
         LogFile ended = file;
         Segment full = newest;
         if (full == null) {
             return;
         }
-        Path path = full.path();
-        if (ended != null && path != null && forcing != null) {
+        if (ended != null && forcing != null) {
             ended.trim();
             file = null;
             forcing.ended(ended);
             if (!isLast) {
-                Path named = path.resolveSibling("log_" + full.first() + "-" + full.last());
-                Files.move(path, named, StandardCopyOption.ATOMIC_MOVE);
-                full.moved(named);
+                unsealed.add(full);
             }
         }
         keepLoaded(full);
+    }
+
+    /** Gives the segments that are fsynced their closed names. Called under the lock. */
+    private void seal(Path in) throws IOException {
+        for (Segment full : sealable) {
+            if (full.equals(segments.get(full.first()))) { // else it was purged or truncated away
+                full.moveTo(in.resolve("log_" + full.first() + "-" + full.last()));
+            }
+        }
     }
 
     /** Nothing more is taken in. Called under the lock, as the listener must hear of it before anybody is answered. */
@@ -599,8 +629,8 @@ public final class MemberLog implements RaftLog {
     }
 
     /**
-     * Removes this entry and those behind it. What is left of a file is written to again. The last file goes first, so that a
-     * crash leaves no gap.
+     * Removes this entry and those behind it. What is left of a file is written to again. The last file goes first, and each
+     * step is fsynced, so that a power loss leaves neither a gap nor old entries behind new ones.
      */
     private void cutOff(long index) throws IOException {
         if (index <= commits.index()) {
@@ -616,10 +646,17 @@ public final class MemberLog implements RaftLog {
             if (open != null && forcing != null) {
                 forcing.ended(open);
             }
+            covered = Math.min(covered, index - 1);
+            if (syncedIndex != null) {
+                syncedIndex.lowerTo(index - 1);
+            }
             for (Segment later :
                     List.copyOf(segments.tailMap(index, true).descendingMap().values())) {
                 segments.remove(later.first());
                 later.delete();
+                if (directory != null) {
+                    DurableFiles.syncDirectory(directory);
+                }
             }
             Map.Entry<Long, Segment> entry = segments.lastEntry();
             newest = null;
@@ -632,7 +669,6 @@ public final class MemberLog implements RaftLog {
                 last = kept.termIndex(kept.last());
             }
             commits.removedFrom(index);
-            covered = Math.min(covered, index - 1);
             flushed = Math.min(flushed, index - 1);
         } catch (IOException e) {
             fail(e, null);
@@ -643,6 +679,8 @@ public final class MemberLog implements RaftLog {
     }
 
     private void reopen(Segment kept, long end) throws IOException {
+        unsealed.remove(kept);
+        sealable.remove(kept);
         kept.truncate(end);
         Path path = kept.path();
         if (path == null || directory == null) {
@@ -650,8 +688,8 @@ public final class MemberLog implements RaftLog {
         }
         Path open = directory.resolve("log_inprogress_" + kept.first());
         if (!open.equals(path)) {
-            Files.move(path, open, StandardCopyOption.ATOMIC_MOVE);
-            kept.moved(open);
+            kept.moveTo(open);
+            DurableFiles.syncDirectory(directory);
         }
         file = LogFile.open(open, kept.bytes(), isForced);
     }
@@ -707,6 +745,7 @@ public final class MemberLog implements RaftLog {
     public CompletableFuture<Long> onSnapshotInstalled(long index) {
         writing.lock();
         try {
+            listener.snapshotInstalled();
             Segment now = newest;
             if (now != null && now.last() <= index) {
                 endFile(false);
@@ -728,6 +767,8 @@ public final class MemberLog implements RaftLog {
     /** What is forced: all that was written when the force began, but for what was cut off meanwhile. */
     private final class Forced implements Forcing.Target {
         private Timekeeper.@Nullable Context timed;
+        private long coveredFiles;
+        private long syncedFiles;
 
         @Override
         public @Nullable LogFile begins() {
@@ -735,14 +776,36 @@ public final class MemberLog implements RaftLog {
             writing.lock();
             try {
                 covered = getNextIndex() - 1;
+                coveredFiles = createdFiles;
+                sealable.addAll(unsealed);
+                unsealed.clear();
                 return file;
             } finally {
                 writing.unlock();
             }
         }
 
+        /** Makes the names of new files durable. Only a rollover pays for this. */
+        private void syncNames(Path in) throws IOException {
+            writing.lock();
+            try {
+                seal(in);
+            } finally {
+                sealable.clear();
+                writing.unlock();
+            }
+            if (syncedFiles != coveredFiles) {
+                DurableFiles.syncDirectory(in);
+                syncedFiles = coveredFiles;
+            }
+        }
+
         @Override
-        public void done() {
+        public void done() throws IOException {
+            if (directory != null && syncedIndex != null) {
+                syncNames(directory);
+                syncedIndex.record(() -> covered);
+            }
             if (timed != null) {
                 timed.stop();
             }

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.Arrays;
 import java.util.Objects;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
@@ -181,8 +182,9 @@ final class Segment {
         }
     }
 
-    /** The file has another name now. */
-    void moved(Path to) {
+    /** Renames the file, while no reader loads it. */
+    synchronized void moveTo(Path to) throws IOException {
+        Files.move(Objects.requireNonNull(path), to, StandardCopyOption.ATOMIC_MOVE);
         path = to;
     }
 }

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Damage is told from what a crash leaves. */
 class LogFilesTest {
     private static final int HEADER = 8;
+    private static final int PAGE = 4_096;
     private static final int PADDING = 500;
 
     @TempDir
@@ -93,9 +94,9 @@ class LogFilesTest {
     void ofATornEntryTheRestIsDropped() throws IOException {
         byte[] whole = file(10, 300, 150);
         int last = file(10, 300).length;
-        for (int cut = last + 1; cut < whole.length - Integer.BYTES; cut++) {
+        for (int cut = last + 1; cut < whole.length - 1; cut++) {
             write("log_inprogress_0", Arrays.copyOf(whole, cut));
-            passes(); // Ratis drops it
+            passes();
             byte[] zeros = Arrays.copyOf(Arrays.copyOf(whole, cut), whole.length + PADDING);
             Path file = write("log_inprogress_0", zeros);
             passes();
@@ -105,6 +106,81 @@ class LogFilesTest {
             write("log_inprogress_0", padded(Arrays.copyOf(whole, cut)));
             passes();
         }
+    }
+
+    private static byte[] withoutPage(byte[] bytes, int page) {
+        byte[] torn = bytes.clone();
+        Arrays.fill(torn, page * PAGE, (page + 1) * PAGE, (byte) 0);
+        return torn;
+    }
+
+    private void syncedUpTo(long index) throws IOException {
+        write(SyncedIndexFile.NAME, SyncedIndexFile.encode(index));
+    }
+
+    @Test
+    @DisplayName("Row 29: a last entry that lacks a page in its middle is dropped")
+    void aLastEntryWithAnUnwrittenPageIsDropped() throws IOException {
+        Path file = write("log_inprogress_0", withoutPage(padded(file(10, 300, 3 * PAGE)), 1));
+        assertThat(LogFiles.check(directory, -1)).isEqualTo(1);
+        assertThat(file).hasBinaryContent(file(10, 300));
+    }
+
+    /** One fsync covers many entries, and the disk writes their pages in any order. */
+    @Test
+    @DisplayName("Row 29: an unwritten page among entries that were never fsynced")
+    void aHoleIsDroppedOnlyBeyondTheLastFsync() throws IOException {
+        int[][] layouts = {{10, 3 * PAGE, 20, 30}, {PAGE - HEADER - 6, 2 * PAGE, 20, 30}
+        }; // within entry 1, and at its start
+        for (int[] lengths : layouts) {
+            byte[] torn = withoutPage(padded(file(lengths)), 1);
+            Path file = write("log_inprogress_0", torn);
+            Files.deleteIfExists(directory.resolve(SyncedIndexFile.NAME));
+            refuses("entry 1");
+            syncedUpTo(1);
+            refuses("entry 1");
+            assertThat(file).hasBinaryContent(torn);
+            syncedUpTo(0);
+            assertThat(LogFiles.check(directory, -1)).isZero();
+            assertThat(file).hasBinaryContent(file(lengths[0]));
+        }
+    }
+
+    @Test
+    void aPowerLossDuringARolloverDropsTheLaterFile() throws IOException {
+        byte[] whole = file(10, 200, 30);
+        for (int length : new int[] {file(10).length, file(10).length + 50}) {
+            write("log_inprogress_0", Arrays.copyOf(whole, length));
+            Path later = write("log_inprogress_3", file(10));
+            syncedUpTo(1);
+            refuses("is corrupted");
+            syncedUpTo(0);
+            assertThat(LogFiles.check(directory, -1)).isZero();
+            assertThat(later).doesNotExist();
+        }
+    }
+
+    @Test
+    void aNewFileWithoutItsFirstPageIsDropped() throws IOException {
+        write("log_0-1", file(10, 20));
+        write("log_inprogress_2", withoutPage(file(2 * PAGE, 20), 0));
+        syncedUpTo(2);
+        refuses("header");
+        syncedUpTo(1);
+        assertThat(LogFiles.check(directory, -1)).isEqualTo(1);
+    }
+
+    /** The recorded index may lag after a power loss, so it does not excuse what a torn write cannot explain. */
+    @Test
+    void damageBeyondTheRecordedFsyncIsStillRefused() throws IOException {
+        syncedUpTo(-1);
+        byte[] flipped = file(10, 300, 20);
+        flipped[100] ^= 1;
+        write("log_inprogress_0", flipped);
+        refuses("entry 1 is damaged");
+        write("log_inprogress_0", withoutPage(file(10, 3 * PAGE), 1));
+        write("log_2-2", file(10));
+        refuses("entry 1 is damaged");
     }
 
     @Test

@@ -18,6 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.Lock;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.apache.ratis.conf.RaftProperties;
@@ -32,6 +33,7 @@ import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.raftlog.segmented.SegmentedRaftLog;
 import org.apache.ratis.server.storage.RaftStorage;
+import org.apache.ratis.server.storage.RaftStorageMetadata;
 import org.apache.ratis.statemachine.TransactionContext;
 import org.apache.ratis.statemachine.impl.BaseStateMachine;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
@@ -41,6 +43,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -277,10 +281,14 @@ class MemberLogTest {
             for (int i = 0; i < 20; i++) {
                 join(log.append(List.of(entry(1 + i / 7, i, i % 3 == 0 ? LARGE : 10))));
                 Files.createDirectories(copy);
+                Lock renames = (Lock) field(log, "writing");
+                renames.lock();
                 try (Stream<Path> files = Files.list(current())) {
                     for (Path file : files.toList()) {
                         Files.copy(file, copy.resolve(file.getFileName()));
                     }
+                } finally {
+                    renames.unlock();
                 }
                 assertThat(LogFiles.check(copy, -1)).isEqualTo(i);
                 try (Stream<Path> files = Files.list(copy)) {
@@ -289,6 +297,102 @@ class MemberLogTest {
                     }
                 }
             }
+        }
+    }
+
+    private List<String> segmentNames() throws IOException {
+        return LogFiles.segments(current()).stream()
+                .map(segment -> segment.path().getFileName().toString())
+                .toList();
+    }
+
+    /** Holds the fsync thread until the returned future is completed. */
+    private static CompletableFuture<Void> holdFsync(MemberLog log) throws ReflectiveOperationException {
+        CompletableFuture<Void> release = new CompletableFuture<>();
+        ((Executor) field(field(log, "forcing"), "thread")).execute(release::join);
+        return release;
+    }
+
+    /** A closed segment that lacks entries is refused as damaged, so it must not exist before they are durable. */
+    @Test
+    void aSegmentGetsItsClosedNameAfterItsFsync() throws Exception {
+        try (MemberLog log = open(Durability.DISK, -1)) {
+            CompletableFuture<Void> release = holdFsync(log);
+            join(log.append(entries(1, 0, 3)));
+            join(log.append(entries(2, 4, 5)));
+            List<String> before = segmentNames();
+            release.complete(null);
+            assertThat(before).containsExactly("log_inprogress_0", "log_inprogress_4");
+            await().untilAsserted(() -> assertThat(segmentNames()).containsExactly("log_0-3", "log_inprogress_4"));
+        }
+    }
+
+    @Test
+    void aSegmentThatIsReopenedBeforeItsFsyncStaysOpen() throws Exception {
+        try (MemberLog log = open(Durability.DISK, -1)) {
+            CompletableFuture<Void> release = holdFsync(log);
+            join(log.append(entries(1, 0, 3)));
+            join(log.append(entries(2, 4, 5)));
+            log.truncate(2).join();
+            release.complete(null);
+            join(log.append(entries(1, 2, 9)));
+        }
+        assertThat(segmentNames()).containsExactly("log_inprogress_0");
+        assertThat(LogFiles.check(current(), -1)).isEqualTo(9);
+    }
+
+    @Test
+    void recordsItsLastFsyncUntilItIsClosed() throws Exception {
+        try (MemberLog log = open(Durability.FSYNC, -1)) {
+            join(log.append(entries(1, 0, 5)));
+            CompletableFuture<Void> release = holdFsync(log);
+            var unused = log.append(entries(1, 6, 9));
+            long beforeTruncation = SyncedIndexFile.read(current());
+            log.truncate(4).join();
+            long afterTruncation = SyncedIndexFile.read(current());
+            release.complete(null);
+            assertThat(List.of(beforeTruncation, afterTruncation)).containsExactly(5L, 3L);
+        }
+        assertThat(current().resolve(SyncedIndexFile.NAME)).doesNotExist();
+    }
+
+    /** Appends, rollovers, truncations and votes, with a power loss after each acknowledgement. */
+    @Test
+    @DisabledOnOs(OS.WINDOWS)
+    void whatIsAcknowledgedSurvivesAPowerLoss(@TempDir Path after) throws Exception {
+        Random random = new Random(1);
+        List<LogEntryProto> model = new ArrayList<>();
+        var unused = storage(); // formats the directory
+        try (PowerLossFiles disk = new PowerLossFiles(current());
+                MemberLog log = open(Durability.FSYNC, -1)) {
+            long term = 0;
+            for (int step = 0; step < 40; step++) {
+                if (step % 3 == 0) {
+                    log.persistMetadata(RaftStorageMetadata.valueOf(++term, MEMBER.getPeerId()));
+                    assertThat(disk.survivors(after.resolve("vote" + step)).resolve("raft-meta"))
+                            .hasSameBinaryContentAs(current().resolve("raft-meta"));
+                    model.subList(Math.max(0, model.size() - random.nextInt(9)), model.size())
+                            .clear();
+                }
+                List<LogEntryProto> more = entries(term, model.size(), model.size() + random.nextInt(3));
+                model.addAll(more);
+                join(log.append(more));
+                Path survivors = disk.survivors(after.resolve("log" + step));
+                assertThat(LogFiles.check(survivors, -1)).as("step %d", step).isEqualTo(model.size() - 1);
+            }
+        }
+    }
+
+    /** A killed process leaves entries in the page cache, which the next one acknowledges without writing them again. */
+    @Test
+    @DisabledOnOs(OS.WINDOWS)
+    void whatItFindsAtItsStartIsMadeDurable(@TempDir Path after) throws Exception {
+        try (MemberLog log = open(Durability.DISK, -1)) {
+            join(log.append(entries(1, 0, 3)));
+        }
+        try (PowerLossFiles disk = new PowerLossFiles(current());
+                MemberLog log = open(Durability.FSYNC, -1)) {
+            assertThat(LogFiles.check(disk.survivors(after), -1)).isEqualTo(log.getFlushIndex());
         }
     }
 
