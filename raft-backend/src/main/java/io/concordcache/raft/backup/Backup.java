@@ -12,6 +12,8 @@ import io.concordcache.raft.core.Mutation;
 import io.concordcache.raft.core.Outcome;
 import io.concordcache.raft.core.Stamp;
 import io.concordcache.raft.core.StateView;
+import io.concordcache.raft.ratis.log.DurableFiles;
+import io.concordcache.raft.ratis.log.PrivateFiles;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.StoreException;
 import io.concordcache.raft.wire.CorruptDataException;
@@ -34,6 +36,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.LongConsumer;
 import java.util.zip.GZIPInputStream;
@@ -83,7 +86,8 @@ public final class Backup {
     }
 
     /**
-     * Writes a backup and reads it again to see that it is whole. The file appears only then.
+     * Writes a backup and reads it again to see that it is whole. The file appears only then, with mode 0600, and is
+     * durable when this returns.
      *
      * @param progress told how many bytes were written so far, before compression
      * @throws BackupException if the file exists or cannot be written
@@ -108,14 +112,17 @@ public final class Backup {
 
     private static void write(CacheStore store, Path part, LongConsumer progress) throws IOException {
         Files.deleteIfExists(part); // if it is a link, what it points at stays as it is
-        try (FileChannel channel = FileChannel.open(part, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
+        try (FileChannel channel = FileChannel.open(
+                part,
+                Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
+                PrivateFiles.fileAttributes(part))) {
             OutputStream buffered = new BufferedOutputStream(Channels.newOutputStream(channel), BUFFER);
             GZIPOutputStream zipped = new GZIPOutputStream(buffered, BUFFER);
             store.copyTo(new Counting(zipped, progress));
             zipped.finish();
             buffered.flush();
-            channel.force(true);
         }
+        DurableFiles.syncFile(part);
     }
 
     private static void move(Path part, Path file) throws IOException {
@@ -124,6 +131,7 @@ public final class Backup {
         } catch (AtomicMoveNotSupportedException e) {
             Files.move(part, file);
         }
+        DurableFiles.syncParent(file);
     }
 
     private static void deleteQuietly(Path part) {

@@ -2,6 +2,7 @@ package io.concordcache.raft.member;
 
 import io.concordcache.raft.log.Log;
 import io.concordcache.raft.ratis.Directories;
+import io.concordcache.raft.ratis.log.PrivateFiles;
 import io.concordcache.raft.store.StartException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -98,10 +99,10 @@ final class StoreDirectory implements AutoCloseable {
         return new Sizes(log.get(), snapshots.get());
     }
 
-    /** The directory of a durable store, made if need be. */
+    /** The directory of a durable store; a missing one is created with mode 0700. */
     static StoreDirectory open(Path path) {
         try {
-            Files.createDirectories(path);
+            PrivateFiles.createDirectory(path);
         } catch (FileAlreadyExistsException e) {
             throw new StartException("the directory " + path + " cannot be used: a file stands in its place", e);
         } catch (IOException e) {

@@ -7,9 +7,11 @@ import io.concordcache.raft.core.Slot;
 import io.concordcache.raft.lease.Drop;
 import io.concordcache.raft.lease.SubLeases;
 import io.concordcache.raft.log.Log;
+import io.concordcache.raft.ratis.log.DurableFiles;
 import io.concordcache.raft.ratis.link.Caller;
 import io.concordcache.raft.wire.Response;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -145,7 +147,7 @@ public final class ClientLeases implements RatisStateMachine.LogWatch {
 
     private synchronized boolean markNow(Path mark) {
         try {
-            Files.writeString(mark, String.valueOf(longest.toNanos()));
+            DurableFiles.replace(mark, String.valueOf(longest.toNanos()).getBytes(StandardCharsets.UTF_8));
             marked = true;
             return true;
         } catch (IOException e) {

@@ -2,6 +2,7 @@ package io.concordcache.raft.ratis;
 
 import io.concordcache.raft.access.SeldomLog;
 import io.concordcache.raft.log.Log;
+import io.concordcache.raft.ratis.log.DurableFiles;
 import java.io.IOException;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
@@ -90,7 +91,7 @@ final class MembersFile {
         }
         Copy kept = readCopy();
         if (kept != null && from <= kept.upTo + 1) {
-            write(file, ByteBuffer.wrap(kept.members.toByteArray()));
+            write(file, kept.members.toByteArray());
             LOG.warn("the file {}, which names the members, was damaged; its copy took its place", file);
         }
     }
@@ -140,7 +141,7 @@ final class MembersFile {
         try {
             LogEntryProto there = read(file);
             if (newest != null && (there == null || there.getIndex() < newest.getIndex())) {
-                write(file, ByteBuffer.wrap(newest.toByteArray()));
+                write(file, newest.toByteArray());
                 there = newest;
             }
             if (there == null) {
@@ -154,7 +155,7 @@ final class MembersFile {
                     .put(members)
                     .flip();
             if (!Files.exists(copy) || !Arrays.equals(Files.readAllBytes(copy), content.array())) {
-                write(copy, content);
+                write(copy, content.array());
             }
             return true;
         } catch (IOException e) {
@@ -164,15 +165,7 @@ final class MembersFile {
         }
     }
 
-    private static void write(Path target, ByteBuffer content) throws IOException {
-        Path temporary = target.resolveSibling(target.getFileName() + ".next");
-        try (FileChannel out = FileChannel.open(
-                temporary, StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.WRITE)) {
-            while (content.hasRemaining()) {
-                var unused = out.write(content);
-            }
-            out.force(true);
-        }
-        Files.move(temporary, target, StandardCopyOption.ATOMIC_MOVE);
+    private static void write(Path target, byte[] content) throws IOException {
+        DurableFiles.replace(target, content, target.resolveSibling(target.getFileName() + ".next"));
     }
 }

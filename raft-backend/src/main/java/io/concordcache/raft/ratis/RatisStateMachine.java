@@ -23,6 +23,7 @@ import io.concordcache.raft.settings.MemberSettings;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.wire.CommandCodec;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -117,6 +118,8 @@ public final class RatisStateMachine extends BaseStateMachine {
     private final Durability durability;
     /** Null where nothing is kept on disk. */
     private volatile @Nullable MembersFile members;
+    /** Null where nothing is kept on disk. */
+    private volatile @Nullable GroupDirectory directory;
 
     private final Incoming incoming = new Incoming();
     /** Used in the order of the log. */
@@ -161,6 +164,11 @@ public final class RatisStateMachine extends BaseStateMachine {
                 .startAndTransition(
                         () -> {
                             super.initialize(server, group, raftStorage);
+                            GroupDirectory opened = new GroupDirectory(raftStorage.getStorageDir());
+                            if (durability != Durability.MEMORY) {
+                                opened.prepare();
+                                directory = opened;
+                            }
                             storage.init(raftStorage);
                             VoteFile.guard(raftStorage); // before this member may vote
                             load();
@@ -258,6 +266,14 @@ public final class RatisStateMachine extends BaseStateMachine {
      */
     @Override
     public void pause() {
+        GroupDirectory files = directory;
+        if (files != null) {
+            try {
+                files.syncReceivedSnapshot();
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
         leases.revoke();
         getLifeCycle().transition(LifeCycle.State.PAUSING);
         getLifeCycle().transition(LifeCycle.State.PAUSED);
@@ -673,6 +689,14 @@ public final class RatisStateMachine extends BaseStateMachine {
         public void forced() {
             if (!matched()) {
                 engine().internals.lookForCommits();
+            }
+        }
+
+        @Override
+        public void snapshotInstalled() throws IOException {
+            GroupDirectory files = directory;
+            if (files != null) {
+                files.syncInstalledSnapshot();
             }
         }
 

@@ -1,6 +1,7 @@
 package io.concordcache.raft.ratis;
 
 import io.concordcache.raft.log.Log;
+import io.concordcache.raft.ratis.log.DurableFiles;
 import io.concordcache.raft.wire.CorruptDataException;
 import io.concordcache.raft.wire.SnapshotCodec;
 import java.io.IOException;
@@ -63,6 +64,7 @@ public record SnapshotFile(Path file, long index) {
             Files.deleteIfExists(sum(snapshot));
             throw e;
         }
+        DurableFiles.syncParent(snapshot); // Ratis prefers an older snapshot to one without a checksum
         return sum;
     }
 

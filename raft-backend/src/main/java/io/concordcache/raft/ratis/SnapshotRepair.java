@@ -3,6 +3,7 @@ package io.concordcache.raft.ratis;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.log.Log;
 import io.concordcache.raft.ratis.link.Channels;
+import io.concordcache.raft.ratis.log.DurableFiles;
 import io.concordcache.raft.settings.ClusterSettings;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.StartException;
@@ -13,7 +14,6 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
@@ -105,14 +105,14 @@ public final class SnapshotRepair {
                     var unused = file.write(content);
                 }
             } while (file.position() < last.length());
-            file.force(true);
         }
         if (!SnapshotFile.isWhole(temporary, clusterName)) {
             return false;
         }
         adoptMembers(last.members());
         Path target = snapshots.resolve(SimpleStateMachineStorage.getSnapshotFileName(last.term(), last.index()));
-        Files.move(temporary, target, StandardCopyOption.ATOMIC_MOVE);
+        DurableFiles.syncFile(temporary);
+        DurableFiles.move(temporary, target);
         var unused = SnapshotFile.saveSum(target);
         for (SnapshotFile old : damaged) {
             if (!old.file().equals(target)) {
@@ -151,8 +151,6 @@ public final class SnapshotRepair {
                 && LogEntryProto.parseFrom(Files.readAllBytes(file)).getIndex() >= offered.getIndex()) {
             return;
         }
-        Path temporary = file.resolveSibling(MembersFile.NAME + ".fetched");
-        Files.write(temporary, theirs.unwrap());
-        Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
+        DurableFiles.replace(file, theirs.unwrap());
     }
 }

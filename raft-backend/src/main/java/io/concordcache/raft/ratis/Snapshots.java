@@ -3,6 +3,7 @@ package io.concordcache.raft.ratis;
 import io.concordcache.raft.core.CacheMachine;
 import io.concordcache.raft.core.StateView;
 import io.concordcache.raft.log.Log;
+import io.concordcache.raft.ratis.log.DurableFiles;
 import io.concordcache.raft.settings.Durability;
 import io.concordcache.raft.settings.MemberSettings;
 import io.concordcache.raft.wire.SnapshotCodec;
@@ -34,7 +35,7 @@ import org.slf4j.Logger;
  * Takes snapshots by entries, bytes and time, so that the log stays short. The apply thread only marks the moment; another
  * thread writes the file, and then Ratis is told, which drops the log up to there.
  *
- * <p>A member that keeps nothing writes no file: its snapshot is the leave to drop the log.
+ * <p>A single node with durability {@code memory} writes no file: its snapshot only allows the log to be dropped.
  */
 final class Snapshots {
     private static final Logger LOG = Log.of(Snapshots.class);
@@ -159,7 +160,8 @@ final class Snapshots {
         Path temporary = target.resolveSibling(target.getFileName() + ".tmp");
         try {
             long size = writeFile(view, temporary);
-            Files.move(temporary, target, StandardCopyOption.ATOMIC_MOVE);
+            DurableFiles.syncFile(temporary);
+            DurableFiles.move(temporary, target);
             var md5 = SnapshotFile.saveSum(target);
             written = new SingleFileSnapshotInfo(new FileInfo(target, md5), upTo);
             lastSize = size;
@@ -187,16 +189,8 @@ final class Snapshots {
     /** Closes the view. */
     private long writeFile(StateView view, Path file) throws IOException {
         try (view;
-                FileChannel channel = FileChannel.open(
-                        file,
-                        StandardOpenOption.CREATE,
-                        StandardOpenOption.TRUNCATE_EXISTING,
-                        StandardOpenOption.WRITE);
-                OutputStream out = new BufferedOutputStream(Channels.newOutputStream(channel), BUFFER)) {
-            long size = SnapshotCodec.write(view, settings.clusterName(), out);
-            out.flush();
-            channel.force(true);
-            return size;
+                OutputStream out = new BufferedOutputStream(Files.newOutputStream(file), BUFFER)) {
+            return SnapshotCodec.write(view, settings.clusterName(), out);
         }
     }
 }

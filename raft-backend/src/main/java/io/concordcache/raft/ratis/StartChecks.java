@@ -136,6 +136,7 @@ public final class StartChecks {
         Path vote = current.resolve(VoteFile.NAME);
         Path members = current.resolve(MembersFile.NAME);
         try {
+            GroupDirectory.undoInterruptedInstall(group);
             boolean hasLog = !isWithout(current, "log_*");
             boolean hasSnapshot = !isWithout(snapshots, "snapshot.*");
             SnapshotFile.mendSums(snapshots, settings.clusterName());

@@ -1,6 +1,7 @@
 package io.concordcache.raft.ratis;
 
 import io.concordcache.raft.log.Log;
+import io.concordcache.raft.ratis.log.DurableFiles;
 import java.io.IOException;
 import java.lang.reflect.Field;
 import java.nio.file.Files;
@@ -65,7 +66,12 @@ final class VoteFile implements RaftStorageMetadataFile {
         try {
             ratis.persist(next);
         } catch (IOException | RuntimeException e) {
-            Files.move(kept, file, StandardCopyOption.ATOMIC_MOVE);
+            try {
+                DurableFiles.syncFile(kept);
+            } catch (IOException alsoFailed) {
+                e.addSuppressed(alsoFailed);
+            }
+            DurableFiles.move(kept, file);
             throw e;
         }
         Files.delete(kept);

@@ -1,0 +1,78 @@
+package io.concordcache.raft.ratis;
+
+import io.concordcache.raft.log.Log;
+import io.concordcache.raft.ratis.log.DurableFiles;
+import io.concordcache.raft.ratis.log.PrivateFiles;
+import java.io.IOException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.apache.ratis.server.storage.RaftStorageDirectory;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/**
+ * The directory of a Raft group, with the fsyncs that Ratis 3.3.0 leaves out. It fsyncs no directory, nor a snapshot that it
+ * receives. It installs one in three steps ({@code SnapshotManager.rename}): it renames {@code sm} to {@code sm.tmp<time>}, renames
+ * the received directory to {@code sm}, and deletes the old one.
+ */
+final class GroupDirectory {
+    private static final Logger LOG = Log.of(GroupDirectory.class);
+
+    private final Path root;
+    private final Path snapshots;
+    private final Path received;
+
+    GroupDirectory(RaftStorageDirectory directory) {
+        root = directory.getRoot().toPath();
+        snapshots = directory.getStateMachineDir().toPath();
+        received = directory.getTmpDir().toPath();
+    }
+
+    /** Makes what Ratis created or found durable, before the member votes or appends. A new group becomes private to its owner. */
+    void prepare() throws IOException {
+        if (!StartChecks.hasEntries(root)) {
+            PrivateFiles.restrict(root);
+        }
+        Files.createDirectories(snapshots);
+        DurableFiles.syncTree(snapshots);
+        DurableFiles.syncDirectory(root.resolve(RaftStorageDirectory.CURRENT_DIR_NAME));
+        DurableFiles.syncDirectory(root);
+        DurableFiles.syncParent(root);
+    }
+
+    /** Call after the last chunk of the leader's snapshot, before it replaces the local snapshots. */
+    void syncReceivedSnapshot() throws IOException {
+        if (Files.isDirectory(received)) {
+            DurableFiles.syncTree(received);
+        }
+    }
+
+    /** Call after the leader's snapshot has replaced the local ones, before the log is purged. */
+    void syncInstalledSnapshot() throws IOException {
+        DurableFiles.syncDirectory(root);
+    }
+
+    /** Puts the old snapshots back if the process ended between the two renames. The log still continues them. */
+    static void undoInterruptedInstall(Path group) throws IOException {
+        Path snapshots = group.resolve(RaftStorageDirectory.STATE_MACHINE_DIR_NAME);
+        Path moved = Files.exists(snapshots) ? null : newestMoved(group);
+        if (moved != null) {
+            LOG.warn("the installation of a snapshot in {} was interrupted; the previous snapshot is used", group);
+            DurableFiles.move(moved, snapshots);
+        }
+    }
+
+    private static @Nullable Path newestMoved(Path group) throws IOException {
+        Path newest = null;
+        try (DirectoryStream<Path> found =
+                Files.newDirectoryStream(group, RaftStorageDirectory.STATE_MACHINE_DIR_NAME + ".tmp*")) {
+            for (Path moved : found) {
+                if (newest == null || moved.compareTo(newest) > 0) {
+                    newest = moved;
+                }
+            }
+        }
+        return newest;
+    }
+}

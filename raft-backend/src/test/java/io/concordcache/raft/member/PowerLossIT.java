@@ -1,0 +1,153 @@
+package io.concordcache.raft.member;
+
+import static io.concordcache.raft.member.Texts.assertFilled;
+import static io.concordcache.raft.member.Texts.fill;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.concordcache.raft.backup.Backup;
+import io.concordcache.raft.ratis.ClientLeases;
+import io.concordcache.raft.ratis.Directories;
+import io.concordcache.raft.ratis.RatisMember;
+import io.concordcache.raft.ratis.link.Caller;
+import io.concordcache.raft.ratis.log.PowerLossFiles;
+import io.concordcache.raft.settings.Changed;
+import io.concordcache.raft.settings.Durability;
+import io.concordcache.raft.settings.MemberSettings;
+import io.concordcache.raft.store.Member;
+import io.concordcache.raft.tls.Peer;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** With durability {@code fsync}, all that was acknowledged survives on a disk that keeps only what was fsynced. */
+@Timeout(120)
+@DisabledOnOs(OS.WINDOWS)
+class PowerLossIT extends FilesFixture {
+    private Path disk;
+    private PowerLossFiles layer;
+
+    @BeforeEach
+    void watchDisk() throws IOException {
+        disk = Files.createDirectory(temporary.resolve("disk"));
+        layer = new PowerLossFiles(disk);
+    }
+
+    @AfterEach
+    void stopWatching() throws IOException {
+        layer.close();
+    }
+
+    private Path losePower() throws IOException {
+        return layer.survivors(temporary.resolve("after"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {50, 1_000_000})
+    void aNewDataDirectoryKeepsItsLogAndSnapshots(int snapshotEntries) throws IOException {
+        Path data = disk.resolve("new/parent/data");
+        Path after;
+        try (MemberStore store =
+                MemberStore.start(snapshotsEach(MemberSettings.durable(Durability.FSYNC, data), snapshotEntries))) {
+            fill(store, ENTRIES);
+            await().atMost(PATIENCE)
+                    .until(() -> snapshotEntries > ENTRIES
+                            || !files(layer.survivors(temporary.resolve("probe")), "snapshot.")
+                                    .isEmpty());
+            after = losePower().resolve(disk.relativize(data));
+        }
+        try (MemberStore store = MemberStore.start(MemberSettings.durable(Durability.FSYNC, after))) {
+            assertFilled(store, ENTRIES);
+        }
+    }
+
+    @Test
+    void aBackupIsDurableWhenItIsReported() throws IOException {
+        try (MemberStore store = MemberStore.start(MemberSettings.memory())) {
+            fill(store, 3);
+            var unused = Backup.take(store, disk.resolve("backup"), bytes -> {});
+        }
+        assertThat(Backup.check(losePower().resolve("backup")).totalEntries()).isEqualTo(3);
+    }
+
+    @Test
+    void aClientLeaseIsRecordedBeforeItIsGranted() throws IOException {
+        ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
+        try {
+            ClientLeases leases = new ClientLeases(Duration.ofSeconds(1), now -> Long.MAX_VALUE, timer, disk, () -> {});
+            leases.opened(0);
+            var unused = leases.grant("client", 0, new Caller("test", Peer.NOBODY, null));
+        } finally {
+            timer.shutdownNow();
+        }
+        assertThat(losePower().resolve("client-leases")).hasContent("1000000000");
+    }
+
+    /** The state between the two renames by which Ratis installs a snapshot. */
+    @Test
+    void anInterruptedSnapshotInstallationIsUndone() throws IOException {
+        MemberSettings settings = alone(50);
+        stopped(settings);
+        Path group = RatisMember.groupDirectory(directory(), settings.clusterName());
+        List<Path> snapshots = files(group, "snapshot.");
+        Files.move(group.resolve("sm"), group.resolve("sm.tmp20260101-120000_000"));
+        try (MemberStore store = MemberStore.start(settings)) {
+            assertThat(files(group, "snapshot.")).containsAnyElementsOf(snapshots);
+            assertFilled(store, ENTRIES);
+        }
+    }
+
+    /** The second member takes no snapshot itself, and holds the early entries only in one from the leader. */
+    @Test
+    @Tag("slow")
+    void aClusterKeepsAnInstalledSnapshot() throws Exception {
+        try (LocalCluster cluster = LocalCluster.start(1, this::onDisk)) {
+            MemberStore first = cluster.store("m1");
+            fill(first, ENTRIES - 1);
+            await().atMost(PATIENCE).until(() -> files(disk, "snapshot.").size() > 1);
+            Member second = LocalCluster.freeMembers("m2").get(0);
+            Path after;
+            try (MemberStore added = MemberStore.start(cluster.settings(second, true))) {
+                first.admin().addMember(second);
+                int last = ENTRIES - 1;
+                Texts.put(added, Objects.requireNonNull(first.cache("c")).id(), "k" + last, "v" + last);
+                after = losePower();
+            }
+            cluster.stop("m1");
+            assertThat(files(after.resolve("m2"), "snapshot.")).isNotEmpty();
+
+            layer.close();
+            Directories.delete(disk);
+            Files.move(after, disk);
+            CompletableFuture<MemberStore> restarted = CompletableFuture.supplyAsync(
+                    () -> cluster.startMember(cluster.members().get(0)), task -> new Thread(task).start());
+            try (MemberStore added = MemberStore.start(cluster.settings(second, true))) {
+                assertFilled(restarted.join(), ENTRIES);
+                assertFilled(added, ENTRIES);
+            }
+        }
+    }
+
+    private MemberSettings onDisk(MemberSettings settings) {
+        String id = Objects.requireNonNull(settings.cluster()).self().id();
+        return Changed.with(
+                snapshotsEach(settings, id.equals("m2") ? 1_000_000 : 50),
+                Map.of("durability", Durability.FSYNC, "directory", disk.resolve(id)));
+    }
+}
