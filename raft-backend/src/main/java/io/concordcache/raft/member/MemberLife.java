@@ -102,7 +102,7 @@ final class MemberLife {
     private void tellTheLog() {
         String data = parts.settings.durability() == Durability.MEMORY
                 ? "nothing is kept when " + (parts.cluster == null ? "it ends" : "more than half of them end")
-                        + " (durability memory)"
+                        + " (durability memory)" + temporaryFiles()
                 : "data in " + parts.directory.path() + " (durability "
                         + parts.settings.durability().name().toLowerCase(Locale.ROOT) + ")";
         if (parts.cluster == null) {
@@ -120,6 +120,15 @@ final class MemberLife {
                 leads,
                 "members " + parts.replica.members() + ", " + (leads == null ? "nobody" : leads.id()) + " leads; "
                         + data);
+    }
+
+    /** What a member with durability {@code memory} writes to files nevertheless; a single node writes no entries. */
+    private String temporaryFiles() {
+        return parts.cluster == null
+                ? ""
+                : "; until this member stops, its entries are also in unencrypted temporary files in "
+                        + parts.directory.path() + ": up to 3 snapshots of all entries, and a log of about "
+                        + Math.max(1, parts.settings.snapshots().bytes() >> 20) + " MB or the size of a snapshot";
     }
 
     private void lookAt(Access access) {
@@ -211,6 +220,7 @@ final class MemberLife {
         if (parts.expulsion != null) {
             lookWhetherExpelled(parts.expulsion);
         }
+        parts.directory.checkFiles();
         parts.replica.supervise();
         if (parts.seats != null) {
             parts.seats.look();

@@ -157,7 +157,7 @@ final class MemberParts {
         reads = new MemberReads(consistency, replica, evictor, cluster == null);
         feeds = new ChangeStreams(subscriptions, replica, consistency);
         snapshots = new MemberSnapshots(replica, upkeep, group());
-        copy = new StateCopy(writes, replica, directory.path());
+        copy = new StateCopy(writes, replica, directory);
 
         if (cluster == null) {
             memberCheck = MemberCheck.none();
@@ -231,6 +231,7 @@ final class MemberParts {
     private final class Starter implements Replica.Starter {
         @Override
         public RatisMember start(RatisStateMachine machine) {
+            machine.retainFilesIn(directory.restoreFiles());
             if (cluster == null) {
                 return RatisMember.startAlone(settings, directory.path(), machine);
             }

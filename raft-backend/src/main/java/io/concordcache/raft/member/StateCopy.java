@@ -13,7 +13,6 @@ import io.concordcache.raft.wire.Response;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
@@ -26,18 +25,16 @@ import org.slf4j.Logger;
 /** The whole state as of one moment, in a file of its own, which is deleted when it was read. */
 final class StateCopy {
     private static final Logger LOG = Log.of(StateCopy.class);
-    private static final String PREFIX = "copy-";
-    private static final String SUFFIX = ".tmp";
     private static final long TIMEOUT_MILLIS = 600_000;
     private static final long PAUSE_MILLIS = 100;
     private static final int CHUNK_BYTES = 64 << 10;
 
     private final Writes writes;
     private final Replica replica;
-    private final Path directory;
+    private final StoreDirectory directory;
 
     /** @param directory where the files are written */
-    StateCopy(Writes writes, Replica replica, Path directory) {
+    StateCopy(Writes writes, Replica replica, StoreDirectory directory) {
         this.writes = writes;
         this.replica = replica;
         this.directory = directory;
@@ -61,7 +58,7 @@ final class StateCopy {
     private Path make() {
         Path file = null;
         try {
-            file = Files.createTempFile(directory, PREFIX, SUFFIX);
+            file = directory.createCopyFile();
             var unused = writes.execute(new Command.Tick()); // this replica has seen what was acknowledged
             CompletableFuture<Void> written = replica.stateMachine().copy(file);
             long begun = System.nanoTime();
@@ -71,7 +68,7 @@ final class StateCopy {
             return file;
         } catch (IOException | StoreException e) {
             delete(file);
-            throw e instanceof StoreException known ? known : failed(directory, e);
+            throw e instanceof StoreException known ? known : failed(directory.path(), e);
         }
     }
 
@@ -110,15 +107,6 @@ final class StateCopy {
         }
     }
 
-    /** Deletes what a process that was killed left. */
-    static void deleteLeftovers(Path directory) throws IOException {
-        try (DirectoryStream<Path> found = Files.newDirectoryStream(directory, PREFIX + "*" + SUFFIX)) {
-            for (Path leftover : found) {
-                Files.delete(leftover);
-            }
-        }
-    }
-
     /** Sends a copy as fast as the connection takes it. Returns at once. */
     void stream(RpcService.Sink sink) {
         Sending sending = new Sending(sink);
@@ -142,7 +130,7 @@ final class StateCopy {
             } catch (StoreException e) {
                 fail(e);
             } catch (IOException e) {
-                fail(failed(copy.directory, e));
+                fail(failed(copy.directory.path(), e));
             }
         }
 

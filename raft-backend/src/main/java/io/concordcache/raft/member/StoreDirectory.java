@@ -3,6 +3,7 @@ package io.concordcache.raft.member;
 import io.concordcache.raft.log.Log;
 import io.concordcache.raft.ratis.Directories;
 import io.concordcache.raft.ratis.log.PrivateFiles;
+import io.concordcache.raft.ratis.log.RetainedFiles;
 import io.concordcache.raft.store.StartException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -14,17 +15,20 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.nio.file.attribute.UserPrincipal;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
  * The directory of a member, locked against every other process. A temporary one goes with the store, at the latest when
- * the JVM ends; what a killed process left behind is removed by the next that starts.
+ * the JVM ends; what a killed process left behind is removed by the next that starts. If a cleaner of temporary files
+ * deletes it earlier, it is restored.
  */
 final class StoreDirectory implements AutoCloseable {
     private static final Logger LOG = Log.of(StoreDirectory.class);
@@ -33,6 +37,8 @@ final class StoreDirectory implements AutoCloseable {
     private static final String HELD = "io.concordcache.held.";
     private static final String LOCK_FILE = "concord.lock";
     private static final String TEMPORARY_PREFIX = "concord-memory-";
+    private static final String COPY_PREFIX = "copy-";
+    private static final String COPY_SUFFIX = ".tmp";
     private static final String LOG_PREFIX = "log_";
     private static final String SNAPSHOT_PREFIX = "snapshot.";
 
@@ -56,12 +62,20 @@ final class StoreDirectory implements AutoCloseable {
     record Sizes(long log, long snapshots) {}
 
     private final Path path;
-    private final Lock lock;
     private final boolean temporary;
     private final @Nullable Thread removeAtExit;
+    private final RetainedFiles retained;
+    /** Of a temporary directory. */
+    private final @Nullable UserPrincipal owner;
 
-    private StoreDirectory(Path path, Lock lock, boolean temporary, boolean removedAtExit) {
+    // Guarded by this.
+    private Lock lock;
+    private boolean deleted;
+
+    private StoreDirectory(Path path, Lock lock, boolean temporary, boolean removedAtExit) throws IOException {
         this.path = path;
+        this.retained = temporary ? RetainedFiles.in(path) : RetainedFiles.none();
+        this.owner = temporary ? Files.getOwner(path) : null;
         this.lock = lock;
         this.temporary = temporary;
         this.removeAtExit = removedAtExit ? new Thread(this::delete, "concord-remove-temporary") : null;
@@ -69,6 +83,67 @@ final class StoreDirectory implements AutoCloseable {
 
     Path path() {
         return path;
+    }
+
+    /** Creates a temporary directory and its lock again if they were deleted. */
+    private synchronized void recreate() throws IOException {
+        if (!temporary || deleted) {
+            return;
+        }
+        PrivateFiles.createDirectory(path);
+        // The name is known by now, and the parent is open to all users.
+        if (Files.isSymbolicLink(path)
+                || !Files.getOwner(path, LinkOption.NOFOLLOW_LINKS).equals(owner)) {
+            throw new IOException(path + " was replaced by a link, or by a directory of another user");
+        }
+        if (Files.notExists(path.resolve(LOCK_FILE))) {
+            lock.file().close();
+            FileChannel locked = lockFile(path);
+            if (locked == null) {
+                throw new IOException(path + " was locked by another process");
+            }
+            lock = new Lock(lock.held(), locked);
+        }
+    }
+
+    /** Has the Raft server restarted if some of its temporary files were deleted. Call periodically. */
+    void checkFiles() {
+        try {
+            recreate();
+        } catch (IOException e) {
+            LOG.debug("{} cannot be created again yet", path, e);
+        }
+        retained.check();
+    }
+
+    /**
+     * Restores the deleted temporary files of the previous Raft server, and returns where the next one retains its own.
+     *
+     * @throws StartException if they cannot be written
+     */
+    RetainedFiles restoreFiles() {
+        try {
+            recreate();
+            retained.restore();
+            return retained;
+        } catch (IOException e) {
+            throw new StartException("the temporary directory " + path + " cannot be restored: " + reason(e), e);
+        }
+    }
+
+    /** Creates an empty private file for a copy of the state. The caller deletes it. */
+    Path createCopyFile() throws IOException {
+        recreate();
+        return Files.createTempFile(path, COPY_PREFIX, COPY_SUFFIX);
+    }
+
+    /** Deletes the copies that a killed process left. */
+    private static void deleteCopyFiles(Path directory) throws IOException {
+        try (DirectoryStream<Path> found = Files.newDirectoryStream(directory, COPY_PREFIX + "*" + COPY_SUFFIX)) {
+            for (Path leftover : found) {
+                Files.delete(leftover);
+            }
+        }
     }
 
     /** How much lies here now. */
@@ -114,7 +189,7 @@ final class StoreDirectory implements AutoCloseable {
                 throw new StartException("the directory " + path + " is in use by another store (" + holder(path)
                         + "); give each its own, or end that one first");
             }
-            StateCopy.deleteLeftovers(path);
+            deleteCopyFiles(path);
             return new StoreDirectory(path, lock, false, false);
         } catch (IOException e) {
             throw new StartException("the directory " + path + " cannot be written: " + reason(e), e);
@@ -122,7 +197,7 @@ final class StoreDirectory implements AutoCloseable {
     }
 
     /**
-     * A new directory for a store that keeps nothing: in shared memory if there is enough, else a temporary one.
+     * A new directory for durability {@code memory}: in shared memory if there is enough, else a temporary one.
      *
      * @param inCluster whether the store needs it while the JVM ends: the member hands over and leaves then. If the application
      *     does not close it, the next start on this machine removes the directory
@@ -261,7 +336,9 @@ final class StoreDirectory implements AutoCloseable {
         }
     }
 
-    private void delete() {
+    private synchronized void delete() {
+        deleted = true;
+        retained.close();
         try {
             Directories.delete(path);
         } catch (IOException e) {
@@ -270,7 +347,7 @@ final class StoreDirectory implements AutoCloseable {
         unlock();
     }
 
-    private void unlock() {
+    private synchronized void unlock() {
         try {
             lock.close();
         } catch (IOException e) {

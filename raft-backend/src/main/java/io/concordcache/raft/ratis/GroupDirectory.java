@@ -3,10 +3,12 @@ package io.concordcache.raft.ratis;
 import io.concordcache.raft.log.Log;
 import io.concordcache.raft.ratis.log.DurableFiles;
 import io.concordcache.raft.ratis.log.PrivateFiles;
+import io.concordcache.raft.ratis.log.RetainedFiles;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.apache.ratis.server.storage.RaftStorageDirectory;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -22,8 +24,13 @@ final class GroupDirectory {
     private final Path root;
     private final Path snapshots;
     private final Path received;
+    private final Path current;
+    private final RetainedFiles retained;
+    private @Nullable SnapshotFile retainedSnapshot;
 
-    GroupDirectory(RaftStorageDirectory directory) {
+    GroupDirectory(RaftStorageDirectory directory, RetainedFiles retained) {
+        this.retained = retained;
+        current = directory.getCurrentDir().toPath();
         root = directory.getRoot().toPath();
         snapshots = directory.getStateMachineDir().toPath();
         received = directory.getTmpDir().toPath();
@@ -31,14 +38,40 @@ final class GroupDirectory {
 
     /** Makes what Ratis created or found durable, before the member votes or appends. A new group becomes private to its owner. */
     void prepare() throws IOException {
-        if (!StartChecks.hasEntries(root)) {
+        if (Files.notExists(current.resolve(MembersFile.NAME))) {
             PrivateFiles.restrict(root);
         }
         Files.createDirectories(snapshots);
         DurableFiles.syncTree(snapshots);
-        DurableFiles.syncDirectory(root.resolve(RaftStorageDirectory.CURRENT_DIR_NAME));
+        DurableFiles.syncDirectory(current);
         DurableFiles.syncDirectory(root);
         DurableFiles.syncParent(root);
+        List.of(root, current, snapshots).forEach(retained::retainDirectory);
+        retainNewestSnapshot();
+    }
+
+    private void retainNewestSnapshot() throws IOException {
+        SnapshotFile newest = SnapshotFile.newest(SnapshotFile.list(snapshots));
+        if (newest != null) {
+            retain(newest);
+        }
+    }
+
+    /** Retains this snapshot in place of an older one. Call before the log up to it is purged. */
+    synchronized void retain(SnapshotFile snapshot) throws IOException {
+        SnapshotFile previous = retainedSnapshot;
+        if (previous != null && previous.index() >= snapshot.index()) {
+            return;
+        }
+        retained.retain(snapshot.file());
+        if (Files.exists(SnapshotFile.sum(snapshot.file()))) {
+            retained.retain(SnapshotFile.sum(snapshot.file()));
+        }
+        retainedSnapshot = snapshot;
+        if (previous != null) {
+            retained.release(previous.file());
+            retained.release(SnapshotFile.sum(previous.file()));
+        }
     }
 
     /** Call after the last chunk of the leader's snapshot, before it replaces the local snapshots. */
@@ -50,6 +83,8 @@ final class GroupDirectory {
 
     /** Call after the leader's snapshot has replaced the local ones, before the log is purged. */
     void syncInstalledSnapshot() throws IOException {
+        retainNewestSnapshot();
+        DurableFiles.syncDirectory(snapshots); // fails if they were deleted, and then the log stays
         DurableFiles.syncDirectory(root);
     }
 

@@ -3,15 +3,13 @@ package io.concordcache.raft.ratis;
 import io.concordcache.raft.access.SeldomLog;
 import io.concordcache.raft.log.Log;
 import io.concordcache.raft.ratis.log.DurableFiles;
+import io.concordcache.raft.ratis.log.RetainedFiles;
 import java.io.IOException;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
 import java.util.zip.CRC32C;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
@@ -36,6 +34,7 @@ final class MembersFile {
 
     private final Path file;
     private final Path copy;
+    private final RetainedFiles retained;
     /** Committed since the start; null for none. */
     private @Nullable LogEntryProto newest;
 
@@ -46,6 +45,11 @@ final class MembersFile {
 
     /** @param current the directory of the log */
     MembersFile(Path current) {
+        this(current, RetainedFiles.none());
+    }
+
+    MembersFile(Path current, RetainedFiles retained) {
+        this.retained = retained;
         file = current.resolve(NAME);
         copy = current.resolve(NAME + ".kept");
     }
@@ -147,6 +151,7 @@ final class MembersFile {
             if (there == null) {
                 return false; // there is none yet
             }
+            retained.retain(file);
             byte[] members = there.toByteArray();
             long covered = Math.max(upTo, there.getIndex());
             ByteBuffer content = ByteBuffer.allocate(HEAD_BYTES + members.length)

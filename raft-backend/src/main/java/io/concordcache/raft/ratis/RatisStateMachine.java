@@ -17,6 +17,7 @@ import io.concordcache.raft.lease.ReadLeases;
 import io.concordcache.raft.log.Log;
 import io.concordcache.raft.ratis.link.MemberNames;
 import io.concordcache.raft.ratis.log.MemberLog;
+import io.concordcache.raft.ratis.log.RetainedFiles;
 import io.concordcache.raft.settings.ClusterSettings;
 import io.concordcache.raft.settings.Durability;
 import io.concordcache.raft.settings.MemberSettings;
@@ -121,6 +122,8 @@ public final class RatisStateMachine extends BaseStateMachine {
     /** Null where nothing is kept on disk. */
     private volatile @Nullable GroupDirectory directory;
 
+    private volatile RetainedFiles retained = RetainedFiles.none();
+
     private final Incoming incoming = new Incoming();
     /** Used in the order of the log. */
     private final Forecast forecast = new Forecast();
@@ -164,10 +167,8 @@ public final class RatisStateMachine extends BaseStateMachine {
                 .startAndTransition(
                         () -> {
                             super.initialize(server, group, raftStorage);
-                            GroupDirectory opened = new GroupDirectory(raftStorage.getStorageDir());
                             if (durability != Durability.MEMORY) {
-                                opened.prepare();
-                                directory = opened;
+                                openDirectory(raftStorage);
                             }
                             storage.init(raftStorage);
                             VoteFile.guard(raftStorage); // before this member may vote
@@ -176,7 +177,7 @@ public final class RatisStateMachine extends BaseStateMachine {
                                 MembersFile kept = new MembersFile(raftStorage
                                         .getStorageDir()
                                         .getCurrentDir()
-                                        .toPath());
+                                        .toPath(), retained);
                                 kept.started(snapshots.lastIndex());
                                 members = kept;
                             }
@@ -184,6 +185,19 @@ public final class RatisStateMachine extends BaseStateMachine {
                             startLog(server.getDivision(group), raftStorage);
                         },
                         IOException.class);
+    }
+
+    private void openDirectory(RaftStorage raftStorage) throws IOException {
+        retained.reset(deleted -> notifyLogFailed(deleted, null));
+        GroupDirectory opened = new GroupDirectory(raftStorage.getStorageDir(), retained);
+        opened.prepare();
+        snapshots.writeTo(opened);
+        directory = opened;
+    }
+
+    /** Before the start: the server's files are retained there. */
+    public void retainFilesIn(RetainedFiles files) {
+        retained = files;
     }
 
     /**
@@ -214,7 +228,7 @@ public final class RatisStateMachine extends BaseStateMachine {
 
     private void startLog(RaftServer.Division server, RaftStorage raftStorage) throws IOException {
         RatisInternals internals = new RatisInternals(server);
-        MemberLog log = new MemberLog(server.getMemberId(), raftStorage, durability, new LogEvents());
+        MemberLog log = new MemberLog(server.getMemberId(), raftStorage, durability, retained, new LogEvents());
         engine = new Engine(
                 internals,
                 log,

@@ -68,7 +68,7 @@ public record SnapshotFile(Path file, long index) {
         return sum;
     }
 
-    private static Path sum(Path snapshot) {
+    static Path sum(Path snapshot) {
         return snapshot.resolveSibling(snapshot.getFileName() + MD5FileUtil.MD5_SUFFIX);
     }
 

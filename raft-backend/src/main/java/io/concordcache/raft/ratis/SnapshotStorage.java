@@ -1,5 +1,7 @@
 package io.concordcache.raft.ratis;
 
+import java.io.IOException;
+import org.apache.ratis.statemachine.SnapshotRetentionPolicy;
 import org.apache.ratis.statemachine.impl.SimpleStateMachineStorage;
 import org.apache.ratis.statemachine.impl.SingleFileSnapshotInfo;
 import org.jspecify.annotations.Nullable;
@@ -23,6 +25,14 @@ final class SnapshotStorage extends SimpleStateMachineStorage {
         SingleFileSnapshotInfo found = super.loadLatestSnapshot();
         isEmpty = found == null;
         return found;
+    }
+
+    /** A single node with durability {@code memory} has none, and a cleaner of temporary files may have deleted the directory. */
+    @Override
+    public void cleanupOldSnapshots(SnapshotRetentionPolicy policy) throws IOException {
+        if (!isEmpty) {
+            super.cleanupOldSnapshots(policy);
+        }
     }
 
     /** There is this one now, null for none. */

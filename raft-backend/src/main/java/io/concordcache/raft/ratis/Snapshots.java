@@ -11,12 +11,8 @@ import java.io.BufferedOutputStream;
 import java.io.File;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.nio.channels.Channels;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -57,6 +53,7 @@ final class Snapshots {
     private final Queue<Copy> copies = new ConcurrentLinkedQueue<>();
 
     private volatile @Nullable SingleFileSnapshotInfo written;
+    private volatile @Nullable GroupDirectory directory;
     private volatile boolean wanted;
     private volatile boolean writing;
     private volatile long lastSize;
@@ -78,6 +75,11 @@ final class Snapshots {
         this.writer = writer;
         this.taken = taken;
         this.leaseHolders = leaseHolders;
+    }
+
+    /** Where the snapshots are written. */
+    void writeTo(GroupDirectory opened) {
+        directory = opened;
     }
 
     /** Reads the latest snapshot; null if there is none. */
@@ -163,6 +165,10 @@ final class Snapshots {
             DurableFiles.syncFile(temporary);
             DurableFiles.move(temporary, target);
             var md5 = SnapshotFile.saveSum(target);
+            GroupDirectory in = directory;
+            if (in != null) {
+                in.retain(new SnapshotFile(target, upTo.getIndex()));
+            }
             written = new SingleFileSnapshotInfo(new FileInfo(target, md5), upTo);
             lastSize = size;
             lastIndex = upTo.getIndex();

@@ -57,8 +57,12 @@ public final class StartChecks {
                 || !isWithout(group.resolve(RaftStorageDirectory.STATE_MACHINE_DIR_NAME), "snapshot.*");
     }
 
+    /** Whether a server can start there. A deleted directory is judged by its parent, because a temporary one is restored. */
     public static boolean hasRoom(Path directory) throws IOException {
-        return Files.getFileStore(directory).getUsableSpace() >= MIN_FREE_BYTES;
+        Path parent = directory.getParent();
+        return Files.getFileStore(parent == null || Files.exists(directory) ? directory : parent)
+                        .getUsableSpace()
+                >= MIN_FREE_BYTES;
     }
 
     /** Ratis would open every group that it finds in the directory. */

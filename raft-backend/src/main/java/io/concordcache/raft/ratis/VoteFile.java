@@ -2,6 +2,7 @@ package io.concordcache.raft.ratis;
 
 import io.concordcache.raft.log.Log;
 import io.concordcache.raft.ratis.log.DurableFiles;
+import io.concordcache.raft.ratis.log.MemberLog;
 import java.io.IOException;
 import java.lang.reflect.Field;
 import java.nio.file.Files;
@@ -21,8 +22,7 @@ import org.slf4j.Logger;
  */
 final class VoteFile implements RaftStorageMetadataFile {
     private static final Logger LOG = Log.of(VoteFile.class);
-    /** As Ratis names it ({@code RaftStorageDirectoryImpl}). */
-    static final String NAME = "raft-meta";
+    static final String NAME = MemberLog.VOTE_FILE;
 
     private final RaftStorageMetadataFile ratis;
     private final Path file;

@@ -2,8 +2,10 @@ package io.concordcache.raft.ratis.log;
 
 import io.concordcache.raft.log.Log;
 import io.concordcache.raft.settings.Durability;
+import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -43,6 +45,9 @@ import org.slf4j.Logger;
  * <p>Ratis appends on one thread at a time; all else may be called by any.
  */
 public final class MemberLog implements RaftLog {
+    /** The file of the term and the vote, as Ratis names it ({@code RaftStorageDirectoryImpl}). */
+    public static final String VOTE_FILE = "raft-meta";
+
     private static final Logger LOG = Log.of(MemberLog.class);
     private static final int SEGMENT_BYTES = 4 << 20;
     /** Where nothing is kept the log is dropped sooner. */
@@ -85,6 +90,7 @@ public final class MemberLog implements RaftLog {
     private final boolean isForced;
     private final @Nullable Forcing forcing;
     private final @Nullable SyncedIndexFile syncedIndex;
+    private final RetainedFiles retained;
     private final Listener listener;
 
     /** Guards what is written. */
@@ -123,6 +129,17 @@ public final class MemberLog implements RaftLog {
 
     /** The log in this storage, which is opened later. What it does is counted for this member. */
     public MemberLog(RaftGroupMemberId member, RaftStorage storage, Durability durability, Listener listener) {
+        this(member, storage, durability, RetainedFiles.none(), listener);
+    }
+
+    /** One whose segments and vote file are retained there. */
+    public MemberLog(
+            RaftGroupMemberId member,
+            RaftStorage storage,
+            Durability durability,
+            RetainedFiles retained,
+            Listener listener) {
+        this.retained = retained;
         this.metrics = new SegmentedRaftLogMetrics(member);
         this.storage = storage;
         this.listener = listener;
@@ -141,6 +158,7 @@ public final class MemberLog implements RaftLog {
     public void open(long snapshotIndex, Consumer<LogEntryProto> configurations) throws IOException {
         commits.begin(snapshotIndex);
         if (directory != null) {
+            retained.retain(directory.resolve(VOTE_FILE));
             for (LogFiles.Segment found : LogFiles.segments(directory)) {
                 read(found, configurations);
             }
@@ -180,6 +198,7 @@ public final class MemberLog implements RaftLog {
             Files.delete(found.path());
             return;
         }
+        retained.retain(found.path());
         segments.put(segment.first(), segment);
         if (found.isOpen()) {
             file = LogFile.open(found.path(), segment.bytes(), isForced);
@@ -357,9 +376,15 @@ public final class MemberLog implements RaftLog {
 
     @Override
     public void persistMetadata(RaftStorageMetadata metadata) throws IOException {
-        storage.getMetadataFile().persist(metadata);
-        if (directory != null) {
-            DurableFiles.syncDirectory(directory); // Ratis fsyncs the content, but not the rename
+        try {
+            storage.getMetadataFile().persist(metadata);
+            if (directory != null) {
+                retained.retain(directory.resolve(VOTE_FILE));
+                DurableFiles.syncDirectory(directory); // Ratis fsyncs the content, but not the rename
+            }
+        } catch (NoSuchFileException | FileNotFoundException deleted) {
+            failNow(deleted); // Ratis would go on in a term that is in no file
+            throw deleted;
         }
     }
 
@@ -569,6 +594,9 @@ public final class MemberLog implements RaftLog {
         }
         segments.put(first, next);
         newest = next;
+        if (path != null) {
+            retained.retain(path);
+        }
         return next;
     }
 
@@ -594,7 +622,7 @@ public final class MemberLog implements RaftLog {
     private void seal(Path in) throws IOException {
         for (Segment full : sealable) {
             if (full.equals(segments.get(full.first()))) { // else it was purged or truncated away
-                full.moveTo(in.resolve("log_" + full.first() + "-" + full.last()));
+                full.moveTo(in.resolve("log_" + full.first() + "-" + full.last()), retained);
             }
         }
     }
@@ -607,6 +635,15 @@ public final class MemberLog implements RaftLog {
         failure = cause;
         listener.failed(cause, entry);
         endWaiters(NONE, cause);
+    }
+
+    private void failNow(IOException cause) {
+        writing.lock();
+        try {
+            fail(cause, null);
+        } finally {
+            writing.unlock();
+        }
     }
 
     private void endWaiters(long from, IOException why) {
@@ -653,7 +690,7 @@ public final class MemberLog implements RaftLog {
             for (Segment later :
                     List.copyOf(segments.tailMap(index, true).descendingMap().values())) {
                 segments.remove(later.first());
-                later.delete();
+                later.delete(retained);
                 if (directory != null) {
                     DurableFiles.syncDirectory(directory);
                 }
@@ -688,7 +725,7 @@ public final class MemberLog implements RaftLog {
         }
         Path open = directory.resolve("log_inprogress_" + kept.first());
         if (!open.equals(path)) {
-            kept.moveTo(open);
+            kept.moveTo(open, retained);
             DurableFiles.syncDirectory(directory);
         }
         file = LogFile.open(open, kept.bytes(), isForced);
@@ -710,7 +747,7 @@ public final class MemberLog implements RaftLog {
         }
         try {
             for (Segment old : dropped) {
-                old.delete();
+                old.delete(retained);
             }
             return CompletableFuture.completedFuture(index);
         } catch (IOException e) {
@@ -829,12 +866,7 @@ public final class MemberLog implements RaftLog {
 
         @Override
         public void failed(IOException cause) {
-            writing.lock();
-            try {
-                fail(cause, null);
-            } finally {
-                writing.unlock();
-            }
+            failNow(cause);
         }
     }
 }

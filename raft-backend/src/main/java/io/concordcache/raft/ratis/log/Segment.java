@@ -175,16 +175,19 @@ final class Segment {
     }
 
     /** Deletes the file, if there is one. */
-    void delete() throws IOException {
+    void delete(RetainedFiles retained) throws IOException {
         Path file = path;
         if (file != null) {
+            retained.release(file);
             Files.deleteIfExists(file);
         }
     }
 
     /** Renames the file, while no reader loads it. */
-    synchronized void moveTo(Path to) throws IOException {
-        Files.move(Objects.requireNonNull(path), to, StandardCopyOption.ATOMIC_MOVE);
+    synchronized void moveTo(Path to, RetainedFiles retained) throws IOException {
+        Path from = Objects.requireNonNull(path);
+        Files.move(from, to, StandardCopyOption.ATOMIC_MOVE);
+        retained.moved(from, to);
         path = to;
     }
 }
