@@ -42,7 +42,10 @@ final class SettingTable {
                     ValueType.choice("word", List.of(Durability.values())),
                     Durability.MEMORY,
                     "What the entries survive. `memory`: nothing, they end with the last cache manager of the node, and those"
-                            + " of a cluster when more than half of its members have ended. `disk`: a crash of the process. `fsync`: a loss of power; each write waits for the"
+                            + " of a cluster when more than half of its members have ended."
+                            + " A running member of a `memory` cluster also has its entries in temporary files, in `/dev/shm` or"
+                            + " `java.io.tmpdir`."
+                            + " `disk`: a crash of the process. `fsync`: a loss of power; each write waits for the"
                             + " disk. `disk` and `fsync` demand `directory`, `memory` forbids it.")
             .harm(
                     "`memory` loses every entry at the end of the process; `disk` may lose the last writes at a loss of"

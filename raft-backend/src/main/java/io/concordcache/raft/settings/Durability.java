@@ -2,7 +2,7 @@ package io.concordcache.raft.settings;
 
 /** What survives the end of a member that stands alone. */
 public enum Durability {
-    /** Nothing: the log lies on tmpfs or in a temporary directory and goes with the store. */
+    /** Nothing. A single node writes no entry to a file; a member of a cluster has temporary files until it stops. */
     MEMORY,
     /** All acknowledged writes survive the end of the process, not always a loss of power. */
     DISK,
