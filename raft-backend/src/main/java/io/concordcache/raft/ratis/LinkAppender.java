@@ -529,7 +529,9 @@ final class LinkAppender extends LogAppenderBase {
             outstanding.clear();
             outstandingWithEntries = 0;
             outstandingBytes = 0;
-            getFollower().setNextIndex(getNextIndexForInconsistency(sent.firstIndex, reply.getNextIndex()));
+            // A follower that asks for more than this log has is diverged, and learns so from the last entry here.
+            long wanted = Math.min(reply.getNextIndex(), getRaftLog().getNextIndex());
+            getFollower().setNextIndex(getNextIndexForInconsistency(sent.firstIndex, wanted));
         } finally {
             lock.unlock();
         }
