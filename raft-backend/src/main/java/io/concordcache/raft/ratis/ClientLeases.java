@@ -7,8 +7,8 @@ import io.concordcache.raft.core.Slot;
 import io.concordcache.raft.lease.Drop;
 import io.concordcache.raft.lease.SubLeases;
 import io.concordcache.raft.log.Log;
-import io.concordcache.raft.ratis.log.DurableFiles;
 import io.concordcache.raft.ratis.link.Caller;
+import io.concordcache.raft.ratis.log.DurableFiles;
 import io.concordcache.raft.wire.Response;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -296,6 +296,11 @@ public final class ClientLeases implements RatisStateMachine.LogWatch {
             tell(granting.replacing(lastIndex, System.nanoTime()));
             awaitEnd(longest);
         }
+    }
+
+    @Override
+    public void diverged() {
+        callBack();
     }
 
     /** Calls all leases back; the member is not to count on its own any more. Does not wait. */

@@ -15,8 +15,10 @@ import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotResult;
+import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.util.ProtoUtils;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
@@ -50,12 +52,28 @@ final class FollowerLog {
     record RatisServer(RaftServer server) implements Server {
         @Override
         public CompletableFuture<AppendEntriesReplyProto> append(AppendEntriesRequestProto request) throws IOException {
+            DivergenceGuard guard = guard(request.getServerRequest());
+            if (guard != null) {
+                guard.check(request);
+            }
             return AnswersAtOnce.during(() -> server.appendEntriesAsync(request));
         }
 
         @Override
         public InstallSnapshotReplyProto installSnapshot(InstallSnapshotRequestProto request) throws IOException {
+            DivergenceGuard guard = guard(request.getServerRequest());
+            if (guard != null) {
+                guard.check(request);
+            }
             return server.installSnapshot(request);
+        }
+
+        /** Null while the server is starting; it rejects the request then. */
+        private @Nullable DivergenceGuard guard(RaftRpcRequestProto request) throws IOException {
+            RaftServer.Division division = server.getDivision(ProtoUtils.toRaftGroupId(request.getRaftGroupId()));
+            return division.getStateMachine() instanceof RatisStateMachine machine && machine.hasLog()
+                    ? new DivergenceGuard(division, machine)
+                    : null;
         }
 
         /** Under the lock of the server, as votes are given ({@code RaftServerImpl.requestVote}). */

@@ -33,6 +33,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.StampedLock;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
@@ -94,6 +95,9 @@ public final class RatisStateMachine extends BaseStateMachine {
 
         /** This entry is about to be taken into the log. Must not wait. */
         default void appending(long index, LogEntry entry) {}
+
+        /** The state of this member is wrong, and so may be all that was read from it. Must not wait. */
+        default void diverged() {}
     }
 
     private static final Logger LOG = Log.of(RatisStateMachine.class);
@@ -138,6 +142,10 @@ public final class RatisStateMachine extends BaseStateMachine {
     /** Who alone votes from this start on; null for those that the log names. */
     private @Nullable List<Member> voters;
 
+    /** Why this member's state conflicts with the leader's log; null while it is not known to. */
+    private final AtomicReference<@Nullable String> divergence = new AtomicReference<>();
+
+    private volatile boolean hasLog;
     private volatile boolean logFailed;
     private volatile boolean handsOver;
     private volatile @Nullable Configuration configuration;
@@ -174,10 +182,12 @@ public final class RatisStateMachine extends BaseStateMachine {
                             VoteFile.guard(raftStorage); // before this member may vote
                             load();
                             if (durability != Durability.MEMORY) {
-                                MembersFile kept = new MembersFile(raftStorage
-                                        .getStorageDir()
-                                        .getCurrentDir()
-                                        .toPath(), retained);
+                                MembersFile kept = new MembersFile(
+                                        raftStorage
+                                                .getStorageDir()
+                                                .getCurrentDir()
+                                                .toPath(),
+                                        retained);
                                 kept.started(snapshots.lastIndex());
                                 members = kept;
                             }
@@ -241,6 +251,7 @@ public final class RatisStateMachine extends BaseStateMachine {
             }
             watch.opened(log.getNextIndex() - 1);
             internals.use(log);
+            hasLog = true;
         } catch (IOException | RuntimeException e) {
             log.close();
             throw e;
@@ -469,6 +480,26 @@ public final class RatisStateMachine extends BaseStateMachine {
             told(index);
             now.applier.advance();
         }
+    }
+
+    /** Whether the server has its log. Asked for it earlier, Ratis would create one of its own. */
+    boolean hasLog() {
+        return hasLog;
+    }
+
+    /** Ends all leases and tells the listener, once. No lease is granted again, because no more entries are accepted. */
+    void diverged(String why) {
+        if (divergence.compareAndSet(null, why)) {
+            leases.revoke();
+            listener.diverged(why);
+            watch.diverged();
+        }
+    }
+
+    /** Why this member has diverged from the leader, null if it has not. */
+    @Nullable
+    String divergence() {
+        return divergence.get();
     }
 
     void revokeLease() {
