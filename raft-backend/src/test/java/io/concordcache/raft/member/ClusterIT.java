@@ -197,7 +197,11 @@ class ClusterIT {
         try (LocalCluster cluster = LocalCluster.start(3)) {
             Member behind = cluster.members().get(0);
             long cache = create(cluster.follower());
+            assertThat(get(cluster.store("m1"), cache, "k", ReadLevel.LINEARIZABLE))
+                    .isEqualTo("none");
             cluster.store("m1").admin().snapshot("m1");
+            await().atMost(20, TimeUnit.SECONDS)
+                    .until(() -> cluster.store("m1").stateMachine().snapshotIndex() >= 0);
             try (ClientStore client = ClientStore.connect(ClientSettings.of("concord", cluster.members()))) {
                 List<Bytes> heard = new CopyOnWriteArrayList<>();
                 AtomicInteger gaps = new AtomicInteger();
