@@ -119,16 +119,34 @@ class ArchitectureTest {
     static final ArchRule COMMIT_KNOWS_NEITHER_RATIS_NOR_SOCKETS = uses("commit", "settings", "store", "core", "wire");
 
     @ArchTest
+    static final ArchRule MEMBERSHIP_USES_VALUES = uses("membership", "settings", "store", "wire");
+
+    @ArchTest
+    static final ArchRule MEMBERSHIP_HAS_NO_CLOCK_THREAD_OR_FILE = noClasses()
+            .that()
+            .resideInAPackage(R + "membership")
+            .should()
+            .dependOnClassesThat(belongToAnyOf(System.class, Thread.class, Random.class)
+                    .or(resideInAnyPackage(
+                            "java.io",
+                            "java.net",
+                            "java.nio..",
+                            "java.security",
+                            "java.util.concurrent..",
+                            R + "log")));
+
+    @ArchTest
     static final ArchRule LINKS_KNOW_NO_STORE =
             uses("ratis.link", "commit", "store", "core", "wire", "marshal", "tls", "access");
 
     @ArchTest
-    static final ArchRule THE_ADAPTER_KNOWS_NEITHER_MEMBER_NOR_CLIENT =
-            uses("ratis", "settings", "commit", "store", "core", "wire", "marshal", "tls", "access", "lease");
+    static final ArchRule THE_ADAPTER_KNOWS_NEITHER_MEMBER_NOR_CLIENT = uses(
+            "ratis", "membership", "settings", "commit", "store", "core", "wire", "marshal", "tls", "access", "lease");
 
     @ArchTest
     static final ArchRule A_MEMBER_KNOWS_NO_CLIENT = uses(
             "member",
+            "membership",
             "settings",
             "commit",
             "ratis",
@@ -195,7 +213,17 @@ class ArchitectureTest {
     /** Classes with those inside them, in the rooms where members and clients are put together. */
     private static final SliceAssignment CLASSES = new SliceAssignment() {
         private static final Set<String> ROOMS = Set.of(
-                "settings", "commit", "ratis", "ratis.link", "member", "client", "near", "evict", "lease", "tls");
+                "settings",
+                "commit",
+                "ratis",
+                "ratis.link",
+                "member",
+                "membership",
+                "client",
+                "near",
+                "evict",
+                "lease",
+                "tls");
 
         @Override
         public SliceIdentifier getIdentifierOf(JavaClass type) {

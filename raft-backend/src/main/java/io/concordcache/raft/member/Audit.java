@@ -41,6 +41,8 @@ final class Audit {
             return "add member " + add.member();
         } else if (request instanceof Request.RemoveMember remove) {
             return "remove member " + remove.id();
+        } else if (request instanceof Request.ReplaceVoter replace) {
+            return "replace voter " + replace.id();
         } else if (request instanceof Request.Recover) {
             return "go on without the members that are lost";
         } else if (request instanceof Request.Transfer transfer) {

@@ -1,8 +1,9 @@
 package io.concordcache.raft.member;
 
+import io.concordcache.raft.membership.AdmissionPolicy;
+import io.concordcache.raft.membership.Membership;
 import io.concordcache.raft.ratis.ClientLeases;
 import io.concordcache.raft.ratis.RatisMember;
-import io.concordcache.raft.ratis.Seats;
 import io.concordcache.raft.ratis.link.Channels;
 import io.concordcache.raft.ratis.link.NotSentException;
 import io.concordcache.raft.ratis.link.Replies;
@@ -26,6 +27,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -41,8 +43,8 @@ final class MemberAdmin implements ClusterAdmin {
     private final MemberSettings settings;
     private final ClusterSettings cluster;
     private final Replica replica;
-    private final SeatKeeper seats;
-    private final Standing standing;
+    private final VoterReconciler seats;
+    private final MembershipMonitor monitor;
     private final Channels channels;
     private final ClientLeases clients;
     private final MemberSnapshots snapshots;
@@ -52,8 +54,8 @@ final class MemberAdmin implements ClusterAdmin {
     MemberAdmin(
             MemberSettings settings,
             Replica replica,
-            SeatKeeper seats,
-            Standing standing,
+            VoterReconciler seats,
+            MembershipMonitor monitor,
             Channels channels,
             MemberSnapshots snapshots,
             ClientLeases clients) {
@@ -62,31 +64,32 @@ final class MemberAdmin implements ClusterAdmin {
         this.cluster = Objects.requireNonNull(settings.cluster());
         this.replica = replica;
         this.seats = seats;
-        this.standing = standing;
+        this.monitor = monitor;
         this.channels = channels;
         this.snapshots = snapshots;
-        this.recovery = new Recovery(cluster.self(), replica, standing::status, this::statusOf);
+        this.recovery = new Recovery(replica, monitor, channels);
     }
 
     @Override
     public ClusterStatus status() {
-        List<Member> all = replica.members();
+        Response.Here own = monitor.here(null);
+        List<Member> all = own.all();
         Map<String, CompletableFuture<MemberStatus>> asked = new LinkedHashMap<>();
         for (Member member : all.isEmpty() ? cluster.members() : all) {
             asked.put(
                     member.id(),
                     member.id().equals(cluster.self().id())
-                            ? CompletableFuture.completedFuture(standing.status())
-                            : statusOf(member));
+                            ? CompletableFuture.completedFuture(own.status())
+                            : statusOf(member, own));
         }
-        for (Member replicating : replica.seats().replicas()) {
+        for (Member replicating : own.replicas()) {
             asked.computeIfPresent(
                     replicating.id(),
                     (id, answer) -> answer.thenApply(status -> status.role() == Role.UNREACHABLE
                             ? MemberStatus.silentReplica(replicating, status.problem())
                             : status));
         }
-        asked.computeIfAbsent(cluster.self().id(), self -> CompletableFuture.completedFuture(standing.status()));
+        asked.computeIfAbsent(cluster.self().id(), self -> CompletableFuture.completedFuture(own.status()));
         List<MemberStatus> answers = asked.values().stream()
                 .map(CompletableFuture::join)
                 .sorted(Comparator.comparing(status -> status.member().id()))
@@ -97,18 +100,32 @@ final class MemberAdmin implements ClusterAdmin {
                 .map(status -> status.member().id())
                 .findFirst()
                 .orElse(null);
-        return new ClusterStatus(settings.clusterName(), leader, term, answers);
+        return new ClusterStatus(
+                settings.clusterName(), leader, term, answers, own.clusterId().text());
     }
 
-    private CompletableFuture<MemberStatus> statusOf(Member member) {
+    private CompletableFuture<MemberStatus> statusOf(Member member, Response.Here own) {
         return channels.call(member, new Request.Probe(null, true), STATUS_TIMEOUT)
                 .handle((response, failure) -> response instanceof Response.Here here
-                        ? here.status()
+                        ? statusAt(member, here, own)
                         : MemberStatus.unreachable(
                                 member,
                                 failure instanceof NotSentException
                                         ? "cannot be reached: " + failure.getMessage()
                                         : "no answer within " + STATUS_TIMEOUT.toMillis() + " ms"));
+    }
+
+    /** An address may have been reused; a new incarnation of the member is shown in its place. */
+    private static MemberStatus statusAt(Member asked, Response.Here here, Response.Here own) {
+        if (!here.clusterId().matches(own.clusterId())) {
+            return MemberStatus.unreachable(
+                    asked,
+                    "its address is used by another cluster (id "
+                            + here.clusterId().text() + ")");
+        }
+        return own.members().isEmpty() || here.member().name().equals(asked.name())
+                ? here.status()
+                : MemberStatus.unreachable(asked, "its address is used by " + here.member());
     }
 
     /** Does what another member, a client or this process wants. */
@@ -117,6 +134,8 @@ final class MemberAdmin implements ClusterAdmin {
             add(add.member());
         } else if (request instanceof Request.RemoveMember remove) {
             remove(remove.id());
+        } else if (request instanceof Request.ReplaceVoter replace) {
+            replace(replace.id());
         } else if (request instanceof Request.Recover) {
             requireNoList("members recover");
             recovery.recover();
@@ -166,34 +185,25 @@ final class MemberAdmin implements ClusterAdmin {
     /** Members that begin an empty cluster by themselves count those of their list, so nobody else may vote. */
     private void requireNoList(String command) {
         if (cluster.startsEmpty()) {
-            throw rejected("not with lost-majority start-empty, where the list names all members (" + command
-                    + "); start each member with lost-majority wait first");
+            throw rejected(AdmissionPolicy.fixedList(command));
         }
     }
 
     private void add(Member added) {
         RatisMember member = replica.member();
         if (!member.isLeader()) {
-            atLeader(new Request.AddMember(added), CHANGE_TIMEOUT);
+            forward(new Request.AddMember(added), CHANGE_TIMEOUT);
             return;
         }
-        Member before = null;
-        for (Member known : member.members()) {
-            if (added.isLaterLife() && known.equals(added)) {
-                return; // it asks again
-            } else if (added.isLaterLife() && known.name().equals(added.name())) {
-                before = known;
-            } else if (known.id().equals(added.id()) || known.address().equals(added.address())) {
-                throw rejected("there is a member " + known + " already");
-            }
+        Membership now = member.membership();
+        AdmissionPolicy.Outcome outcome =
+                AdmissionPolicy.decide(cluster, monitor.guard().clusterId(), now, added, this::isRunning);
+        if (outcome instanceof AdmissionPolicy.Refused refused) {
+            throw rejected(refused.why());
         }
-        if (before == null) {
-            requireNoList("members add");
-        }
-        if (before != null) {
-            requireGone(before, added);
-        } else if (added.isLaterLife() && !cluster.takesIn() && !recovery.awaits(added)) {
-            throw rejected(added.name() + " is no member any more; start it with join, then add it");
+        Membership next = ((AdmissionPolicy.Admitted) outcome).next();
+        if (next.equals(now)) {
+            return;
         }
         Response answer;
         try {
@@ -215,99 +225,84 @@ final class MemberAdmin implements ClusterAdmin {
             clients.callBackAll(); // one that was alone granted leases of which others know nothing, and may soon lead
             // without it
         }
-        Seats now = member.seats();
-        Seats next = before != null
-                ? now.replacing(before, added)
-                : cluster.takesIn() ? now.withReplica(added) : now.withVoter(added);
         change(member.change(now, next), "added");
-        recovery.isBack(added);
     }
 
-    /** Two that run at once are not two lives of one member: somebody gave them the same name. */
-    private void requireGone(Member before, Member next) {
-        boolean runs = before.equals(cluster.self());
-        if (!runs) {
-            MemberStatus there = statusOf(before).join();
-            // At the old address may be the new life, or nobody.
-            runs = Recovery.isMember(there) && there.member().equals(before);
-        }
-        if (runs) {
-            throw rejected("the member " + before + " runs, so " + next.address()
-                    + " cannot be the same: give each a name of its own");
-        }
+    private boolean isRunning(Member member) {
+        return !monitor.prober()
+                .answering(new Membership(List.of(member), List.of()))
+                .isEmpty();
     }
 
     private void remove(String id) {
         RatisMember member = replica.member();
         if (!member.isLeader()) {
-            atLeader(new Request.RemoveMember(id), CHANGE_TIMEOUT);
+            forward(new Request.RemoveMember(id), CHANGE_TIMEOUT);
             return;
         }
-        Seats now = member.seats();
+        Membership now = member.membership();
         Member removed = withName(id, now.all());
         requireNoList("members remove");
         if (now.all().size() == 1) {
             throw rejected("the last member cannot be removed");
         }
-        Seats next = seats.without(removed, now, cluster.takesIn() ? silent(now.all(), removed) : List.of());
-        change(member.change(now, next), "removed");
-        if (next.all().contains(removed)) { // another had to vote before
-            change(member.change(next, next.without(removed)), "removed");
-        }
+        remove(
+                member,
+                removed,
+                now,
+                cluster.takesIn() ? seats.without(removed, now, answering(now, removed)) : now.without(removed));
     }
 
-    /** Has this member taken out of the group. */
-    void leave(Duration patience) {
+    private void replace(String id) {
         RatisMember member = replica.member();
-        Request.RemoveMember leaving = new Request.RemoveMember(cluster.self().id());
-        if (member.isLeader()) {
-            remove(leaving.id());
+        if (!member.isLeader()) {
+            forward(new Request.ReplaceVoter(id), CHANGE_TIMEOUT);
+            return;
+        }
+        Membership now = member.membership();
+        Member voter = now.find(id);
+        if (voter != null && now.isVoter(id)) {
+            remove(member, voter, now, seats.replacing(voter, now, answering(now, voter)));
+        }
+    }
+
+    private Set<String> answering(Membership now, Member except) {
+        return monitor.prober().answering(now.without(except));
+    }
+
+    private static void remove(RatisMember leader, Member removed, Membership now, Membership next) {
+        change(leader.change(now, next), "removed");
+        if (next.all().contains(removed)) { // a replica had to become a voter first
+            change(leader.change(next, next.without(removed)), "removed");
+        }
+    }
+
+    /** Has the leader carry out a request, without an entry in this member's audit log. */
+    void atLeader(Request request, Duration timeout) {
+        if (replica.member().isLeader()) {
+            administer(request);
         } else {
-            atLeader(leaving, patience);
+            forward(request, timeout);
         }
     }
 
-    /** How many others vote and answer now. */
-    int answering(Seats now) {
-        long others = now.voters().stream()
-                .filter(voter -> !voter.equals(cluster.self()))
-                .count();
-        return (int) others - silent(now.voters(), cluster.self()).size();
-    }
-
-    /** Those that do not answer as members now; this one and another are not asked. */
-    private List<Member> silent(List<Member> members, Member other) {
-        Map<Member, CompletableFuture<MemberStatus>> asked = new LinkedHashMap<>();
-        for (Member member : members) {
-            if (!member.equals(cluster.self()) && !member.equals(other)) {
-                asked.put(member, statusOf(member));
-            }
-        }
-        return asked.entrySet().stream()
-                .filter(status -> !Recovery.isMember(status.getValue().join()))
-                .map(Map.Entry::getKey)
-                .toList();
-    }
-
-    /** Id of the member that leads on best when this one does not; null if no other answers, or this one does not lead. */
+    /** Id of the best successor as leader; null if no other voter answers, or this member does not lead. */
     @Nullable
     String heir(RatisMember leading) {
         List<String> heirs = leading.heirs();
-        List<Member> silent = silent(
-                leading.seats().voters().stream()
-                        .filter(voter -> heirs.contains(voter.id()))
-                        .toList(),
-                cluster.self());
-        return heirs.stream()
-                .filter(heir -> silent.stream().noneMatch(member -> member.id().equals(heir)))
-                .findFirst()
-                .orElse(null);
+        Set<String> answering = monitor.prober()
+                .answering(new Membership(
+                        leading.membership().voters().stream()
+                                .filter(voter -> heirs.contains(voter.id()))
+                                .toList(),
+                        List.of()));
+        return heirs.stream().filter(answering::contains).findFirst().orElse(null);
     }
 
     private void transfer(String id) {
         RatisMember member = replica.member();
         if (!member.isLeader()) {
-            atLeader(new Request.Transfer(id), settings.operationTimeout());
+            forward(new Request.Transfer(id), settings.operationTimeout());
             return;
         }
         String heir = id.isEmpty() ? heir(member) : id;
@@ -353,7 +348,7 @@ final class MemberAdmin implements ClusterAdmin {
         }
     }
 
-    private void atLeader(Request request, Duration timeout) {
+    private void forward(Request request, Duration timeout) {
         Member leader = replica.member().leader();
         if (leader == null || leader.equals(cluster.self())) {
             throw new StoreUnavailableException("not done: no leader is known; perhaps one is being elected");

@@ -3,23 +3,26 @@ package io.concordcache.raft.member;
 import io.concordcache.raft.access.Access;
 import io.concordcache.raft.commit.Threads;
 import io.concordcache.raft.log.Log;
+import io.concordcache.raft.membership.Decision;
 import io.concordcache.raft.ratis.RatisMember;
+import io.concordcache.raft.ratis.StartChecks;
 import io.concordcache.raft.ratis.Voters;
 import io.concordcache.raft.settings.ClusterSettings;
 import io.concordcache.raft.settings.Durability;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.StartException;
 import io.concordcache.raft.store.StoreException;
-import io.concordcache.raft.store.StoreUnavailableException;
 import io.concordcache.raft.tls.FileWatch;
+import java.io.IOException;
 import java.time.Duration;
-import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /** The start of a member after its Raft server runs, what is looked after while it serves, and its end. */
@@ -38,18 +41,10 @@ final class MemberLife {
     /** Platforms give a process 10 to 30 seconds to end. */
     private static final Duration LEAVE_PATIENCE = Duration.ofSeconds(10);
 
-    /** Without a leader for so long, a member asks the others whether it still is one. */
-    private static final long LEADERLESS_NANOS = TimeUnit.SECONDS.toNanos(2);
-
     private final MemberParts parts;
-    /** When this member last knew a leader, or asked whether it still is one. Guarded by the timer's thread. */
-    private long ledAt = System.nanoTime();
 
     /** Whether this member was part of its cluster, and so has something to leave. */
     private volatile boolean served;
-
-    /** Completes when this member is none any more but may begin anew, with others whom it can ask. */
-    private final CompletableFuture<List<Member>> beginsAnew = new CompletableFuture<>();
 
     MemberLife(MemberParts parts) {
         this.parts = parts;
@@ -59,24 +54,38 @@ final class MemberLife {
         return parts;
     }
 
-    CompletableFuture<List<Member>> beginsAnew() {
-        return beginsAnew;
-    }
-
-    /** Whether {@link #awaitService} has returned. */
-    boolean hasStarted() {
-        return served;
-    }
-
-    /** Waits until the member serves; one that is joining, until it waits to be added. */
-    void awaitService() {
-        if (parts.cluster == null) {
-            parts.replica.awaitLead();
-        } else if (!isToBeAdded(parts.cluster)) {
-            awaitMajority();
-            if (parts.cluster.self().isLaterLife()) {
-                awaitConnections();
+    /**
+     * Starts the Raft server; blocks.
+     *
+     * @param bootstrap one that the previous incarnation decided; null for none
+     */
+    void start(Decision.@Nullable Bootstrap bootstrap) {
+        parts.replica.start();
+        try {
+            if (parts.monitor != null) {
+                parts.monitor.start(bootstrap);
             }
+        } catch (IOException e) {
+            throw StartChecks.startException(parts.settings, parts.directory.path(), e);
+        }
+    }
+
+    /** Completes with the decision that ends this incarnation; never for a single node. */
+    CompletableFuture<Decision> ended() {
+        return parts.monitor == null ? new CompletableFuture<>() : parts.monitor.ended();
+    }
+
+    /**
+     * Waits until the member serves; one that an operator has to add, until it waits for that.
+     *
+     * @return false if this incarnation has {@link #ended} instead
+     */
+    boolean awaitService() {
+        ClusterSettings cluster = parts.cluster;
+        if (cluster == null) {
+            parts.replica.awaitLead();
+        } else if (!awaitCluster(cluster)) {
+            return false;
         }
         parts.commit.start();
         parts.upkeep.start();
@@ -92,11 +101,12 @@ final class MemberLife {
         }
         tellTheLog();
         served = true;
+        return true;
     }
 
     /** Whether somebody has to add this member. */
     private static boolean isToBeAdded(ClusterSettings cluster) {
-        return cluster.joining() && !cluster.self().isLaterLife();
+        return cluster.joining() && !cluster.takesIn() && !cluster.self().isLaterLife();
     }
 
     private void tellTheLog() {
@@ -141,41 +151,43 @@ final class MemberLife {
         var unused = parts.scheduler.scheduleWithFixedDelay(task, millis, millis, TimeUnit.MILLISECONDS);
     }
 
-    /** There is a leader, and this replica is up to date. */
-    private void awaitMajority() {
-        long began = System.nanoTime();
-        long deadline = began + TimeUnit.SECONDS.toNanos(Replica.START_TIMEOUT_SECONDS);
-        long lookAgain = began + LEADERLESS_NANOS;
+    /** Waits until there is a leader and this replica is up to date; false if the incarnation ends first. */
+    private boolean awaitCluster(ClusterSettings cluster) {
+        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(Replica.START_TIMEOUT_SECONDS);
         while (parts.standing.leader() == null || !passes(Duration.ofMillis(200))) {
-            if (parts.replica.superviseStart()) {
-                lookAgain = System.nanoTime(); // so do the servers of members that were removed
+            RatisMember member = parts.replica.memberOrNull();
+            if (ended().isDone()) {
+                return false;
             }
+            if (isToBeAdded(cluster) && member != null && member.hasGroup()) {
+                return true;
+            }
+            parts.replica.superviseStart();
             StoreException why = parts.replica.unreadable();
             if (why != null) {
                 throw new StartException(
                         "the store in " + parts.directory.path() + " cannot serve: " + why.getMessage(), why);
             }
-            if (System.nanoTime() - lookAgain >= 0) {
-                Expulsion.Verdict none = parts.expulsion == null ? null : parts.expulsion.look();
-                if (none != null) {
-                    String what = "the member in " + parts.directory.path() + " cannot serve: " + none.why();
-                    throw none.beginsAnew()
-                            ? new StartException(what, new ForgottenException(none.why(), false))
-                            : new StartException(what);
-                }
-                lookAgain = System.nanoTime() + LEADERLESS_NANOS;
-            }
             if (System.nanoTime() - deadline >= 0) {
+                String usual = parts.standing.leader() == null ? "no leader was elected" : "it did not catch up";
                 throw new StartException("the member in " + parts.directory.path() + " did not serve within "
                         + Replica.START_TIMEOUT_SECONDS + " s: "
-                        + (parts.standing.leader() == null ? "no leader was elected" : "it did not catch up")
-                        + "; check that a majority of " + parts.replica.member().members() + " runs");
+                        + Objects.requireNonNullElse(parts.standing.problem(), usual + "; see concord status"));
             }
             if (Thread.currentThread().isInterrupted()) {
                 throw new StartException("interrupted while the store started");
             }
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(START_PAUSE_MILLIS));
         }
+        if (cluster.self().isLaterLife()) {
+            awaitConnections();
+        }
+        try {
+            new IncarnationFiles(parts.directory.path(), parts.settings.clusterName()).deleteRetired();
+        } catch (IOException e) {
+            LOG.warn("The retired data in {} cannot be deleted: {}", parts.directory.path(), e.toString());
+        }
+        return true;
     }
 
     /**
@@ -217,9 +229,6 @@ final class MemberLife {
         if (voters != null) {
             parts.reconnector.look(voters.others());
         }
-        if (parts.expulsion != null) {
-            lookWhetherExpelled(parts.expulsion);
-        }
         parts.directory.checkFiles();
         parts.replica.supervise();
         if (parts.seats != null) {
@@ -230,39 +239,20 @@ final class MemberLife {
         }
     }
 
-    /** After a while without a leader, on a thread that may wait. */
-    private void lookWhetherExpelled(Expulsion expulsion) {
-        long now = System.nanoTime();
-        if (expulsion.isLed()) {
-            ledAt = now;
-        } else if (now - ledAt >= LEADERLESS_NANOS) {
-            ledAt = now;
-            Threads.daemon("concord-expulsion")
-                    .newThread(() -> {
-                        Expulsion.Verdict none = expulsion.look();
-                        if (none != null) {
-                            String what = "the member in " + parts.directory.path() + " cannot serve: " + none.why();
-                            parts.replica.retire(new StoreUnavailableException(
-                                    none.beginsAnew() ? what + ". It begins anew, without what it has" : what));
-                            if (none.beginsAnew()) {
-                                beginsAnew.complete(none.known());
-                            }
-                        }
-                    })
-                    .start();
-        }
-    }
-
     /** Ends the member; waits for that for 45 s at most, for 3 s if it is interrupted. Does nothing the second time. */
     void close() {
         if (!parts.closed.compareAndSet(false, true)) {
             return;
         }
+        MembershipMonitor monitor = parts.monitor;
+        if (monitor != null) {
+            monitor.close();
+        }
         RatisMember running = parts.replica.memberOrNull();
         if (running != null && parts.cluster != null) {
             parts.leases.giveBack();
             if (parts.departure != null) {
-                parts.departure.from(running, served ? LEAVE_PATIENCE : Duration.ZERO);
+                parts.departure.run(running, served ? LEAVE_PATIENCE : Duration.ZERO);
             }
         }
         parts.replica.close();
@@ -271,12 +261,15 @@ final class MemberLife {
         parts.barrier.close();
         parts.scheduler.shutdownNow();
         Thread closer = Threads.daemon("concord-close").newThread(() -> {
+            parts.forwarding.close();
+            if (monitor != null) {
+                monitor.awaitClosed();
+            }
             RatisMember ending = parts.replica.awaitStart();
             if (ending != null) {
                 ending.close();
                 parts.replica.awaitEnd(); // else the next store in this directory would find it still written
             }
-            parts.forwarding.close();
             if (parts.tls != null) {
                 parts.tls.close();
             }

@@ -10,6 +10,8 @@ import io.concordcache.raft.commit.Writes;
 import io.concordcache.raft.core.Applied;
 import io.concordcache.raft.core.CacheState;
 import io.concordcache.raft.core.Change;
+import io.concordcache.raft.membership.MemberContext;
+import io.concordcache.raft.membership.Predecessor;
 import io.concordcache.raft.ratis.ClientLeases;
 import io.concordcache.raft.ratis.Forwarding;
 import io.concordcache.raft.ratis.LeaseKeeper;
@@ -17,7 +19,6 @@ import io.concordcache.raft.ratis.LogWriter;
 import io.concordcache.raft.ratis.RatisMember;
 import io.concordcache.raft.ratis.RatisStateMachine;
 import io.concordcache.raft.ratis.SnapshotRepair;
-import io.concordcache.raft.ratis.StartChecks;
 import io.concordcache.raft.ratis.link.LinkCompression;
 import io.concordcache.raft.ratis.link.MemberCheck;
 import io.concordcache.raft.settings.ClusterSettings;
@@ -30,9 +31,11 @@ import io.concordcache.raft.store.Subscriptions;
 import io.concordcache.raft.store.Traces;
 import io.concordcache.raft.tls.Tls;
 import io.concordcache.raft.tls.TlsSettings;
+import io.concordcache.raft.wire.ClusterId;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -94,27 +97,24 @@ final class MemberParts {
     final ChangeStreams feeds;
 
     final @Nullable MemberAdmin admin;
-    final @Nullable Expulsion expulsion;
-    final @Nullable SeatKeeper seats;
-    final @Nullable Departure departure;
+    final @Nullable MembershipMonitor monitor;
+    final @Nullable VoterReconciler seats;
+    final @Nullable GracefulShutdown departure;
     private final @Nullable Identity identity;
-    private final Introductions introductions = new Introductions();
-    private final Founding.@Nullable Group begins;
     private final @Nullable MemberService service;
 
     /**
      * Reads the files that the settings name, and connects to nobody.
      *
-     * @param begins the group that this member begins if it is in none yet, null to find one
+     * @param predecessor null unless an earlier incarnation in this process held data
      * @throws io.concordcache.raft.store.StartException if one cannot be used; the message says why and what to do
      */
-    MemberParts(MemberSettings settings, StoreDirectory directory, Users users, Founding.@Nullable Group begins) {
+    MemberParts(MemberSettings settings, StoreDirectory directory, Users users, @Nullable Predecessor predecessor) {
         this.users = users;
         this.observers = users.observers();
         this.traces = users.traces();
         this.subscriptions = users.subscriptions();
         this.meters = new Meters(users.uses());
-        this.begins = begins;
         this.settings = settings;
         this.cluster = settings.cluster();
         this.directory = directory;
@@ -163,7 +163,7 @@ final class MemberParts {
             memberCheck = MemberCheck.none();
             identity = null;
             admin = null;
-            expulsion = null;
+            monitor = null;
             seats = null;
             departure = null;
             service = null;
@@ -173,25 +173,27 @@ final class MemberParts {
                 ? MemberCheck.none()
                 : MemberCheck.of(new KnownMembers(cluster, replica::members, forwarding.channels()));
         identity = Identity.of(directory.path(), cluster.self());
-        seats = new SeatKeeper(cluster, replica);
-        admin = new MemberAdmin(settings, replica, seats, standing, forwarding.channels(), snapshots, clients);
-        departure = new Departure(cluster, admin, settings.durability() == Durability.MEMORY);
-        expulsion = new Expulsion(cluster, replica, forwarding.channels());
+        seats = new VoterReconciler(cluster, replica);
+        boolean hasDisk = settings.durability() != Durability.MEMORY;
+        MemberContext context =
+                new MemberContext(cluster, hasDisk, settings.readLease(), predecessor, new SecureRandom()::nextLong);
+        monitor = new MembershipMonitor(context, identity, replica, standing, forwarding.channels());
+        admin = new MemberAdmin(settings, replica, seats, monitor, forwarding.channels(), snapshots, clients);
+        departure = new GracefulShutdown(cluster, admin, monitor.prober(), hasDisk);
         AccessGate gate = new AccessGate(access, memberCheck, replica, consistency);
         service = new MemberService(
                 traces,
+                monitor.guard(),
                 gate,
                 new AppendRequests(settings, replica, writer, leases.notifier(), gate),
                 new StreamRequests(gate, feeds, consistency, reads, copy),
                 List.of(
                         new PeerRequests(
-                                cluster,
-                                identity,
+                                cluster.self(),
                                 replica,
-                                standing,
+                                monitor,
                                 leases.notifier(),
                                 snapshots,
-                                introductions,
                                 () -> Files.isDirectory(group())),
                         new ReadRequests(replica, consistency, reads, meters, evictor, clients)),
                 admin);
@@ -244,13 +246,9 @@ final class MemberParts {
                     leases,
                     linkCompression,
                     tls,
-                    memberCheck);
-        }
-
-        /** Nobody may answer reads by an older cluster when a new one takes writes. */
-        private Duration emptyFor(ClusterSettings of) {
-            Duration leases = settings.readLease().multipliedBy(2);
-            return of.away().compareTo(leases) > 0 ? of.away() : leases;
+                    memberCheck,
+                    Objects.requireNonNull(monitor).guard(),
+                    Objects.requireNonNull(identity).initialMembership());
         }
 
         /** A damaged snapshot is taken from another member. */
@@ -262,33 +260,8 @@ final class MemberParts {
         }
 
         @Override
-        public void enter(RatisMember started) {
-            if (cluster == null) {
-                return;
-            }
-            Bootstrap bootstrap = new Bootstrap(
-                    cluster,
-                    Objects.requireNonNull(identity),
-                    introductions,
-                    forwarding.channels(),
-                    emptyFor(cluster),
-                    closed::get);
-            try {
-                if (!started.hasGroup()) {
-                    bootstrap.enter(started, begins, Duration.ofSeconds(Replica.START_TIMEOUT_SECONDS));
-                }
-                if (cluster.self().isLaterLife()) {
-                    new Admission(
-                                    cluster,
-                                    forwarding.channels(),
-                                    bootstrap::isThere,
-                                    () -> started.voters() != null,
-                                    closed::get)
-                            .ask(Duration.ofSeconds(Replica.START_TIMEOUT_SECONDS));
-                }
-            } catch (IOException e) {
-                throw StartChecks.startException(settings, directory.path(), e);
-            }
+        public void recovered() throws IOException {
+            Objects.requireNonNull(identity).update(ClusterId::recovered);
         }
     }
 
@@ -343,6 +316,11 @@ final class MemberParts {
         @Override
         public void ended() {
             evictor.notLeading();
+        }
+
+        @Override
+        public void diverged(String why) {
+            Objects.requireNonNull(monitor).diverged(why);
         }
 
         @Override

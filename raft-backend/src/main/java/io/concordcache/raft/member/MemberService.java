@@ -8,6 +8,7 @@ import io.concordcache.raft.store.RequestRejectedException;
 import io.concordcache.raft.store.RequestRejectedException.Reason;
 import io.concordcache.raft.store.StoreException;
 import io.concordcache.raft.store.Traces;
+import io.concordcache.raft.wire.Envelope;
 import io.concordcache.raft.wire.Request;
 import io.concordcache.raft.wire.Response;
 import java.util.List;
@@ -36,6 +37,7 @@ final class MemberService implements RpcService.Handler {
     }
 
     private final Traces traces;
+    private final ExchangeGuard guard;
     private final AccessGate gate;
     private final AppendRequests appends;
     private final StreamRequests streams;
@@ -44,17 +46,24 @@ final class MemberService implements RpcService.Handler {
 
     MemberService(
             Traces traces,
+            ExchangeGuard guard,
             AccessGate gate,
             AppendRequests appends,
             StreamRequests streams,
             List<Answers> answers,
             MemberAdmin admin) {
         this.traces = traces;
+        this.guard = guard;
         this.gate = gate;
         this.appends = appends;
         this.streams = streams;
         this.answers = answers;
         this.admin = admin;
+    }
+
+    @Override
+    public @Nullable String refusal(Request request, @Nullable Envelope envelope) {
+        return guard.refusal(request, envelope);
     }
 
     @Override

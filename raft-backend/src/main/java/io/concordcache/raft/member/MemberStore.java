@@ -1,12 +1,10 @@
 package io.concordcache.raft.member;
 
-import io.concordcache.raft.commit.Threads;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.CacheInfo;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Entry;
 import io.concordcache.raft.core.Outcome;
-import io.concordcache.raft.log.Log;
 import io.concordcache.raft.ratis.EngineMeters;
 import io.concordcache.raft.ratis.RatisMember;
 import io.concordcache.raft.ratis.RatisStateMachine;
@@ -18,13 +16,11 @@ import io.concordcache.raft.store.ChangeListener;
 import io.concordcache.raft.store.ClusterAdmin;
 import io.concordcache.raft.store.EngineMetric;
 import io.concordcache.raft.store.EntryReader;
-import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.NearBounds;
 import io.concordcache.raft.store.ReadLevel;
 import io.concordcache.raft.store.StartException;
 import io.concordcache.raft.store.StoreMetrics;
 import io.concordcache.raft.store.StoreObserver;
-import io.concordcache.raft.store.StoreUnavailableException;
 import io.concordcache.raft.store.Succession;
 import io.concordcache.raft.store.Tracing;
 import java.io.IOException;
@@ -32,14 +28,10 @@ import java.io.OutputStream;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
 
 /**
  * The caches of a member in this JVM, alone or in a cluster.
@@ -48,22 +40,13 @@ import org.slf4j.Logger;
  * the leader's log, and return when they are applied there and here.
  */
 public final class MemberStore implements CacheStore {
-    private static final Logger LOG = Log.of(MemberStore.class);
-
-    private static final long TRY_AGAIN_MILLIS = 1_000;
-    /** For one that has not begun its new life yet. */
-    private static final long END_MILLIS = 45_000;
-
     private final MemberSettings settings;
-    private volatile MemberLife life;
-    private volatile boolean closed;
-    /** Begins a new life, or has done so; null if none was needed. */
-    private volatile @Nullable Thread renewal;
+    private final Users users = new Users();
+    private final MemberSupervisor supervisor;
 
-    private MemberStore(MemberSettings settings, MemberLife life) {
+    private MemberStore(MemberSettings settings) {
         this.settings = settings;
-        this.life = life;
-        watch(life);
+        this.supervisor = new MemberSupervisor(settings, users);
     }
 
     /**
@@ -72,7 +55,7 @@ public final class MemberStore implements CacheStore {
      * @throws StartException if it cannot; the message says why and what to do
      */
     public static MemberStore start(MemberSettings settings) {
-        return new MemberStore(settings, MemberStarts.serving(settings, new Users()));
+        return start(settings, store -> {});
     }
 
     /**
@@ -94,70 +77,36 @@ public final class MemberStore implements CacheStore {
 
     /** With a member that may not know a leader yet, see {@link #awaitService}. */
     static MemberStore open(MemberSettings settings) {
-        return new MemberStore(settings, MemberStarts.open(settings, new Users()));
+        return new MemberStore(settings);
     }
 
     void awaitService() {
-        life.awaitService();
+        supervisor.awaitService();
     }
 
     @Override
     public void close() {
-        closed = true;
-        Thread beginning = renewal;
-        if (beginning != null) {
-            beginning.interrupt();
-            try {
-                beginning.join(END_MILLIS);
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-            }
-        }
-        life.close();
-    }
-
-    private void watch(MemberLife begun) {
-        var unused = begun.beginsAnew().thenAccept(known -> {
-            Thread thread = Threads.daemon("concord-anew").newThread(() -> beginAnew(begun, known));
-            renewal = thread;
-            thread.start();
-        });
-    }
-
-    /** Another life takes the place of one that is over, with the same users. */
-    private void beginAnew(MemberLife over, List<Member> known) {
-        over.close();
-        ClusterSettings cluster = Objects.requireNonNull(settings.cluster());
-        while (!closed) {
-            try {
-                MemberLife next = MemberStarts.anew(settings.with(cluster.joining(known)), over.parts().users);
-                life = next;
-                watch(next);
-                if (closed) {
-                    next.close();
-                }
-                over.parts().users.subscriptions().publishMissed();
-                return;
-            } catch (RuntimeException e) { // whatever it is, nobody else would try again
-                LOG.warn("The member cannot begin anew yet: {}", String.valueOf(e.getMessage()));
-                LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(TRY_AGAIN_MILLIS));
-            }
-        }
+        supervisor.close();
     }
 
     // What it is made of, for whoever looks into it
 
     MemberParts parts() {
-        return life.parts();
+        return supervisor.serving();
+    }
+
+    /** The newest incarnation, which may not serve yet. */
+    private MemberParts latest() {
+        return supervisor.latest().parts();
     }
 
     /** As {@link Replica#member}. */
     public RatisMember current() {
-        return parts().replica.member();
+        return latest().replica.member();
     }
 
     public RatisStateMachine stateMachine() {
-        return parts().replica.stateMachine();
+        return latest().replica.stateMachine();
     }
 
     // The caches
@@ -193,7 +142,9 @@ public final class MemberStore implements CacheStore {
     @Override
     public EntryReader reader(long cacheId, @Nullable NearBounds near) {
         // Next to the replica there is nothing nearer.
-        return canBeginAnew() ? new LastingReader(cacheId) : parts().reads.reader(cacheId);
+        return settings.cluster() != null
+                ? new LastingReader(cacheId)
+                : parts().reads.reader(cacheId);
     }
 
     @Override
@@ -224,15 +175,12 @@ public final class MemberStore implements CacheStore {
     @Override
     public void checkLinearizableRead(Duration timeout) {
         parts().consistency.checkLinearizableRead(timeout);
-        if (!life.hasStarted()) {
-            throw new StoreUnavailableException("this member is still starting");
-        }
     }
 
     @Override
     public Subscription subscribe(long cacheId, ChangeListener listener) {
         parts().consistency.ready(ReadLevel.EVENTUAL);
-        return parts().users.subscriptions().add(cacheId, listener);
+        return users.subscriptions().add(cacheId, listener);
     }
 
     @Override
@@ -242,13 +190,13 @@ public final class MemberStore implements CacheStore {
 
     @Override
     public ClusterAdmin admin() {
-        MemberAdmin ofCluster = parts().admin;
+        MemberAdmin ofCluster = latest().admin;
         return ofCluster == null ? new LoneAdmin(this) : ofCluster;
     }
 
     @Override
     public long nowMillis() {
-        return parts().consistency.nowMillis();
+        return latest().consistency.nowMillis();
     }
 
     @Override
@@ -261,13 +209,13 @@ public final class MemberStore implements CacheStore {
         return new StoreMetrics(
                 memberMetrics(),
                 commitMetrics(),
-                parts().meters.caches(parts().replica.state()));
+                latest().meters.caches(latest().replica.state()));
     }
 
     /** Of callers, and of what the member does of its own accord. */
     private StoreMetrics.CommitMetrics commitMetrics() {
-        StoreMetrics.CommitMetrics callers = parts().commit.metrics();
-        StoreMetrics.CommitMetrics own = parts().upkeep.metrics();
+        StoreMetrics.CommitMetrics callers = latest().commit.metrics();
+        StoreMetrics.CommitMetrics own = latest().upkeep.metrics();
         return new StoreMetrics.CommitMetrics(
                 callers.commands() + own.commands(),
                 callers.entries() + own.entries(),
@@ -276,56 +224,51 @@ public final class MemberStore implements CacheStore {
 
     @Override
     public List<EngineMetric> engineMetrics() {
-        RatisMember now = parts().replica.memberOrNull();
-        return now == null || parts().closed.get() ? List.of() : EngineMeters.of(now);
+        RatisMember now = latest().replica.memberOrNull();
+        return now == null || latest().closed.get() ? List.of() : EngineMeters.of(now);
     }
 
     private StoreMetrics.MemberMetrics memberMetrics() {
-        if (!parts().closed.get()) {
+        if (!latest().closed.get()) {
             try {
-                return parts().standing.metrics(parts().replica.memberOrNull());
+                return latest().standing.metrics(latest().replica.memberOrNull());
             } catch (IllegalStateException e) { // of a log that was closed meanwhile
-                if (!parts().closed.get()) {
+                if (!latest().closed.get()) {
                     throw e;
                 }
             }
         }
-        return parts().standing.metrics(null);
+        return latest().standing.metrics(null);
     }
 
     @Override
     public Subscription observe(StoreObserver observer) {
-        return parts().users.observers().add(observer);
+        return users.observers().add(observer);
     }
 
     @Override
     public Subscription countUse(String cache, Supplier<CacheUse> counts) {
-        return parts().users.uses().add(cache, counts);
+        return users.uses().add(cache, counts);
     }
 
     @Override
     public void used(String cache, StoreObserver.Use use, long nanos) {
-        parts().users.observers().used(cache, use, nanos);
+        users.observers().used(cache, use, nanos);
     }
 
     @Override
     public void trace(@Nullable Tracing tracing) {
-        parts().users.traces().set(tracing);
+        users.traces().set(tracing);
     }
 
     @Override
     public @Nullable Tracing tracing() {
-        return parts().users.traces().get();
+        return users.traces().get();
     }
 
     @Override
     public Duration operationTimeout() {
-        return parts().settings.operationTimeout();
-    }
-
-    private boolean canBeginAnew() {
-        ClusterSettings cluster = settings.cluster();
-        return cluster != null && (cluster.takesIn() || cluster.startsEmpty());
+        return settings.operationTimeout();
     }
 
     @Override

@@ -6,9 +6,9 @@ import io.concordcache.raft.core.Applied;
 import io.concordcache.raft.core.CacheState;
 import io.concordcache.raft.core.Change;
 import io.concordcache.raft.log.Log;
+import io.concordcache.raft.membership.Membership;
 import io.concordcache.raft.ratis.RatisMember;
 import io.concordcache.raft.ratis.RatisStateMachine;
-import io.concordcache.raft.ratis.Seats;
 import io.concordcache.raft.ratis.StartChecks;
 import io.concordcache.raft.settings.MemberSettings;
 import io.concordcache.raft.store.Answers;
@@ -57,8 +57,8 @@ final class Replica {
         /** Mends what kept a server from starting; false if there is nothing that can be mended. */
         boolean mend();
 
-        /** The server runs, and gets its group if it has none yet. */
-        void enter(RatisMember started);
+        /** The server has started with the configuration of a recovery. */
+        void recovered() throws IOException;
     }
 
     /** Hears what the log brings, but for what a server says that has ended; called on threads that must not be blocked. */
@@ -85,6 +85,9 @@ final class Replica {
         /** The server has ended, and with it what was known of its followers. */
         void ended();
 
+        /** The leader's log conflicts with entries that were applied here. */
+        default void diverged(String why) {}
+
         /** No more can be written here, and nobody mends it. */
         void failed(StoreUnavailableException why);
     }
@@ -104,8 +107,8 @@ final class Replica {
     private volatile @Nullable RatisMember member;
     private volatile boolean leading;
     private volatile boolean closed;
-    /** Who alone votes from the next start on; null for those that the log names. */
-    private volatile @Nullable List<Member> voters;
+    /** The configuration that the next start writes; null unless a recovery is pending. */
+    private volatile @Nullable Membership recovery;
     /** Whether this member is none any more. */
     private volatile boolean retired;
     /** Why nothing can be read now, null while all is well. */
@@ -191,9 +194,9 @@ final class Replica {
     }
 
     /** Who of them votes; nobody while no Raft server runs. */
-    Seats seats() {
+    Membership membership() {
         RatisMember started = member;
-        return started == null ? new Seats(List.of(), List.of()) : started.seats();
+        return started == null ? Membership.NONE : started.membership();
     }
 
     /** Whether this member leads, and has applied all that came before. */
@@ -302,7 +305,6 @@ final class Replica {
             started = starter.start(stateMachine);
         }
         member = started;
-        starter.enter(started);
     }
 
     /** Starts the server again when its log could not be written, or Ratis gave it up, and there is reason to hope. */
@@ -314,25 +316,23 @@ final class Replica {
 
     /**
      * As {@link #supervise}, for one that waits until the server serves; blocks while it is started.
-     *
-     * @return whether it had to be started again
      */
-    boolean superviseStart() {
-        boolean ended = isToStartAgain();
-        if (ended) {
+    void superviseStart() {
+        if (isToStartAgain()) {
             inDaemon("concord-restart", this::restart);
         }
-        return ended;
     }
 
-    /** This member is of no use any more, and nothing is started again. */
+    /** This incarnation serves no more, and nothing is started again. Waits for a restart that is in progress. */
     void retire(StoreUnavailableException why) {
-        RatisMember ended = member;
-        if (closed || retired || !restarting.compareAndSet(false, true)) {
+        while (!closed && !restarting.compareAndSet(false, true)) {
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(LOOK_MILLIS));
+        }
+        if (closed) {
             return;
         }
+        RatisMember ended = member;
         try {
-            LOG.error("{}", why.getMessage());
             retired = true;
             problem = why.getMessage();
             unreadable = why;
@@ -350,10 +350,10 @@ final class Replica {
         }
     }
 
-    /** Has whoever supervises start the server again, with these as the only members that vote. Does not wait. */
-    void goOnWith(List<Member> only) {
-        voters = only;
-        problem = "more than half of the members are lost, and it goes on without them";
+    /** Has the supervisor restart the server with this configuration. Does not wait. */
+    void recover(Membership membership) {
+        recovery = membership;
+        problem = "a recovery is in progress";
     }
 
     private boolean isToStartAgain() {
@@ -364,7 +364,7 @@ final class Replica {
         if (started != null && started.votesByOldConfiguration()) {
             problem = "it votes by an old configuration";
         }
-        return problem != null || (started != null && !started.isRunning() && unreadable == null);
+        return problem != null || recovery != null || (started != null && !started.isRunning() && unreadable == null);
     }
 
     private void restart() {
@@ -395,9 +395,13 @@ final class Replica {
                 LOG.warn("starting the member in {} again: {}", directory, why);
             }
             stateMachine = newStateMachine();
-            stateMachine.goOnWith(voters);
+            Membership recovered = recovery;
+            stateMachine.recover(recovered);
             startServer();
-            voters = null;
+            if (recovered != null) {
+                starter.recovered();
+                recovery = null;
+            }
             events.serve();
             saidFailure = null;
             listener.missed();
@@ -513,6 +517,11 @@ final class Replica {
         public void replaced(CacheState state) {
             LOG.info("the state was replaced by a snapshot of the leader");
             listener.missed();
+        }
+
+        @Override
+        public void diverged(String why) {
+            listener.diverged(why);
         }
 
         @Override

@@ -2,6 +2,7 @@ package io.concordcache.raft.member;
 
 import io.concordcache.raft.core.CacheInfo;
 import io.concordcache.raft.lease.SubLeases;
+import io.concordcache.raft.membership.MemberPolicy;
 import io.concordcache.raft.ratis.ClientLeases;
 import io.concordcache.raft.ratis.RatisMember;
 import io.concordcache.raft.ratis.RatisStateMachine;
@@ -28,6 +29,9 @@ final class Standing {
     private final Meters meters;
     private final ClientLeases clients;
 
+    /** Why this member has no place in a working cluster, and what helps; null if nothing is known to be wrong. */
+    private volatile @Nullable String advice;
+
     Standing(
             MemberSettings settings,
             StoreDirectory directory,
@@ -44,11 +48,25 @@ final class Standing {
         this.meters = meters;
     }
 
-    /** Null also if this member stands alone: it has no address. */
+    void advise(@Nullable String problem) {
+        advice = problem;
+    }
+
+    /** Why this member cannot serve; null if nothing is known to be wrong. */
+    @Nullable
+    String problem() {
+        String own = replica.problem();
+        String advised = advice;
+        return own != null || advised == null || leader() != null ? own : advised;
+    }
+
+    /** Null also for a single node, which has no address. Ratis would never let a replica forget a leader that is silent. */
     @Nullable
     Member leader() {
         RatisMember started = cluster == null ? null : replica.memberOrNull();
-        return started == null ? null : started.leader();
+        return started == null || started.leaderSilentMillis() >= MemberPolicy.LEADER_TIMEOUT.toMillis()
+                ? null
+                : started.leader();
     }
 
     /** What this member does in the group. */
@@ -62,10 +80,10 @@ final class Standing {
         if (now.voters() == null) {
             return ClusterStatus.Role.JOINING;
         }
-        if (cluster == null || now.leader() == null) {
+        if (cluster == null || leader() == null) {
             return ClusterStatus.Role.CANDIDATE;
         }
-        return now.seats().voters().contains(cluster.self()) ? ClusterStatus.Role.FOLLOWER : ClusterStatus.Role.REPLICA;
+        return now.membership().isVoter(cluster.self().id()) ? ClusterStatus.Role.FOLLOWER : ClusterStatus.Role.REPLICA;
     }
 
     /** As the members of a cluster tell each other. */
@@ -91,7 +109,7 @@ final class Standing {
                 machine.snapshotIndex(),
                 caches.size(),
                 entries,
-                replica.problem(),
+                problem(),
                 leased());
     }
 
@@ -111,7 +129,7 @@ final class Standing {
         long applied = machine.applied().get();
         long commit = Math.max(applied, now == null ? -1 : now.commitIndex());
         long lag = meters.lagMillis(commit == applied, now == null || leads ? 0 : now.leaderSilentMillis());
-        String problem = replica.problem();
+        String problem = problem();
         StoreException why = replica.unreadable();
         StoreDirectory.Sizes sizes = directory.sizes();
         return new StoreMetrics.MemberMetrics(

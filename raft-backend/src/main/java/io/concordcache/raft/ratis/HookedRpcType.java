@@ -1,5 +1,6 @@
 package io.concordcache.raft.ratis;
 
+import io.concordcache.raft.membership.ExchangePolicy;
 import io.concordcache.raft.ratis.link.Caller;
 import io.concordcache.raft.ratis.link.GrpcTls;
 import io.concordcache.raft.ratis.link.Link;
@@ -7,7 +8,9 @@ import io.concordcache.raft.ratis.link.MemberCheck;
 import io.concordcache.raft.ratis.link.RpcService;
 import io.concordcache.raft.tls.Peer;
 import io.concordcache.raft.tls.Tls;
+import io.concordcache.raft.wire.ClusterId;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
@@ -27,6 +30,7 @@ import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.rpc.RpcFactory;
 import org.apache.ratis.rpc.RpcType;
 import org.apache.ratis.server.RaftServer;
@@ -44,6 +48,7 @@ import org.jspecify.annotations.Nullable;
 public final class HookedRpcType implements RpcType {
     static final String HOOKS = "concord.hooks";
     static final String LINKS = "concord.links";
+    static final String GUARD = "concord.guard";
 
     /** Called by Ratis' threads; must not block. */
     public interface Hooks {
@@ -82,12 +87,14 @@ public final class HookedRpcType implements RpcType {
     private static final class Factory extends GrpcFactory {
         private final Hooks hooks;
         private final LinkServer links;
+        private final ClusterGuard guard;
         private final GrpcServices.Customizer customizer;
 
         Factory(Parameters parameters) {
             super(parameters);
             hooks = parameters.getNonNull(HOOKS, Hooks.class);
             links = parameters.getNonNull(LINKS, LinkServer.class);
+            guard = parameters.getNonNull(GUARD, ClusterGuard.class);
             customizer = GrpcConfigKeys.Server.servicesCustomizer(parameters);
         }
 
@@ -125,13 +132,14 @@ public final class HookedRpcType implements RpcType {
                     new Class<?>[] {RaftServer.class},
                     (proxy, method, arguments) -> receive(server, log, method, arguments));
             Tls tls = links.tls();
-            return tls == null
+            GrpcServices services = tls == null
                     ? super.newRaftServerRpc(hooked)
                     : GrpcServicesImpl.newBuilder()
                             .setServer(hooked)
                             .setCustomizer(customizer)
                             .setServerSslContextForClient(GrpcTls.client(tls))
                             .build();
+            return new GuardedRpc(services, guard);
         }
 
         /** Told by what they bring, not by the names of methods, that nothing gets into the log past {@link FollowerLog}. */
@@ -144,6 +152,9 @@ public final class HookedRpcType implements RpcType {
                         .require(caller == null ? Peer.NOBODY : caller.who().peer(), ofMember.getRequestorId());
                 requireAddressee(server, ofMember);
             }
+            if (request instanceof RequestVoteRequestProto) {
+                guard.awaitVoting();
+            }
             if (request instanceof AppendEntriesRequestProto entries) {
                 CompletableFuture<AppendEntriesReplyProto> reply = append(log, entries);
                 return method.getReturnType().isInstance(reply) ? reply : reply.join();
@@ -155,10 +166,14 @@ public final class HookedRpcType implements RpcType {
         }
 
         /**
-         * What is meant for the member that had this address before is not answered: a vote of this one, or what it has of the log,
-         * would count as that of the other.
+         * Refuses what is meant for another member or another cluster at this address: this member's vote or log would count as
+         * that of the other.
          */
-        private static void requireAddressee(RaftServer server, RaftRpcRequestProto request) throws IOException {
+        private void requireAddressee(RaftServer server, RaftRpcRequestProto request) throws IOException {
+            String refusal = ExchangePolicy.raftRefusal(guard.clusterId(), ClusterStamp.of(request));
+            if (refusal != null) {
+                throw new IOException(refusal);
+            }
             if (!request.getReplyId().equals(server.getId().toByteString())) {
                 throw new IOException("here is the member " + server.getId() + ", not "
                         + request.getReplyId().toStringUtf8());
@@ -174,10 +189,27 @@ public final class HookedRpcType implements RpcType {
                             : CompletableFuture.completedFuture(reply))
                     .thenApply(reply -> {
                         if (reply.getResult() == AppendResult.SUCCESS) {
+                            adoptClusterId(request);
                             hooks.appended(request);
                         }
                         return reply;
                     });
+        }
+
+        /** Only when the log has reached the leader's term: it then includes every recovery that the epoch counts. */
+        private void adoptClusterId(AppendEntriesRequestProto request) {
+            int count = request.getEntriesCount();
+            long lastTerm = count == 0
+                    ? request.getPreviousLog().getTerm()
+                    : request.getEntries(count - 1).getTerm();
+            ClusterId leader = ClusterStamp.of(request.getServerRequest());
+            if (leader != null && lastTerm == request.getLeaderTerm()) {
+                try {
+                    guard.following(leader);
+                } catch (IOException e) {
+                    throw new UncheckedIOException(e);
+                }
+            }
         }
 
         private InstallSnapshotReplyProto install(FollowerLog log, InstallSnapshotRequestProto piece)
@@ -201,12 +233,19 @@ public final class HookedRpcType implements RpcType {
             RatisStateMachine machine = (RatisStateMachine) division.getStateMachine();
             LogAppender appender = new LinkAppender(
                     division,
-                    new Told(state, hooks, machine, division, division.getInfo().getCurrentTerm()),
+                    new Told(
+                            state,
+                            hooks,
+                            guard,
+                            machine,
+                            division,
+                            division.getInfo().getCurrentTerm()),
                     follower,
                     links.timer(),
                     links.compression(),
                     links.tls(),
-                    () -> machine.followers().urgency(follower, hooks::isAwaited));
+                    () -> machine.followers().urgency(follower, hooks::isAwaited),
+                    guard::clusterId);
             machine.followers().add(division, state, appender);
             return appender;
         }
@@ -218,7 +257,12 @@ public final class HookedRpcType implements RpcType {
 
     /** A leader's state, of one term, that says what followers may be told. */
     private record Told(
-            LeaderState state, Hooks hooks, RatisStateMachine machine, RaftServer.Division division, long term)
+            LeaderState state,
+            Hooks hooks,
+            ClusterGuard guard,
+            RatisStateMachine machine,
+            RaftServer.Division division,
+            long term)
             implements LeaderState {
 
         /**
@@ -234,9 +278,10 @@ public final class HookedRpcType implements RpcType {
             long matched = (previous == null ? RaftLog.LEAST_VALID_LOG_INDEX : previous.getIndex()) + entries.size();
             long committed = Math.min(division.getRaftLog().getLastCommittedIndex(), hooks.stable());
             AppendEntriesRequestProto.Builder request = AppendEntriesRequestProto.newBuilder()
-                    .setServerRequest(
+                    .setServerRequest(ClusterStamp.stamp(
                             ClientProtoUtils.toRaftRpcRequestProtoBuilder(division.getMemberId(), follower.getId())
-                                    .setCallId(callId))
+                                    .setCallId(callId),
+                            guard.clusterId()))
                     .setLeaderTerm(term)
                     .setLeaderCommit(Math.min(committed, matched))
                     .setInitializing(state.isFollowerBootstrapping(follower))

@@ -7,6 +7,7 @@ import io.concordcache.raft.ratis.link.LinkCompression;
 import io.concordcache.raft.ratis.link.Patience;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.tls.Tls;
+import io.concordcache.raft.wire.ClusterId;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
@@ -79,6 +80,7 @@ final class LinkAppender extends LogAppenderBase {
     private final LinkCompression compression;
     private final @Nullable Tls tls;
     private final Supplier<Urgency> urgency;
+    private final Supplier<ClusterId> clusterId;
     private final AtomicBoolean gathering = new AtomicBoolean();
     private final long maxBytes;
     /** Guards what follows, and the follower's next index. */
@@ -108,9 +110,11 @@ final class LinkAppender extends LogAppenderBase {
             ScheduledExecutorService timer,
             LinkCompression compression,
             @Nullable Tls tls,
-            Supplier<Urgency> urgency) {
+            Supplier<Urgency> urgency,
+            Supplier<ClusterId> clusterId) {
         super(division, state, follower);
         this.urgency = urgency;
+        this.clusterId = clusterId;
         this.timer = timer;
         this.compression = compression;
         this.tls = tls;
@@ -344,7 +348,7 @@ final class LinkAppender extends LogAppenderBase {
             giveUpIfSilent(to);
             SnapshotInfo snapshot = shouldInstallSnapshot();
             if (snapshot != null) {
-                new SnapshotSender(this, this::connect, snapshot).send();
+                new SnapshotSender(this, this::connect, snapshot).send(clusterId.get());
             }
             lock.lock();
             try {

@@ -4,6 +4,7 @@ import io.concordcache.raft.commit.GroupCommit;
 import io.concordcache.raft.commit.Logged;
 import io.concordcache.raft.core.LogEntry;
 import io.concordcache.raft.log.Log;
+import io.concordcache.raft.membership.Membership;
 import io.concordcache.raft.ratis.link.LinkCompression;
 import io.concordcache.raft.ratis.link.MemberCheck;
 import io.concordcache.raft.ratis.link.MemberNames;
@@ -132,6 +133,8 @@ public final class RatisMember implements AutoCloseable {
     /**
      * Starts a member of a cluster. If its directory is new it is in no group yet and only answers requests; see {@link
      * #form} and {@link #awaitJoin}.
+     *
+     * @param initial the configuration of an existing group until its log has one
      */
     public static RatisMember startInCluster(
             MemberSettings settings,
@@ -142,9 +145,12 @@ public final class RatisMember implements AutoCloseable {
             HookedRpcType.Hooks hooks,
             LinkCompression compression,
             @Nullable Tls tls,
-            MemberCheck members) {
+            MemberCheck members,
+            ClusterGuard guard,
+            Membership initial) {
         RaftGroupId groupId = groupId(settings.clusterName());
         Parameters parameters = new Parameters();
+        parameters.put(HookedRpcType.GUARD, guard, ClusterGuard.class);
         LinkServer links = new LinkServer(settings.clusterName(), handler, compression, tls, members);
         parameters.put(HookedRpcType.HOOKS, hooks, HookedRpcType.Hooks.class);
         parameters.put(HookedRpcType.LINKS, links, LinkServer.class);
@@ -159,7 +165,7 @@ public final class RatisMember implements AutoCloseable {
             links.close();
             threads.close();
         };
-        RaftGroup known = StartChecks.hasGroup(directory, groupId) ? RaftGroup.valueOf(groupId) : null;
+        RaftGroup known = StartChecks.hasGroup(directory, groupId) ? group(groupId, initial) : null;
         try {
             return start(
                     settings,
@@ -220,13 +226,17 @@ public final class RatisMember implements AutoCloseable {
     }
 
     /** Makes the group with these members; the same on each of them. */
-    public void form(Seats seats) throws IOException {
-        addGroup(RaftGroup.valueOf(
+    public void form(Membership membership) throws IOException {
+        addGroup(group(groupId, membership));
+    }
+
+    private static RaftGroup group(RaftGroupId groupId, Membership membership) {
+        return RaftGroup.valueOf(
                 groupId,
                 Stream.concat(
-                                seats.voters().stream().map(MemberNames::peer),
-                                seats.replicas().stream().map(RatisMember::replica))
-                        .toList()));
+                                membership.voters().stream().map(MemberNames::peer),
+                                membership.replicas().stream().map(RatisMember::replica))
+                        .toList());
     }
 
     private static RaftPeer replica(Member member) {
@@ -371,16 +381,16 @@ public final class RatisMember implements AutoCloseable {
     }
 
     /** Who of them votes. */
-    public Seats seats() {
+    public Membership membership() {
         RaftServer.Division in = division;
         if (in == null) {
-            return new Seats(List.of(), List.of());
+            return Membership.NONE;
         }
         Configuration configuration = configuration(in);
         List<Member> voters = members(configuration.voting());
         List<Member> replicas = new ArrayList<>(members(configuration.all()));
         replicas.removeAll(voters);
-        return new Seats(voters, replicas);
+        return new Membership(voters, replicas);
     }
 
     private static List<Member> members(Stream<RaftPeer> peers) {
@@ -438,6 +448,14 @@ public final class RatisMember implements AutoCloseable {
                 configuration(in).index());
     }
 
+    /** Term of the last log entry, or of the snapshot that replaced it; 0 for none. */
+    public long lastTerm() {
+        RaftServer.Division in = division;
+        TermIndex last = in == null ? null : in.getRaftLog().getLastEntryTermIndex();
+        TermIndex snapshot = in == null ? null : stateMachine.latestSnapshot();
+        return Math.max(last == null ? 0 : last.getTerm(), snapshot == null ? 0 : snapshot.getTerm());
+    }
+
     /** Who votes, be this member one of them or a replica; null if it is in no group, or not in it any more. */
     @Nullable
     public Voters voters() {
@@ -464,19 +482,13 @@ public final class RatisMember implements AutoCloseable {
         return peers.stream().map(peer -> MemberNames.memberId(peer.getId())).collect(Collectors.toSet());
     }
 
-    /** Whether nothing is on its way to the log of this member. */
-    boolean isQuiet(long appliedIndex) {
-        RaftServer.Division in = division;
-        return in != null && in.getRaftLog().getNextIndex() == appliedIndex + 1;
-    }
-
     /**
      * Changes who belongs to the group; completes when each that is new has the log, and the change is committed. Only on the
      * leader.
      *
      * @param now as the caller saw it; if it has changed since, nothing is done
      */
-    public CompletableFuture<?> change(Seats now, Seats next) {
+    public CompletableFuture<?> change(Membership now, Membership next) {
         SetConfigurationRequest.Arguments arguments = SetConfigurationRequest.Arguments.newBuilder()
                 .setMode(SetConfigurationRequest.Mode.COMPARE_AND_SET)
                 .setServersInCurrentConf(peers(now.voters()))

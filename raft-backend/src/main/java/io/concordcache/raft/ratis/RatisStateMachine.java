@@ -15,6 +15,7 @@ import io.concordcache.raft.core.LogEntry;
 import io.concordcache.raft.core.Stamp;
 import io.concordcache.raft.lease.ReadLeases;
 import io.concordcache.raft.log.Log;
+import io.concordcache.raft.membership.Membership;
 import io.concordcache.raft.ratis.link.MemberNames;
 import io.concordcache.raft.ratis.log.MemberLog;
 import io.concordcache.raft.ratis.log.RetainedFiles;
@@ -38,6 +39,7 @@ import java.util.concurrent.locks.StampedLock;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
+import org.apache.ratis.proto.RaftProtos.RaftPeerProto;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.protocol.RaftGroupId;
@@ -104,6 +106,9 @@ public final class RatisStateMachine extends BaseStateMachine {
     /** Ratis waits for an answer to each entry, and nobody waits for that. */
     private static final CompletableFuture<Message> FOLLOWED = CompletableFuture.completedFuture(Message.EMPTY);
 
+    /** Keeps the term of a recovery apart from those of elections that others may hold meanwhile. */
+    private static final long RECOVERY_TERMS = 100;
+
     private final LogWatch watch;
     private volatile Listener listener;
     private final LeaderClock clock;
@@ -139,8 +144,8 @@ public final class RatisStateMachine extends BaseStateMachine {
     /** The parts around the log of the server that feeds this machine. */
     private record Engine(RatisInternals internals, MemberLog log, Applier applier, LeaderCommits commits) {}
 
-    /** Who alone votes from this start on; null for those that the log names. */
-    private @Nullable List<Member> voters;
+    /** The configuration to write at this start; null unless this is a recovery. */
+    private @Nullable Membership recovered;
 
     /** Why this member's state conflicts with the leader's log; null while it is not known to. */
     private final AtomicReference<@Nullable String> divergence = new AtomicReference<>();
@@ -211,29 +216,34 @@ public final class RatisStateMachine extends BaseStateMachine {
     }
 
     /**
-     * Before the start: these alone vote from then on, whatever the log says. The others must be lost for good.
+     * Before the start: this configuration replaces that of the log. The members that it drops must be lost for good.
      *
-     * @param only null for those that the log names
+     * @param membership null to keep the configuration
      */
-    public void goOnWith(@Nullable List<Member> only) {
-        voters = only;
+    public void recover(@Nullable Membership membership) {
+        recovered = membership;
     }
 
-    /** Writes into the log who votes, as a leader of a new term would. */
-    private static void configure(RatisInternals internals, MemberLog log, List<Member> only, RaftPeerId self)
+    /** Appends a configuration, as the leader of a new term would. */
+    private static void configure(RatisInternals internals, MemberLog log, Membership membership, RaftPeerId self)
             throws IOException {
-        long term = log.loadMetadata().getTerm() + 1;
+        long term = log.loadMetadata().getTerm() + RECOVERY_TERMS;
         log.persistMetadata(RaftStorageMetadata.valueOf(term, self));
         LogEntryProto entry = LogEntryProto.newBuilder()
                 .setTerm(term)
                 .setIndex(log.getNextIndex())
                 .setConfigurationEntry(RaftConfigurationProto.newBuilder()
-                        .addAllPeers(only.stream()
-                                .map(member -> MemberNames.peer(member).getRaftPeerProto())
-                                .toList()))
+                        .addAllPeers(protos(membership.voters()))
+                        .addAllListeners(protos(membership.replicas())))
                 .build();
         var unused = log.appendEntry(entry).join();
         internals.configured(entry);
+    }
+
+    private static List<RaftPeerProto> protos(List<Member> members) {
+        return members.stream()
+                .map(member -> MemberNames.peer(member).getRaftPeerProto())
+                .toList();
     }
 
     private void startLog(RaftServer.Division server, RaftStorage raftStorage) throws IOException {
@@ -246,8 +256,8 @@ public final class RatisStateMachine extends BaseStateMachine {
                 new LeaderCommits(server, log, followers));
         try {
             log.open(snapshots.lastIndex(), internals::configured);
-            if (voters != null) {
-                configure(internals, log, voters, server.getId());
+            if (recovered != null) {
+                configure(internals, log, recovered, server.getId());
             }
             watch.opened(log.getNextIndex() - 1);
             internals.use(log);

@@ -2,6 +2,7 @@ package io.concordcache.raft.ratis;
 
 import io.concordcache.raft.log.Log;
 import io.concordcache.raft.ratis.link.Link;
+import io.concordcache.raft.wire.ClusterId;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -49,7 +50,7 @@ final class SnapshotSender implements Link.Receiver {
      *
      * @throws IOException if it does not answer as it should
      */
-    void send() throws IOException {
+    void send(ClusterId clusterId) throws IOException {
         FollowerInfo follower = appender.getFollower();
         LOG.info("{} needs the snapshot at {}", follower.getName(), snapshot.getTermIndex());
         try (Link link = dialer.connect("concord-snapshot-link", this)) {
@@ -58,7 +59,10 @@ final class SnapshotSender implements Link.Receiver {
             for (InstallSnapshotRequestProto chunk :
                     appender.newInstallSnapshotRequests(UUID.randomUUID().toString(), snapshot)) {
                 next = new CompletableFuture<>();
-                if (!link.send(Link.Kind.INSTALL_SNAPSHOT, id++, LinkServer.bytes(chunk))) {
+                InstallSnapshotRequestProto stamped = chunk.toBuilder()
+                        .setServerRequest(ClusterStamp.stamp(chunk.getServerRequest().toBuilder(), clusterId))
+                        .build();
+                if (!link.send(Link.Kind.INSTALL_SNAPSHOT, id++, LinkServer.bytes(stamped))) {
                     throw new IOException("the follower closed the connection");
                 }
                 follower.updateLastRpcSendTime(false);

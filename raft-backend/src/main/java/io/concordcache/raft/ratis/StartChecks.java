@@ -57,6 +57,11 @@ public final class StartChecks {
                 || !isWithout(group.resolve(RaftStorageDirectory.STATE_MACHINE_DIR_NAME), "snapshot.*");
     }
 
+    /** Whether the member has stored a configuration, which it does once its log has one. */
+    public static boolean hasConfiguration(Path group) {
+        return Files.exists(group.resolve(RaftStorageDirectory.CURRENT_DIR_NAME).resolve(MembersFile.NAME));
+    }
+
     /** Whether a server can start there. A deleted directory is judged by its parent, because a temporary one is restored. */
     public static boolean hasRoom(Path directory) throws IOException {
         Path parent = directory.getParent();

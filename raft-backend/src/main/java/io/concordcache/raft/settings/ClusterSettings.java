@@ -10,7 +10,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Properties;
 import java.util.Set;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -92,24 +91,6 @@ public record ClusterSettings(
                 voters,
                 away,
                 lostMajority);
-    }
-
-    /** The same cluster with this list of members. */
-    public ClusterSettings withMembers(List<Member> known) {
-        return new ClusterSettings(self, known, joining, voters, away, lostMajority);
-    }
-
-    /** The same cluster for a member that comes to it later, where members come and go, and knows these others. */
-    public ClusterSettings joining(List<Member> others) {
-        return takesIn() && !others.isEmpty()
-                ? new ClusterSettings(
-                        self,
-                        Stream.concat(others.stream(), Stream.of(self)).toList(),
-                        true,
-                        voters,
-                        away,
-                        lostMajority)
-                : this;
     }
 
     /** The name of the member whose directory this is; null if there is none, or it cannot be read. */

@@ -250,7 +250,15 @@ public sealed interface Request {
         }
     }
 
-    /** Go on without the members that cannot be reached. For the member that is asked, and no other. */
+    /** Give this voter's place to a replica; refused if the cluster would have fewer voters afterwards. */
+    record ReplaceVoter(String id) implements Request {
+        @Override
+        public void needs(Needs needs) {
+            needs.cluster();
+        }
+    }
+
+    /** Continue without the members that cannot be reached. */
     record Recover() implements Request {
         @Override
         public void needs(Needs needs) {

@@ -16,6 +16,10 @@ import org.jspecify.annotations.Nullable;
 
 /** What a member answers. */
 public sealed interface Response {
+    /** The same for a caller that sent no {@link Envelope}, without the fields that it cannot read. */
+    default Response older() {
+        return this;
+    }
 
     /** Done, nothing to tell. */
     record Done() implements Response {}
@@ -50,6 +54,7 @@ public sealed interface Response {
      * @param leader as far as known
      * @param list the members that it was started with
      * @param replicas members that do not vote; empty also if the request does not want them apart
+     * @param details null from a member of release 0.2.0 or older
      */
     record Here(
             ClusterStatus.MemberStatus status,
@@ -60,12 +65,27 @@ public sealed interface Response {
             List<Member> members,
             @Nullable String leader,
             List<Member> list,
-            List<Member> replicas)
+            List<Member> replicas,
+            @Nullable Details details)
             implements Response {
         public Here {
             members = List.copyOf(members);
             list = List.copyOf(list);
             replicas = List.copyOf(replicas);
+        }
+
+        /** One without details. */
+        public Here(
+                ClusterStatus.MemberStatus status,
+                long incarnation,
+                long knows,
+                boolean hasGroup,
+                long configurationIndex,
+                List<Member> members,
+                @Nullable String leader,
+                List<Member> list,
+                List<Member> replicas) {
+            this(status, incarnation, knows, hasGroup, configurationIndex, members, leader, list, replicas, null);
         }
 
         /** One of a group in which all vote. */
@@ -83,9 +103,32 @@ public sealed interface Response {
 
         /** Those that vote, and the replicas. */
         public List<Member> all() {
-            return Stream.concat(members.stream(), replicas.stream()).toList();
+            return replicas.isEmpty()
+                    ? members
+                    : Stream.concat(members.stream(), replicas.stream()).toList();
+        }
+
+        /** The member that answers. */
+        public Member member() {
+            return status.member();
+        }
+
+        public ClusterId clusterId() {
+            return details == null ? ClusterId.NONE : details.clusterId();
+        }
+
+        @Override
+        public Here older() {
+            return new Here(status, incarnation, knows, hasGroup, configurationIndex, members, leader, list, replicas);
         }
     }
+
+    /**
+     * What a {@link Here} says since release 0.3.0.
+     *
+     * @param lastTerm term of the last log entry, 0 for none
+     */
+    record Details(ClusterId clusterId, long lastTerm) {}
 
     /** Last index of this member's log, and that of the newest configuration in it, whether committed or not. */
     record Position(long lastIndex, long configurationIndex) implements Response {}
@@ -172,7 +215,12 @@ public sealed interface Response {
         }
     }
 
-    record Status(ClusterStatus status) implements Response {}
+    record Status(ClusterStatus status) implements Response {
+        @Override
+        public Status older() {
+            return new Status(new ClusterStatus(status.cluster(), status.leader(), status.term(), status.members()));
+        }
+    }
 
     /** Bytes of a {@link SnapshotCodec snapshot} in their order. */
     record Chunk(Bytes bytes) implements Response {}

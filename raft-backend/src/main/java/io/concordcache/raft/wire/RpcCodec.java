@@ -35,6 +35,9 @@ public final class RpcCodec {
      */
     private static final int TRACED = 0x80;
 
+    /** Precedes the version in the same way, for an {@link Envelope}. */
+    private static final int ENVELOPED = 0x81;
+
     private static final int SMALL = 128;
 
     private enum RequestTag {
@@ -61,7 +64,8 @@ public final class RpcCodec {
         DROPPED,
         PROBE_WITH_CLIENTS,
         STATUS_WITH_CLIENTS,
-        RECOVER
+        RECOVER,
+        REPLACE_VOTER
     }
 
     private enum ResponseTag {
@@ -84,7 +88,9 @@ public final class RpcCodec {
         DROP,
         HERE_WITH_CLIENTS,
         STATUS_WITH_CLIENTS,
-        HERE_WITH_REPLICAS
+        HERE_WITH_REPLICAS,
+        HERE_WITH_DETAILS,
+        STATUS_WITH_ID
     }
 
     private RpcCodec() {}
@@ -93,13 +99,27 @@ public final class RpcCodec {
      * A request as it came, with the name of the cluster that it is meant for.
      *
      * @param trace where in a trace the caller is, null if it does not say
+     * @param envelope null from a caller of release 0.2.0 or older
      */
     public record Addressed(
-            String cluster, Request request, @Nullable String trace) {}
+            String cluster,
+            Request request,
+            @Nullable String trace,
+            @Nullable Envelope envelope) {}
 
+    /** Without an envelope, as release 0.2.0 reads it. */
     public static ByteBuffer encode(String cluster, Request request) {
+        return encode(cluster, null, request);
+    }
+
+    public static ByteBuffer encode(String cluster, @Nullable Envelope envelope, Request request) {
         ByteWriter out = new ByteWriter(
                 request instanceof Request.Append append ? SMALL + CommandCodec.capacity(append.entry()) : SMALL);
+        if (envelope != null) {
+            out.writeByte(ENVELOPED);
+            writeClusterId(out, envelope.clusterId());
+            out.writeString(envelope.addressee());
+        }
         out.writeByte(VERSION);
         out.writeString(cluster);
         if (request instanceof Request.Probe probe) {
@@ -154,6 +174,9 @@ public final class RpcCodec {
         } else if (request instanceof Request.RemoveMember remove) {
             Tags.write(out, RequestTag.REMOVE_MEMBER);
             out.writeString(remove.id());
+        } else if (request instanceof Request.ReplaceVoter replace) {
+            Tags.write(out, RequestTag.REPLACE_VOTER);
+            out.writeString(replace.id());
         } else if (request instanceof Request.Recover) {
             Tags.write(out, RequestTag.RECOVER);
         } else if (request instanceof Request.Transfer transfer) {
@@ -201,6 +224,11 @@ public final class RpcCodec {
             trace = in.readString();
             version = in.readByte();
         }
+        Envelope envelope = null;
+        if (version == ENVELOPED) {
+            envelope = new Envelope(readClusterId(in), in.readString());
+            version = in.readByte();
+        }
         if (version != VERSION) {
             throw new CorruptDataException("a request of protocol version " + version + "; this member speaks version "
                     + VERSION + ": use the same release of Concord on both sides");
@@ -208,7 +236,7 @@ public final class RpcCodec {
         String cluster = in.readString();
         Request request = readRequest(in);
         in.expectEnd();
-        return new Addressed(cluster, request, trace);
+        return new Addressed(cluster, request, trace, envelope);
     }
 
     private static Request readRequest(ByteReader in) {
@@ -235,6 +263,7 @@ public final class RpcCodec {
             case STATUS_WITH_CLIENTS -> new Request.Status(true);
             case ADD_MEMBER -> new Request.AddMember(readMember(in));
             case REMOVE_MEMBER -> new Request.RemoveMember(in.readString());
+            case REPLACE_VOTER -> new Request.ReplaceVoter(in.readString());
             case RECOVER -> new Request.Recover();
             case TRANSFER -> new Request.Transfer(in.readString());
             case SNAPSHOT -> new Request.Snapshot(in.readString());
@@ -285,6 +314,12 @@ public final class RpcCodec {
             out.writeString(failed.reason());
             out.writeString(failed.message());
         } else if (response instanceof Response.Here here) {
+            Response.Details details = here.details();
+            if (details != null) {
+                Tags.write(out, ResponseTag.HERE_WITH_DETAILS);
+                writeClusterId(out, details.clusterId());
+                out.writeVarLong(details.lastTerm());
+            }
             boolean hasReplicas = !here.replicas().isEmpty();
             boolean tells = hasReplicas || here.status().clients() != null;
             Tags.write(
@@ -342,6 +377,11 @@ public final class RpcCodec {
             out.writeVarLong(changes.index());
             out.writeLong(changes.nowMillis());
         } else if (response instanceof Response.Status status) {
+            String id = status.status().id();
+            if (id != null) {
+                Tags.write(out, ResponseTag.STATUS_WITH_ID);
+                out.writeString(id);
+            }
             boolean tells = status.status().members().stream().anyMatch(member -> member.clients() != null);
             Tags.write(out, tells ? ResponseTag.STATUS_WITH_CLIENTS : ResponseTag.STATUS);
             out.writeString(status.status().cluster());
@@ -377,15 +417,18 @@ public final class RpcCodec {
     }
 
     private static Response readResponse(ByteReader in) {
-        return switch (Tags.read(in, ResponseTag.values(), "response")) {
+        ResponseTag tag = Tags.read(in, ResponseTag.values(), "response");
+        return switch (tag) {
             case DONE -> new Response.Done();
             case NOT_LEADER -> new Response.NotLeader(readOptional(in, RpcCodec::readMember));
             case FAILED ->
                 new Response.Failed(
                         Tags.read(in, Response.Failed.Kind.values(), "failure"), in.readString(), in.readString());
-            case HERE -> readHere(in, RpcCodec::readStatus, false);
-            case HERE_WITH_CLIENTS -> readHere(in, RpcCodec::readStatusWithClients, false);
-            case HERE_WITH_REPLICAS -> readHere(in, RpcCodec::readStatusWithClients, true);
+            case HERE, HERE_WITH_CLIENTS, HERE_WITH_REPLICAS -> readHere(in, tag, null);
+            case HERE_WITH_DETAILS -> {
+                Response.Details details = new Response.Details(readClusterId(in), in.readVarLong());
+                yield readHere(in, Tags.read(in, ResponseTag.values(), "response"), details);
+            }
             case POSITION -> new Response.Position(in.readVarLong(), in.readVarLong());
             case APPENDED -> new Response.Appended(readApplied(in), in.readVarLong(), 0);
             case APPENDED_IN_TERM -> new Response.Appended(readApplied(in), in.readVarLong(), in.readVarLong());
@@ -412,8 +455,11 @@ public final class RpcCodec {
             case PIECE ->
                 new Response.Piece(
                         in.readVarLong(), in.readVarLong(), in.readVarLong(), in.readBytes(), in.readBytes());
-            case STATUS -> readCluster(in, RpcCodec::readStatus);
-            case STATUS_WITH_CLIENTS -> readCluster(in, RpcCodec::readStatusWithClients);
+            case STATUS, STATUS_WITH_CLIENTS -> readCluster(in, tag, null);
+            case STATUS_WITH_ID -> {
+                String id = in.readString();
+                yield readCluster(in, Tags.read(in, ResponseTag.values(), "response"), id);
+            }
             case CHUNK -> new Response.Chunk(in.readBytes());
         };
     }
@@ -458,9 +504,25 @@ public final class RpcCodec {
         return new Applied(result, readList(in, from -> readList(from, OutcomeCodec::read)), List.of());
     }
 
-    private static Response.Status readCluster(ByteReader in, Function<ByteReader, MemberStatus> reader) {
+    private static Response.Status readCluster(ByteReader in, ResponseTag tag, @Nullable String id) {
+        if (tag != ResponseTag.STATUS && tag != ResponseTag.STATUS_WITH_CLIENTS) {
+            throw new CorruptDataException("a cluster id precedes a response of kind " + tag);
+        }
         return new Response.Status(new ClusterStatus(
-                in.readString(), readOptional(in, ByteReader::readString), in.readVarLong(), readList(in, reader)));
+                in.readString(),
+                readOptional(in, ByteReader::readString),
+                in.readVarLong(),
+                readList(in, tag == ResponseTag.STATUS ? RpcCodec::readStatus : RpcCodec::readStatusWithClients),
+                id));
+    }
+
+    private static void writeClusterId(ByteWriter out, ClusterId id) {
+        out.writeLong(id.bootstrap());
+        out.writeVarLong(id.epoch());
+    }
+
+    private static ClusterId readClusterId(ByteReader in) {
+        return new ClusterId(in.readLong(), in.readVarLong());
     }
 
     private static void writeHere(ByteWriter out, Response.Here here, BiConsumer<ByteWriter, MemberStatus> writer) {
@@ -474,10 +536,13 @@ public final class RpcCodec {
         writeList(out, here.list(), RpcCodec::writeMember);
     }
 
-    private static Response.Here readHere(
-            ByteReader in, Function<ByteReader, MemberStatus> reader, boolean hasReplicas) {
+    private static Response.Here readHere(ByteReader in, ResponseTag tag, Response.@Nullable Details details) {
+        boolean hasReplicas = tag == ResponseTag.HERE_WITH_REPLICAS;
+        if (!hasReplicas && tag != ResponseTag.HERE && tag != ResponseTag.HERE_WITH_CLIENTS) {
+            throw new CorruptDataException("member details precede a response of kind " + tag);
+        }
         return new Response.Here(
-                reader.apply(in),
+                tag == ResponseTag.HERE ? readStatus(in) : readStatusWithClients(in),
                 in.readLong(),
                 in.readLong(),
                 in.readByte() != 0,
@@ -485,7 +550,8 @@ public final class RpcCodec {
                 readList(in, RpcCodec::readMember),
                 readOptional(in, ByteReader::readString),
                 readList(in, RpcCodec::readMember),
-                hasReplicas ? readList(in, RpcCodec::readMember) : List.of());
+                hasReplicas ? readList(in, RpcCodec::readMember) : List.of(),
+                details);
     }
 
     private static void writeStarting(ByteWriter out, Request.Starting starting) {

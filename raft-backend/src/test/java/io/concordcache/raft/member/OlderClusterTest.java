@@ -13,11 +13,11 @@ import io.concordcache.raft.ratis.log.LogFiles;
 import io.concordcache.raft.ratis.log.MemberLog;
 import io.concordcache.raft.settings.ClusterSettings;
 import io.concordcache.raft.settings.Durability;
-import io.concordcache.raft.settings.MemberSettings;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.wire.CommandCodec;
 import io.concordcache.raft.wire.SnapshotCodec;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.List;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
@@ -59,9 +59,11 @@ class OlderClusterTest {
     /** The member as it starts on its directory, given settings that only have its name. */
     private Member resumed(Member configured) {
         Path directory = temporary.resolve(configured.name());
-        MemberSettings settings =
-                MemberSettings.member(Durability.DISK, directory, new ClusterSettings(configured, MEMBERS, false));
-        return requireNonNull(Lives.inDirectory(settings, directory).cluster()).self();
+        try {
+            return new IncarnationFiles(directory, "concord").resume(new ClusterSettings(configured, MEMBERS, false));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     private Identity identity(Member configured) {

@@ -51,7 +51,7 @@ class ReplicaTest {
         }
 
         @Override
-        public void enter(RatisMember started) {}
+        public void recovered() {}
     }
 
     /** Holds up the thread that applies the log, and with it a server that closes. */

@@ -259,9 +259,9 @@ class ReplicasIT {
         }
     }
 
-    /** Two that end one after the other take nothing with them, and the last goes on. */
+    /** The second stop cannot be told from a shutdown of all, so the last member waits for the command. */
     @Test
-    void aClusterWithDisksShrinksInOrder() throws Exception {
+    void aClusterWithDisksShrinksToOneByRecovery() throws Exception {
         try (LocalCluster cluster = LocalCluster.start(
                 3,
                 on -> on.with(
@@ -270,6 +270,12 @@ class ReplicasIT {
             cluster.stop("m3");
             assertServes(cluster.store("m1"));
             cluster.stop("m2");
+            await().atMost(PATIENCE)
+                    .untilAsserted(
+                            () -> assertThat(Health.of(cluster.store("m1")).lastError())
+                                    .contains("concord members recover --servers "
+                                            + cluster.members().get(0).address()));
+            cluster.store("m1").admin().recover();
             assertServes(cluster.store("m1"));
             for (Member back : cluster.members().subList(1, 3)) {
                 assertServes(cluster.startMember(back));

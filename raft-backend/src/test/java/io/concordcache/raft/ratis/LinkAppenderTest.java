@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.concordcache.raft.ratis.link.LinkCompression;
+import io.concordcache.raft.wire.ClusterId;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.util.List;
@@ -93,7 +94,8 @@ class LinkAppenderTest {
                         "properties", none -> properties,
                         "getRaftLog", none -> log));
         LeaderState state = only(LeaderState.class, Map.of("newAppendEntriesRequestProto", this::request));
-        appender = new LinkAppender(division, state, follower, timer, LinkCompression.OFF, null, () -> urgency);
+        appender = new LinkAppender(
+                division, state, follower, timer, LinkCompression.OFF, null, () -> urgency, () -> ClusterId.NONE);
     }
 
     @SuppressWarnings("unchecked")

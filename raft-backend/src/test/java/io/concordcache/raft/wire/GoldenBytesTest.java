@@ -134,7 +134,16 @@ class GoldenBytesTest {
 
     /** The messages of one kind: {@code request}, {@code traced} or {@code response}. */
     private static List<byte[]> messages(String kind) throws IOException {
-        return resource("messages-0.2.0.txt")
+        return messages(kind, "messages-0.2.0.txt");
+    }
+
+    private static List<byte[]> messagesOfAllReleases(String kind) throws IOException {
+        return Stream.concat(messages(kind).stream(), messages(kind, "messages-0.3.0.txt").stream())
+                .toList();
+    }
+
+    private static List<byte[]> messages(String kind, String file) throws IOException {
+        return resource(file)
                 .lines()
                 .filter(line -> line.startsWith(kind + " "))
                 .map(line -> HexFormat.of().parseHex(line.substring(line.indexOf(": ") + 2)))
@@ -143,9 +152,9 @@ class GoldenBytesTest {
 
     @Test
     void requestsOfThePreviousReleaseRoundTrip() throws IOException {
-        assertThat(messages("request")).isNotEmpty().allSatisfy(bytes -> {
+        assertThat(messagesOfAllReleases("request")).isNotEmpty().allSatisfy(bytes -> {
             RpcCodec.Addressed read = RpcCodec.decodeRequest(ByteBuffer.wrap(bytes));
-            assertThat(read).isEqualTo(new RpcCodec.Addressed(CLUSTER, read.request(), null));
+            assertThat(read).isEqualTo(new RpcCodec.Addressed(CLUSTER, read.request(), null, null));
             assertThat(RpcCodecTest.requests()).contains(read.request());
             assertThat(CommandCodecTest.array(RpcCodec.encode(CLUSTER, read.request())))
                     .isEqualTo(bytes);
@@ -157,7 +166,7 @@ class GoldenBytesTest {
         assertThat(messages("traced")).zipSatisfy(messages("request"), (traced, plain) -> {
             Request request = RpcCodec.decodeRequest(ByteBuffer.wrap(plain)).request();
             assertThat(RpcCodec.decodeRequest(ByteBuffer.wrap(traced)))
-                    .isEqualTo(new RpcCodec.Addressed(CLUSTER, request, TRACE));
+                    .isEqualTo(new RpcCodec.Addressed(CLUSTER, request, TRACE, null));
             assertThat(CommandCodecTest.array(RpcCodec.traced(RpcCodec.encode(CLUSTER, request), TRACE)))
                     .isEqualTo(traced);
         });
@@ -165,18 +174,30 @@ class GoldenBytesTest {
 
     @Test
     void responsesOfThePreviousReleaseRoundTrip() throws IOException {
-        assertThat(messages("response")).isNotEmpty().allSatisfy(bytes -> {
+        assertThat(messagesOfAllReleases("response")).isNotEmpty().allSatisfy(bytes -> {
             Response read = RpcCodec.decodeResponse(ByteBuffer.wrap(bytes));
             assertThat(RpcCodecTest.responses()).contains(read);
             assertThat(CommandCodecTest.array(RpcCodec.encode(read))).isEqualTo(bytes);
         });
     }
 
-    /** Put the lines of a new tag into a file for the release that adds it, and read it in {@link #messages} too. */
+    @Test
+    void envelopesRoundTrip() throws IOException {
+        Envelope envelope = new Envelope(new ClusterId(0x0123456789abcdefL, 2), "m1");
+        Request request = new Request.Position("m2");
+        assertThat(messagesOfAllReleases("envelope")).singleElement().satisfies(bytes -> {
+            assertThat(RpcCodec.decodeRequest(ByteBuffer.wrap(bytes)))
+                    .isEqualTo(new RpcCodec.Addressed(CLUSTER, request, null, envelope));
+            assertThat(CommandCodecTest.array(RpcCodec.encode(CLUSTER, envelope, request)))
+                    .isEqualTo(bytes);
+        });
+    }
+
+    /** Put the lines of a new tag into a file for the release that adds it, and read it in {@link #messagesOfAllReleases} too. */
     @Test
     void everyTagHasAGoldenMessage() throws IOException, ClassNotFoundException {
-        assertCovers("RequestTag", messages("request"), REQUEST_TAG_OFFSET);
-        assertCovers("ResponseTag", messages("response"), 0);
+        assertCovers("RequestTag", messagesOfAllReleases("request"), REQUEST_TAG_OFFSET);
+        assertCovers("ResponseTag", messagesOfAllReleases("response"), 0);
     }
 
     private static void assertCovers(String tagEnum, List<byte[]> messages, int offset) throws ClassNotFoundException {

@@ -66,6 +66,7 @@ class RpcCodecTest {
                 new Request.RemoveMember("m"),
                 new Request.Transfer(""),
                 new Request.Recover(),
+                new Request.ReplaceVoter("m"),
                 new Request.Snapshot("m"),
                 new Request.Backup(),
                 new Request.Fetch(5, -1, -1, 0),
@@ -82,6 +83,18 @@ class RpcCodecTest {
                 new Response.Here(STATUS, 1, 2, true, -1, List.of(M), "m", List.of(N)),
                 new Response.Here(WITH_CLIENTS, 1, 2, true, -1, List.of(M), "m", List.of(N)),
                 new Response.Here(WITH_CLIENTS, 1, 2, true, 5, List.of(M), "m", List.of(N), List.of(N)),
+                new Response.Here(
+                        WITH_CLIENTS,
+                        1,
+                        2,
+                        true,
+                        5,
+                        List.of(M),
+                        "m",
+                        List.of(N),
+                        List.of(N),
+                        new Response.Details(new ClusterId(-7, 1), 3)),
+                new Response.Status(new ClusterStatus("x", null, 2, List.of(STATUS), "0123456789abcdef")),
                 new Response.Position(-1, 8),
                 new Response.Appended(
                         new Applied(
@@ -118,7 +131,7 @@ class RpcCodecTest {
     @MethodSource("requests")
     void requestsSurvive(Request request) {
         assertThat(RpcCodec.decodeRequest(RpcCodec.encode("cluster", request)))
-                .isEqualTo(new RpcCodec.Addressed("cluster", request, null));
+                .isEqualTo(new RpcCodec.Addressed("cluster", request, null, null));
     }
 
     @ParameterizedTest
@@ -126,8 +139,8 @@ class RpcCodecTest {
     void requestsSayWhereInATraceTheyAre(Request request) {
         ByteBuffer plain = RpcCodec.encode("cluster", request);
         assertThat(RpcCodec.decodeRequest(RpcCodec.traced(plain, CONTEXT)))
-                .isEqualTo(new RpcCodec.Addressed("cluster", request, CONTEXT));
-        assertThat(RpcCodec.decodeRequest(plain)).isEqualTo(new RpcCodec.Addressed("cluster", request, null));
+                .isEqualTo(new RpcCodec.Addressed("cluster", request, CONTEXT, null));
+        assertThat(RpcCodec.decodeRequest(plain)).isEqualTo(new RpcCodec.Addressed("cluster", request, null, null));
     }
 
     /** Members that do not know of traces take the first byte for a version, and refuse it. */

@@ -7,7 +7,9 @@ import io.concordcache.raft.store.Traces;
 import io.concordcache.raft.store.Tracing;
 import io.concordcache.raft.tls.Secret;
 import io.concordcache.raft.tls.Tls;
+import io.concordcache.raft.wire.ClusterId;
 import io.concordcache.raft.wire.CorruptDataException;
+import io.concordcache.raft.wire.Envelope;
 import io.concordcache.raft.wire.Request;
 import io.concordcache.raft.wire.Response;
 import io.concordcache.raft.wire.RpcCodec;
@@ -26,6 +28,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.apache.ratis.thirdparty.io.grpc.CallOptions;
 import org.apache.ratis.thirdparty.io.grpc.ClientCall;
 import org.apache.ratis.thirdparty.io.grpc.ConnectivityState;
@@ -65,6 +68,7 @@ public final class Channels implements AutoCloseable {
 
     private volatile Listener listener = new Listener() {};
 
+    private volatile Supplier<ClusterId> clusterId = () -> ClusterId.NONE;
     private volatile boolean closed;
 
     /** Hears of what nobody asked for; called by threads that must not be blocked. */
@@ -97,6 +101,11 @@ public final class Channels implements AutoCloseable {
         listener = to;
     }
 
+    /** From now on, members of another cluster refuse the calls; at first none does. */
+    public void identify(Supplier<ClusterId> id) {
+        clusterId = id;
+    }
+
     /**
      * Asks a member. The future completes on a thread that must not be blocked.
      *
@@ -106,9 +115,9 @@ public final class Channels implements AutoCloseable {
     public CompletableFuture<Response> call(Member member, Request request, Duration timeout) {
         Tracing.Step span = isOfACall(request) ? traces.request(request.name(), member) : null;
         if (span == null) {
-            return line(member).call(request, null, timeout, false);
+            return line(member).call(member, request, null, timeout, false);
         }
-        CompletableFuture<Response> answer = line(member).call(request, span.toSend(), timeout, false);
+        CompletableFuture<Response> answer = line(member).call(member, request, span.toSend(), timeout, false);
         var unused = answer.whenComplete(
                 (response, failure) -> span.end(response == null ? failure : Replies.failure(response)));
         return answer;
@@ -125,7 +134,7 @@ public final class Channels implements AutoCloseable {
 
     /** Asks a member that may just be starting: waits for a connection as long as for an answer. */
     public CompletableFuture<Response> callPatiently(Member member, Request request, Duration timeout) {
-        return line(member).call(request, null, timeout, true);
+        return line(member).call(member, request, null, timeout, true);
     }
 
     private Line line(Member member) {
@@ -244,12 +253,19 @@ public final class Channels implements AutoCloseable {
         /** Whether the member at the other end is of an older release, which does not understand all that is asked now. */
         private volatile boolean older;
 
+        /** Whether it is of release 0.2.0 or older, which reads no {@link Envelope}. */
+        private volatile boolean readsNoEnvelope;
+
         Line(Member member) {
             this.member = member;
         }
 
-        CompletableFuture<Response> call(Request request, @Nullable String trace, Duration timeout, boolean patient) {
-            ByteBuffer encoded = RpcCodec.encode(cluster, request);
+        CompletableFuture<Response> call(
+                Member addressee, Request request, @Nullable String trace, Duration timeout, boolean patient) {
+            // A position counts for one voter; any member of the cluster may answer the rest.
+            Envelope envelope =
+                    new Envelope(clusterId.get(), request instanceof Request.Position ? addressee.id() : "");
+            ByteBuffer encoded = RpcCodec.encode(cluster, envelope, request);
             int bytes = encoded.remaining();
             if (bytes > Rpc.MAX_MESSAGE_BYTES - TRACE_BYTES) {
                 throw new RequestRejectedException(
@@ -297,10 +313,12 @@ public final class Channels implements AutoCloseable {
             Request plain = call.request.older();
             boolean toOlder = older; // it may change meanwhile
             call.isPlain = toOlder || (call.trace == null && plain == null);
+            call.hasEnvelope = !toOlder && !readsNoEnvelope;
             if (toOlder) {
-                return plain == null ? call.encoded : RpcCodec.encode(cluster, plain);
+                return RpcCodec.encode(cluster, plain == null ? call.request : plain);
             }
-            return call.trace == null ? call.encoded : RpcCodec.traced(call.encoded, call.trace);
+            ByteBuffer encoded = call.hasEnvelope ? call.encoded : RpcCodec.encode(cluster, call.request);
+            return call.trace == null ? encoded : RpcCodec.traced(encoded, call.trace);
         }
 
         private void timedOut(Call call, Duration timeout) {
@@ -332,6 +350,7 @@ public final class Channels implements AutoCloseable {
                         answers);
                 answers.of = made;
                 older = false; // it may have been updated
+                readsNoEnvelope = false;
                 if (token != null) {
                     // What follows on the connection is taken in after it, so its answer is not waited for.
                     var unused =
@@ -400,13 +419,16 @@ public final class Channels implements AutoCloseable {
             }
 
             private void answered(Call call, Response response) {
-                if (!call.isPlain && isNotUnderstood(response)) {
-                    older = true; // nothing was done, so it may be sent again
-                    call.via.set(null);
-                    send(call);
+                if (call.hasEnvelope && isOtherVersion(response)) {
+                    readsNoEnvelope = true;
+                } else if (!call.hasEnvelope && !call.isPlain && isNotUnderstood(response)) {
+                    older = true;
                 } else {
                     call.complete(response);
+                    return;
                 }
+                call.via.set(null); // nothing was done, so it may be sent again
+                send(call);
             }
 
             @Override
@@ -437,6 +459,13 @@ public final class Channels implements AutoCloseable {
         }
     }
 
+    /** Older releases take the mark of an envelope for a version number. */
+    private static boolean isOtherVersion(Response response) {
+        return isNotUnderstood(response)
+                && response instanceof Response.Failed failed
+                && failed.message().contains("protocol version");
+    }
+
     /** Members of 0.1.0 give another reason for it, and say it in words. */
     private static boolean isNotUnderstood(Response response) {
         return response instanceof Response.Failed failed
@@ -453,6 +482,8 @@ public final class Channels implements AutoCloseable {
         private final @Nullable String trace;
         /** Whether members of older releases understand what was last sent. */
         private volatile boolean isPlain;
+
+        private volatile boolean hasEnvelope;
         /** Whether it waits for a member that cannot be reached yet. */
         private final boolean patient;
 

@@ -9,6 +9,7 @@ import io.concordcache.raft.store.Tracing;
 import io.concordcache.raft.tls.Peer;
 import io.concordcache.raft.tls.Tls;
 import io.concordcache.raft.wire.CorruptDataException;
+import io.concordcache.raft.wire.Envelope;
 import io.concordcache.raft.wire.Request;
 import io.concordcache.raft.wire.Response;
 import io.concordcache.raft.wire.RpcCodec;
@@ -54,6 +55,14 @@ public final class RpcService {
         /** The answer if nothing has to be waited for, and nothing is refused; else null, and the request is to be answered. */
         @Nullable
         Response answerAtOnce(Request request, Caller caller);
+
+        /**
+         * Why a request is meant for another cluster or member; null if it is not. Called first, and must not block.
+         *
+         * @param envelope null from a caller of release 0.2.0 or older
+         */
+        @Nullable
+        String refusal(Request request, @Nullable Envelope envelope);
 
         /** How to tell of what is answered. */
         Traces traces();
@@ -183,6 +192,7 @@ public final class RpcService {
         private final Caller caller;
         private final @Nullable Request request;
         private final @Nullable String trace;
+        private final boolean isOlderCaller;
         /** The answer, if no handler is needed for it. */
         private final @Nullable Response known;
 
@@ -192,20 +202,29 @@ public final class RpcService {
             Request read = null;
             String traced = null;
             Response refused = null;
+            Envelope envelope = null;
             try {
                 RpcCodec.Addressed addressed = read(cluster, bytes);
                 traced = addressed.trace();
+                envelope = addressed.envelope();
                 read = addressed.request();
                 if (read instanceof Request.Token token) {
                     caller.shows(Token.of(token.text()));
                     read = null;
                     refused = new Response.Done();
+                } else {
+                    String why = handler.refusal(read, envelope);
+                    if (why != null) { // another member may be the right one
+                        read = null;
+                        refused = new Response.Failed(Response.Failed.Kind.UNAVAILABLE, "", why);
+                    }
                 }
             } catch (RefusedException e) {
                 refused = e.response();
             }
             request = read;
             trace = traced;
+            isOlderCaller = envelope == null;
             known = refused;
         }
 
@@ -242,12 +261,12 @@ public final class RpcService {
                             LOG.warn("a request failed{}", FAILED.others(), failure);
                         }
                     })
-                    .thenApply(Call::encode);
+                    .thenApply(this::encode);
         }
 
         /** The caller would give up the connection, and all that is under way on it, if this were too large. */
-        private static ByteBuffer encode(Response response) {
-            ByteBuffer answer = RpcCodec.encode(response);
+        private ByteBuffer encode(Response response) {
+            ByteBuffer answer = RpcCodec.encode(isOlderCaller ? response.older() : response);
             return answer.remaining() <= Rpc.MAX_MESSAGE_BYTES
                     ? answer
                     : RpcCodec.encode(new RefusedException(

@@ -1,0 +1,84 @@
+package io.concordcache.raft.member;
+
+import io.concordcache.raft.membership.ExchangePolicy;
+import io.concordcache.raft.membership.Introductions;
+import io.concordcache.raft.ratis.ClusterGuard;
+import io.concordcache.raft.store.Member;
+import io.concordcache.raft.wire.ClusterId;
+import io.concordcache.raft.wire.Envelope;
+import io.concordcache.raft.wire.Request;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/** Checks the cluster id in each exchange with others, and holds votes back until the {@link MembershipMonitor} allows them. */
+final class ExchangeGuard implements ClusterGuard {
+    /** Longer than the first probes take. */
+    private static final long FIRST_PROBES_MILLIS = 1_500;
+
+    private final Member self;
+    private final Identity identity;
+    private final Introductions introductions;
+    private final CountDownLatch decided = new CountDownLatch(1);
+    private volatile boolean mayVote;
+
+    ExchangeGuard(Member self, Identity identity, Introductions introductions) {
+        this.self = self;
+        this.identity = identity;
+        this.introductions = introductions;
+    }
+
+    @Override
+    public ClusterId clusterId() {
+        return identity.clusterId();
+    }
+
+    void allowVotes(boolean allowed) {
+        mayVote = allowed;
+        decided.countDown();
+    }
+
+    @Override
+    public void awaitVoting() throws IOException {
+        try {
+            if (!decided.await(FIRST_PROBES_MILLIS, TimeUnit.MILLISECONDS) || !mayVote) {
+                throw new IOException(self + " does not take part in elections now");
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("interrupted before a vote");
+        }
+    }
+
+    @Override
+    public void following(ClusterId leader) throws IOException {
+        if (!leader.equals(identity.clusterId())) {
+            identity.update(own -> ExchangePolicy.following(own, leader));
+        }
+    }
+
+    /**
+     * Why a request is not for this member; null if it is. Anybody may ask for its state.
+     *
+     * @param envelope null from a caller of release 0.2.0 or older
+     */
+    @Nullable
+    String refusal(Request request, @Nullable Envelope envelope) {
+        if (request instanceof Request.Probe probe) {
+            Request.Starting caller = probe.from();
+            if (caller != null) {
+                introductions.heard(
+                        caller,
+                        envelope == null ? ClusterId.NONE : envelope.clusterId(),
+                        clusterId(),
+                        System.nanoTime());
+            }
+            return null;
+        }
+        return envelope == null || request instanceof Request.Status
+                ? null
+                : ExchangePolicy.refusal(self.id(), clusterId(), envelope);
+    }
+}

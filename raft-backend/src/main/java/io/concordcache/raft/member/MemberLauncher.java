@@ -1,0 +1,109 @@
+package io.concordcache.raft.member;
+
+import io.concordcache.raft.log.EngineLog;
+import io.concordcache.raft.marshal.Compression;
+import io.concordcache.raft.marshal.MarshalException;
+import io.concordcache.raft.membership.Decision;
+import io.concordcache.raft.membership.Predecessor;
+import io.concordcache.raft.ratis.link.RatisVersion;
+import io.concordcache.raft.settings.ClusterSettings;
+import io.concordcache.raft.settings.Durability;
+import io.concordcache.raft.settings.MemberSettings;
+import io.concordcache.raft.store.Member;
+import io.concordcache.raft.store.StartException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.security.SecureRandom;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** Prepares the directory for an incarnation of a member, and starts its Raft server. */
+final class MemberLauncher {
+    /**
+     * What one incarnation hands to the next.
+     *
+     * @param decision why the earlier one ended; null to start from what the directory has
+     * @param predecessor that of the earlier one
+     */
+    record Handover(@Nullable Decision decision, @Nullable Predecessor predecessor) {
+        static final Handover NONE = new Handover(null, null);
+    }
+
+    private MemberLauncher() {}
+
+    /**
+     * Starts a member, which may not know its cluster yet.
+     *
+     * @throws StartException if it cannot; the message says why and what to do
+     */
+    static MemberLife open(MemberSettings settings, Users users, Handover handover) {
+        RatisVersion.require();
+        EngineLog.quiet();
+        requireLibrary(settings.linkCompression());
+        StoreDirectory directory = settings.durability() == Durability.MEMORY
+                ? StoreDirectory.temporary(settings.cluster() != null)
+                : StoreDirectory.open(Objects.requireNonNull(settings.directory()));
+        MemberLife life;
+        try {
+            ClusterSettings cluster = settings.cluster();
+            life = new MemberLife(
+                    cluster == null
+                            ? new MemberParts(settings, directory, users, null)
+                            : incarnate(settings, cluster, directory, users, handover));
+        } catch (RuntimeException | Error e) {
+            directory.close();
+            throw e;
+        }
+        try {
+            life.start(handover.decision() instanceof Decision.Bootstrap bootstrap ? bootstrap : null);
+            return life;
+        } catch (RuntimeException | Error e) {
+            life.close();
+            throw e;
+        }
+    }
+
+    private static MemberParts incarnate(
+            MemberSettings settings,
+            ClusterSettings cluster,
+            StoreDirectory directory,
+            Users users,
+            Handover handover) {
+        IncarnationFiles files = new IncarnationFiles(directory.path(), settings.clusterName());
+        Decision decision = handover.decision();
+        Predecessor predecessor = null;
+        Member self;
+        try {
+            if (decision instanceof Decision.Retire retire) {
+                files.retire();
+                self = retire.next();
+                predecessor = retire.predecessor();
+            } else if (decision instanceof Decision.Discard discard) {
+                self = files.discardAndRestore(cluster, discard.next());
+                predecessor = self.equals(discard.next()) ? handover.predecessor() : null;
+            } else if (decision instanceof Decision.Bootstrap bootstrap) {
+                files.discard();
+                self = bootstrap.self();
+            } else {
+                self = files.resume(cluster);
+                if (!Files.exists(directory.path().resolve(ClusterSettings.MEMBER_FILE))
+                        && handover.predecessor() != null) {
+                    predecessor = handover.predecessor();
+                    self = self.nextLife(new SecureRandom().nextInt());
+                }
+            }
+        } catch (IOException e) {
+            throw new StartException("the directory " + directory.path() + " cannot be read or written: " + e, e);
+        }
+        return new MemberParts(settings.with(cluster.withSelf(self)), directory, users, predecessor);
+    }
+
+    /** Fails now, and not at the first large entry. */
+    private static void requireLibrary(Compression linkCompression) {
+        try {
+            linkCompression.requireLibrary();
+        } catch (MarshalException e) {
+            throw new StartException("what members send each other cannot be compressed here: " + e.getMessage(), e);
+        }
+    }
+}

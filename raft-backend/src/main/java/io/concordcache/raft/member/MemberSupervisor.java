@@ -1,0 +1,182 @@
+package io.concordcache.raft.member;
+
+import io.concordcache.raft.commit.Threads;
+import io.concordcache.raft.log.Log;
+import io.concordcache.raft.membership.Decision;
+import io.concordcache.raft.settings.Durability;
+import io.concordcache.raft.settings.MemberSettings;
+import io.concordcache.raft.store.StartException;
+import io.concordcache.raft.store.StoreUnavailableException;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/** Runs a member through its incarnations: when one ends, the next takes its place under the same store. Thread-safe. */
+final class MemberSupervisor implements AutoCloseable {
+    private static final Logger LOG = Log.of(MemberSupervisor.class);
+    private static final long RETRY_MILLIS = 1_000;
+
+    /** For an incarnation that is being started. */
+    private static final long CLOSE_MILLIS = 45_000;
+
+    private final MemberSettings settings;
+    private final Users users;
+
+    private volatile MemberLife latest;
+
+    /** The incarnation that served last; null until the first does. It answers callers while the next one catches up. */
+    private volatile @Nullable MemberParts serving;
+
+    /** Replaces an incarnation that has served; null if none has ended. */
+    private volatile @Nullable Thread rejoining;
+
+    private volatile boolean closed;
+
+    /**
+     * Starts the Raft server.
+     *
+     * @throws StartException if it cannot; the message says why and what to do
+     */
+    MemberSupervisor(MemberSettings settings, Users users) {
+        this.settings = settings;
+        this.users = users;
+        this.latest = MemberLauncher.open(settings, users, MemberLauncher.Handover.NONE);
+    }
+
+    MemberLife latest() {
+        return latest;
+    }
+
+    /** @throws StoreUnavailableException if the member has never served */
+    MemberParts serving() {
+        MemberParts parts = serving;
+        if (parts == null) {
+            String problem = latest.parts().standing.problem();
+            throw new StoreUnavailableException(
+                    "this member is still starting" + (problem == null ? "" : ": " + problem));
+        }
+        return parts;
+    }
+
+    /**
+     * Waits until the member serves, in this incarnation or a later one.
+     *
+     * @throws StartException if it does not within the start timeout, or must not
+     */
+    void awaitService() {
+        long began = System.nanoTime();
+        while (!latest.awaitService()) {
+            MemberLife ended = latest;
+            Decision decision = ended.ended().join();
+            if (decision instanceof Decision.Stop
+                    || System.nanoTime() - began >= TimeUnit.SECONDS.toNanos(Replica.START_TIMEOUT_SECONDS)) {
+                throw new StartException(cannotServe(ended, decision));
+            }
+            announce(decision);
+            ended.close();
+            open(handover(ended, decision));
+        }
+        MemberLife started = latest;
+        serving = started.parts();
+        var unused = started.ended().thenAccept(decision -> {
+            Thread thread = Threads.daemon("concord-rejoin").newThread(() -> replace(started, decision));
+            rejoining = thread;
+            thread.start();
+        });
+    }
+
+    private void open(MemberLauncher.Handover handover) {
+        if (!closed) {
+            latest = MemberLauncher.open(settings, users, handover);
+        }
+        if (closed) {
+            latest.close();
+            throw new StartException("the store was closed while it started");
+        }
+    }
+
+    private static MemberLauncher.Handover handover(MemberLife ended, Decision decision) {
+        return new MemberLauncher.Handover(
+                decision, Objects.requireNonNull(ended.parts().monitor).predecessor());
+    }
+
+    private void replace(MemberLife ended, Decision decision) {
+        boolean isFinal = decision instanceof Decision.Stop;
+        String message = cannotServe(ended, decision);
+        if (isFinal) {
+            LOG.error("{}", message);
+        } else {
+            announce(decision);
+        }
+        ended.parts().replica.retire(new StoreUnavailableException(isFinal ? message : message + ". It is rejoining"));
+        MemberLauncher.Handover handover = handover(ended, decision);
+        while (!isFinal && !closed) {
+            try {
+                latest.close();
+                open(handover);
+                handover = afterFailure(latest);
+                awaitService();
+                users.subscriptions().publishMissed();
+                return;
+            } catch (RuntimeException e) { // nobody else would try again
+                if (!closed) {
+                    LOG.warn("The member cannot rejoin yet: {}", String.valueOf(e.getMessage()));
+                    LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(RETRY_MILLIS));
+                }
+            }
+        }
+    }
+
+    /** The next attempt starts from what the directory has, as a new process would, but stays bound to its cluster. */
+    private static MemberLauncher.Handover afterFailure(MemberLife failed) {
+        return new MemberLauncher.Handover(
+                null, Objects.requireNonNull(failed.parts().monitor).predecessor());
+    }
+
+    private void announce(Decision decision) {
+        if (decision instanceof Decision.Retire retire) {
+            LOG.warn(
+                    "{}. It rejoins as a new incarnation{}",
+                    retire.why(),
+                    settings.durability() == Durability.MEMORY
+                            ? ""
+                            : "; its data stays in " + settings.directory() + "/retired until it has caught up");
+        } else if (decision instanceof Decision.Discard discard && !discard.isExpected()) {
+            LOG.warn("{}", discard.why());
+        } else {
+            LOG.info("{}", why(decision));
+        }
+    }
+
+    private static String cannotServe(MemberLife life, Decision decision) {
+        return "the member in " + life.parts().directory.path() + " cannot serve: " + why(decision);
+    }
+
+    private static String why(Decision decision) {
+        if (decision instanceof Decision.Stop stop) {
+            return stop.why();
+        } else if (decision instanceof Decision.Retire retire) {
+            return retire.why();
+        } else if (decision instanceof Decision.Discard discard) {
+            return discard.why();
+        }
+        return "more than half of the members have no data, so they bootstrap an empty cluster";
+    }
+
+    @Override
+    public void close() {
+        closed = true;
+        Thread thread = rejoining;
+        latest.close();
+        if (thread != null) {
+            LockSupport.unpark(thread);
+            try {
+                thread.join(CLOSE_MILLIS);
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+            }
+        }
+    }
+}

@@ -1,0 +1,35 @@
+package io.concordcache.raft.membership;
+
+import io.concordcache.raft.wire.Response.Here;
+
+/** Why a member cannot serve, and the command that helps; for status, health and log. */
+final class Advice {
+    private Advice() {}
+
+    static String recover(Here survivor) {
+        return "concord members recover --servers " + survivor.member().address();
+    }
+
+    /** How an operator makes a member forget its cluster. */
+    static String reset(MemberContext context) {
+        return context.hasDisk()
+                ? "stop this member, move the directory away and start it again"
+                : "restart this member";
+    }
+
+    /** @param view a member that has data of the cluster */
+    static String noQuorum(MemberContext context, Peers peers, Here view) {
+        String missing = "no quorum: the voters " + peers.missingVoters(view) + " of "
+                + view.members().size()
+                + " do not answer or have lost their data. Start them; if they have moved, correct the list of members and restart this member";
+        return context.cluster().startsEmpty()
+                ? missing
+                : missing + "; if they are gone for good, run: " + recover(view);
+    }
+
+    static String otherCluster(MemberContext context, Here other) {
+        String id = other.clusterId().text();
+        return "this member's cluster has no quorum, and " + other.member() + " serves another cluster of the same name"
+                + (id == null ? "" : " (id " + id + ")") + ". To join that one, " + reset(context);
+    }
+}

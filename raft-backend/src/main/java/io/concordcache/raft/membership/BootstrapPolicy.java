@@ -1,0 +1,123 @@
+package io.concordcache.raft.membership;
+
+import io.concordcache.raft.settings.ClusterSettings;
+import io.concordcache.raft.store.Member;
+import io.concordcache.raft.wire.ClusterId;
+import io.concordcache.raft.wire.Response.Here;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides when members without data bootstrap a cluster: when all of the list are empty, or, with {@code lost-majority:
+ * start-empty}, more than half. The first of them by name draws the cluster id and fixes the configuration, and the others
+ * follow it. Each member follows once, so of two concurrent bootstraps at most one finds a quorum. Not thread-safe.
+ */
+final class BootstrapPolicy {
+    private final MemberContext context;
+
+    private Set<String> empty = Set.of();
+    private long emptySince;
+
+    BootstrapPolicy(MemberContext context) {
+        this.context = context;
+    }
+
+    /** The bootstrap that another member has decided with this one; null if there is none. */
+    Decision.@Nullable Bootstrap follow(Peers peers) {
+        Member self = context.self();
+        for (Here here : peers.others()) {
+            Member listed = here.all().stream()
+                    .filter(member -> member.name().equals(self.name())
+                            && member.address().equals(self.address()))
+                    .findFirst()
+                    .orElse(null);
+            // The id of a later incarnation implies its directory; that of a first one does not.
+            boolean isMeant = here.knows() == peers.own().incarnation() || (self.isLaterLife() && self.equals(listed));
+            if (listed != null && isMeant) {
+                return new Decision.Bootstrap(
+                        listed,
+                        Membership.of(here),
+                        new ClusterId(here.clusterId().bootstrap(), 0),
+                        Map.of());
+            }
+        }
+        return null;
+    }
+
+    /**
+     * The bootstrap that this member decides; null if it is not its turn, or not yet.
+     *
+     * @param list all initial members, this one included
+     */
+    Decision.@Nullable Bootstrap lead(List<Member> list, Peers peers, long nowNanos) {
+        Map<String, Here> without = new HashMap<>();
+        for (Member member : list) {
+            Here here = peers.at(member);
+            if (here != null
+                    && !here.hasGroup()
+                    && here.member().name().equals(member.name())
+                    && Introductions.covers(here.list(), List.of(context.self()))) { // else it could not follow
+                without.put(member.name(), here);
+            }
+        }
+        boolean all = without.size() == list.size();
+        if (!all) { // the old cluster may mistake a first incarnation for the member that it knows
+            without.values().removeIf(here -> !here.member().isLaterLife());
+        }
+        boolean isLed = peers.others().stream().anyMatch(here -> here.leader() != null);
+        boolean isMajority = context.cluster().startsEmpty() && without.size() > list.size() / 2;
+        if (all ? !peers.surviving(ClusterId.NONE).isEmpty() : isLed || !isMajority) {
+            empty = Set.of();
+            return null;
+        }
+        if (!empty.equals(without.keySet())) {
+            empty = Set.copyOf(without.keySet());
+            emptySince = nowNanos;
+        }
+        boolean isFirst = context.self().name().equals(Collections.min(empty));
+        if (!isFirst || nowNanos - emptySince < delay(all).toNanos()) {
+            return null;
+        }
+        return bootstrap(list, without, all);
+    }
+
+    /**
+     * How long the same members must have been empty. Where members outside the list may exist, their read leases must expire,
+     * and a cluster that they still run needs time to announce itself.
+     */
+    private Duration delay(boolean all) {
+        ClusterSettings cluster = context.cluster();
+        if (all && !cluster.takesIn()) {
+            return Duration.ZERO;
+        }
+        Duration least = all ? MemberPolicy.ANNOUNCEMENT_TIMEOUT : cluster.away();
+        return Collections.max(List.of(least, context.readLease().multipliedBy(2)));
+    }
+
+    /** Where others may still have data, each member gets an id that no configuration has had. */
+    private Decision.Bootstrap bootstrap(List<Member> list, Map<String, Here> without, boolean all) {
+        Member self = context.self();
+        List<Member> members = new ArrayList<>();
+        Map<String, Long> directories = new HashMap<>();
+        for (Member listed : list) {
+            Here here = without.get(listed.name());
+            Member member = all && here != null
+                    ? here.member()
+                    : listed.nextLife((int) context.random().getAsLong());
+            members.add(member);
+            if (listed.name().equals(self.name())) {
+                self = member;
+            } else if (here != null) {
+                directories.put(here.member().id(), here.incarnation());
+            }
+        }
+        int voters = context.cluster().takesIn() ? context.cluster().voters() : members.size();
+        return new Decision.Bootstrap(self, Membership.of(members, voters), context.newClusterId(0), directories);
+    }
+}

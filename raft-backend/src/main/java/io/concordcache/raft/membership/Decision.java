@@ -1,0 +1,57 @@
+package io.concordcache.raft.membership;
+
+import io.concordcache.raft.store.Member;
+import io.concordcache.raft.wire.ClusterId;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** What a member does next about its place in the cluster. */
+public sealed interface Decision {
+    /** Nothing is to be done, and nothing is wrong. */
+    Wait NONE = new Wait(null);
+
+    /**
+     * Nothing can be done now.
+     *
+     * @param problem why the member cannot serve and what an operator can do; null if that is expected to pass
+     */
+    record Wait(@Nullable String problem) implements Decision {}
+
+    /**
+     * Open the Raft group with its initial configuration.
+     *
+     * @param self the member's id in it, which may be a new incarnation
+     * @param directories directory numbers of the other initial members by member id; only the member that decided knows them
+     */
+    record Bootstrap(Member self, Membership membership, ClusterId clusterId, Map<String, Long> directories)
+            implements Decision {}
+
+    /** Open an empty Raft group and wait to be added to this cluster. */
+    record Join(ClusterId clusterId) implements Decision {}
+
+    /** Ask this member to have the leader add us. */
+    record RequestAdmission(Member via) implements Decision {}
+
+    /** Store this cluster id, if the member still leads in this term. */
+    record AssignId(ClusterId clusterId, long term) implements Decision {}
+
+    /** Write this configuration into the log without a quorum, and restart the Raft server. */
+    record Recover(Membership membership) implements Decision {}
+
+    /**
+     * Give up an incarnation that has no log entry. Retired data is restored; without any, start as {@code next}.
+     *
+     * @param isExpected whether this is the ordinary way of a newcomer, which deserves no warning
+     */
+    record Discard(String why, Member next, boolean isExpected) implements Decision {}
+
+    /**
+     * Set the data aside and rejoin as a new incarnation.
+     *
+     * @param predecessor what the next incarnation is bound to; null if it may bootstrap another cluster
+     */
+    record Retire(String why, Member next, @Nullable Predecessor predecessor) implements Decision {}
+
+    /** Stop serving, and leave the directory as it is. */
+    record Stop(String why) implements Decision {}
+}

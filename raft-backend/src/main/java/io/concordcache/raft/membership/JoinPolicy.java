@@ -1,0 +1,190 @@
+package io.concordcache.raft.membership;
+
+import io.concordcache.raft.settings.ClusterSettings;
+import io.concordcache.raft.store.Member;
+import io.concordcache.raft.wire.ClusterId;
+import io.concordcache.raft.wire.Response.Here;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides for a member without a Raft group whether it bootstraps a cluster or joins one. A member that voted and forgot it could
+ * vote twice, so one whose name the cluster knows joins as a new incarnation. Not thread-safe.
+ */
+final class JoinPolicy {
+    private final MemberContext context;
+    private final ClusterSettings cluster;
+    private final BootstrapPolicy bootstrap;
+    private final SeedList seeds;
+    private final Introductions introductions;
+
+    JoinPolicy(MemberContext context, Introductions introductions) {
+        this.introductions = introductions;
+        this.context = context;
+        this.cluster = context.cluster();
+        this.bootstrap = new BootstrapPolicy(context);
+        this.seeds = new SeedList(cluster.members());
+    }
+
+    /** The seed list, with what was learned from the lists of others. */
+    List<Member> list() {
+        return seeds.members();
+    }
+
+    Decision decide(Peers peers, long nowNanos) {
+        Predecessor predecessor = context.predecessor();
+        if (predecessor != null) {
+            return join(peers, predecessor.clusterId());
+        }
+        if (cluster.joining() && !cluster.takesIn()) {
+            return cluster.others().isEmpty()
+                    ? new Decision.Stop(cluster.self() + " is to join a cluster, but the setting members names nobody"
+                            + " else; add the address of a running member")
+                    : join(peers, ClusterId.NONE);
+        }
+        if (cluster.takesIn() && !cluster.joining() && seeds.learn(lists(peers))) {
+            return Decision.NONE;
+        }
+        Decision.Bootstrap decided = bootstrap.follow(peers);
+        if (decided == null && !cluster.joining()) {
+            decided = bootstrap.lead(list(), peers, nowNanos);
+            if (cluster.takesIn() && !seeds.isAgreed(lists(peers))) {
+                decided = null;
+            }
+        }
+        boolean isFirstStart = !cluster.self().isLaterLife() && !cluster.joining();
+        String mismatch = decided != null || isFirstStart || cluster.startsEmpty() ? mismatch(peers) : null;
+        if (mismatch != null) {
+            return new Decision.Stop(mismatch);
+        }
+        if (decided != null) {
+            return decided;
+        }
+        return isFirstStart ? firstStart(peers) : join(peers, ClusterId.NONE);
+    }
+
+    private List<List<Member>> lists(Peers peers) {
+        return others().map(peers::at).filter(Objects::nonNull).map(Here::list).toList();
+    }
+
+    private Stream<Member> others() {
+        return list().stream().filter(member -> !member.equals(cluster.self()));
+    }
+
+    /**
+     * How the fixed lists of empty members differ; null if they agree, or if there will be no bootstrap. A member that noticed the
+     * difference first has exited, so its last probe counts.
+     */
+    private @Nullable String mismatch(Peers peers) {
+        boolean hasData =
+                peers.others().stream().anyMatch(here -> !here.members().isEmpty());
+        if (cluster.takesIn() || (hasData && !cluster.startsEmpty())) {
+            return null;
+        }
+        for (Member other : cluster.others()) {
+            Here here = peers.at(other);
+            if (here != null && !Incarnations.first(here.member()).equals(other) && !here.hasGroup()) {
+                return "the member at " + other.address() + " is " + here.member() + ", but the list says " + other
+                        + "; give all members the same list";
+            }
+            List<Member> list = here == null ? introductions.listOf(other) : here.hasGroup() ? null : here.list();
+            if (list != null && !names(list).equals(names(cluster.members()))) {
+                return "the members do not agree who they are: " + cluster.self() + " was started with "
+                        + cluster.members() + ", " + other + " with " + list + "; give all the same list";
+            }
+        }
+        return null;
+    }
+
+    private static Set<String> names(List<Member> members) {
+        return members.stream().map(Member::name).collect(Collectors.toSet());
+    }
+
+    /** A first incarnation can only take part in a bootstrap; it makes way for a later one if there is a cluster. */
+    private Decision firstStart(Peers peers) {
+        Member self = cluster.self();
+        List<Here> existing = peers.others().stream()
+                .filter(here -> !here.members().isEmpty())
+                .toList();
+        for (Here here : existing) {
+            if (knowsName(here) || (!cluster.takesIn() && names(here.list()).contains(self.name()))) {
+                return lostDirectory(here);
+            }
+        }
+        if (existing.isEmpty()) {
+            return new Decision.Wait(withoutCluster(peers));
+        }
+        Member other = existing.get(0).member();
+        return cluster.takesIn()
+                ? new Decision.Discard(self + " joins the cluster of " + other, context.nextIncarnation(), true)
+                : new Decision.Stop("the cluster of " + other + " exists already and " + self.id()
+                        + " is not a member; start it with join, then run: concord members add " + self);
+    }
+
+    private boolean knowsName(Here here) {
+        return here.all().stream()
+                .anyMatch(known -> known.name().equals(cluster.self().name()));
+    }
+
+    private Decision lostDirectory(Here witness) {
+        return new Decision.Discard(
+                "the member " + cluster.self().name() + " has lost its directory: " + witness.member()
+                        + " knows it with other data. It rejoins as a new incarnation",
+                context.nextIncarnation(),
+                false);
+    }
+
+    private Decision join(Peers peers, ClusterId wanted) {
+        Here running = peers.running(wanted);
+        if (running == null) {
+            return new Decision.Wait(whyNotJoined(context, peers, wanted, withoutCluster(peers)));
+        }
+        if (!cluster.self().isLaterLife() && knowsName(running)) {
+            return lostDirectory(running);
+        }
+        // The epoch comes with the log.
+        return new Decision.Join(new ClusterId(running.clusterId().bootstrap(), 0));
+    }
+
+    /**
+     * Why a member that is in no configuration finds no cluster to join.
+     *
+     * @param otherwise the reason if nobody has data
+     */
+    static String whyNotJoined(MemberContext context, Peers peers, ClusterId wanted, String otherwise) {
+        Here other = peers.running(ClusterId.NONE);
+        if (other != null) {
+            return Advice.otherCluster(context, other);
+        }
+        return peers.all()
+                .filter(here -> !here.members().isEmpty() && here.clusterId().matches(wanted))
+                .max(Peers.BY_CONFIGURATION)
+                .map(newest -> Advice.noQuorum(context, peers, newest))
+                .orElse(otherwise);
+    }
+
+    private String withoutCluster(Peers peers) {
+        List<Member> missing = others().filter(member -> {
+                    Here here = peers.at(member);
+                    return here == null || !here.member().name().equals(member.name());
+                })
+                .toList();
+        if (context.predecessor() != null) {
+            return "no member of this member's cluster answers. Start them; if the cluster is gone for good, "
+                    + Advice.reset(context);
+        }
+        if (cluster.joining()) {
+            return "there is no cluster to join at " + cluster.others()
+                    + ". Start its members, or correct the list of members and restart this member";
+        }
+        return missing.isEmpty()
+                ? "waiting for the first of " + list() + " by name to bootstrap the cluster. If that does not happen,"
+                        + " correct the list of members on each of them and restart this member"
+                : "no answer from " + missing + ". At the first start all members of the list must run: start them,"
+                        + " or correct the list of members and restart this member";
+    }
+}

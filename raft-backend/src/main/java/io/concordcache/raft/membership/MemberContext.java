@@ -1,0 +1,36 @@
+package io.concordcache.raft.membership;
+
+import io.concordcache.raft.settings.ClusterSettings;
+import io.concordcache.raft.store.Member;
+import io.concordcache.raft.wire.ClusterId;
+import java.time.Duration;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What stays the same for one incarnation of a member.
+ *
+ * @param cluster the settings, with the id of this incarnation
+ * @param hasDisk whether its data outlives the process
+ * @param readLease how long a read lease lasts
+ * @param predecessor null unless an earlier incarnation in this process held data
+ * @param random for cluster ids and incarnations
+ */
+public record MemberContext(
+        ClusterSettings cluster,
+        boolean hasDisk,
+        Duration readLease,
+        @Nullable Predecessor predecessor,
+        LongSupplier random) {
+    Member self() {
+        return cluster.self();
+    }
+
+    Member nextIncarnation() {
+        return self().nextLife((int) random.getAsLong());
+    }
+
+    ClusterId newClusterId(long epoch) {
+        return new ClusterId(random.getAsLong() | 1, epoch);
+    }
+}

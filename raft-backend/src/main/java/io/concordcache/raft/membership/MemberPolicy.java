@@ -1,0 +1,283 @@
+package io.concordcache.raft.membership;
+
+import io.concordcache.raft.store.ClusterStatus.Role;
+import io.concordcache.raft.store.Member;
+import io.concordcache.raft.wire.ClusterId;
+import io.concordcache.raft.wire.Response.Here;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides what one incarnation of a member does about its place in the cluster, from its start to its end. The caller probes the
+ * {@link #contacts} and their {@link Peers#referrals} whenever {@link #needsProbes} says so, and carries out the {@link Decision}.
+ * Not thread-safe.
+ */
+public final class MemberPolicy {
+    /** How often a member that has a Raft group is asked to decide. */
+    public static final Duration INTERVAL = Duration.ofMillis(500);
+
+    /** Longer than an election takes. A leader that has been silent for so long counts as unknown. */
+    public static final Duration LEADER_TIMEOUT = Duration.ofSeconds(2);
+
+    /** Within this time a running cluster probes its seeds, even if one of them hangs. */
+    static final Duration ANNOUNCEMENT_TIMEOUT = Duration.ofMillis(1500);
+
+    /** For how long a condition must last before it is taken as final. */
+    static final Duration SETTLE_TIMEOUT = Duration.ofSeconds(10);
+
+    private final MemberContext context;
+    private final Introductions introductions;
+    private final JoinPolicy join;
+
+    /** Whether this incarnation's configuration has named it since the start. */
+    private boolean wasMember;
+
+    private boolean hasProbed;
+    private boolean mayVote;
+    private long leaderSeenAt;
+    private long quorumSeenAt;
+
+    /** When there last was a leader, or no quorum to elect one. */
+    private long electionPossibleSince;
+
+    private long notRefusedAt;
+    private @Nullable String admissionFailure;
+
+    public MemberPolicy(MemberContext context, Introductions introductions, long nowNanos) {
+        this.context = context;
+        this.introductions = introductions;
+        this.join = new JoinPolicy(context, introductions);
+        this.leaderSeenAt = nowNanos;
+        this.quorumSeenAt = nowNanos;
+        this.electionPossibleSince = nowNanos;
+        this.notRefusedAt = nowNanos;
+    }
+
+    /** The seed list that this member tells others. */
+    public List<Member> list() {
+        return join.list();
+    }
+
+    /** Whom to probe first, possibly with duplicates and this member. */
+    public List<Member> contacts(Here own, long nowNanos) {
+        List<Member> contacts = new ArrayList<>(list());
+        contacts.addAll(own.all());
+        contacts.addAll(introductions.contacts(nowNanos));
+        Predecessor predecessor = context.predecessor();
+        if (predecessor != null) {
+            contacts.addAll(predecessor.contacts());
+        }
+        return contacts;
+    }
+
+    /** A follower that hears its leader learns everything from the log. */
+    public boolean needsProbes(Here own) {
+        return !hasProbed || !wasMember || own.leader() == null || own.status().role() == Role.LEADER;
+    }
+
+    /**
+     * Whether the member may ask for votes and grant them. Not before its first probes, which would show a recovery without it,
+     * and not at an address where others cannot reach it.
+     */
+    public boolean mayVote() {
+        return mayVote;
+    }
+
+    /** Whether a quorum has been running for a while without electing a leader. */
+    public boolean isElectionStalled(long nowNanos) {
+        return hasPassed(SETTLE_TIMEOUT, electionPossibleSince, nowNanos);
+    }
+
+    /**
+     * The next step.
+     *
+     * @param peers without answers if no probes were needed
+     * @param hasGroup whether the member has opened its Raft group
+     */
+    public Decision decide(Peers peers, boolean hasGroup, long nowNanos) {
+        Here own = peers.own();
+        if (!hasGroup) {
+            Decision decision = join.decide(peers, nowNanos);
+            mayVote = decision instanceof Decision.Bootstrap || decision instanceof Decision.Join;
+            if (mayVote) {
+                leaderSeenAt = nowNanos;
+                quorumSeenAt = nowNanos;
+                notRefusedAt = nowNanos;
+                electionPossibleSince = nowNanos;
+            }
+            boolean hasRetiredData = context.predecessor() != null && context.hasDisk();
+            return decision instanceof Decision.Wait
+                            && hasRetiredData
+                            && hasPassed(SETTLE_TIMEOUT, quorumSeenAt, nowNanos)
+                    ? discard("the cluster that " + context.self().name() + " was to rejoin has no quorum")
+                    : decision;
+        }
+        wasMember |= Membership.of(own).find(own.member().id()) != null;
+        if (own.leader() != null) {
+            leaderSeenAt = nowNanos;
+        }
+        if (own.leader() != null || !peers.hasQuorum(own)) {
+            electionPossibleSince = nowNanos;
+        }
+        boolean awaitsAdmission = !wasMember && (context.self().isLaterLife() || waitsForOperator());
+        Decision decision = awaitsAdmission ? awaitAdmission(peers, nowNanos) : asMember(peers, nowNanos);
+        hasProbed = true;
+        return decision;
+    }
+
+    private Decision awaitAdmission(Peers peers, long nowNanos) {
+        Here own = peers.own();
+        mayVote = true;
+        Here running = peers.running(own.clusterId());
+        if (running == null) {
+            notRefusedAt = nowNanos;
+            if (own.status().lastIndex() < 0 && hasPassed(SETTLE_TIMEOUT, quorumSeenAt, nowNanos)) {
+                return discard("the cluster that " + context.self().name() + " was to join has no quorum");
+            }
+            return context.cluster().startsEmpty() && peers.isLost(own)
+                    ? RemovalPolicy.retire(context, "the cluster has lost its quorum", own, List.of())
+                    : new Decision.Wait(JoinPolicy.whyNotJoined(
+                            context, peers, own.clusterId(), "no member of the cluster answers; start them"));
+        }
+        quorumSeenAt = nowNanos;
+        if (waitsForOperator()) {
+            return new Decision.Wait("waiting to be added; run: concord members add " + context.self());
+        }
+        if (admissionFailure != null && hasPassed(SETTLE_TIMEOUT, notRefusedAt, nowNanos)) {
+            return new Decision.Stop(
+                    "the cluster does not admit " + context.self().name() + ": " + admissionFailure);
+        }
+        String leader = running.leader();
+        Member via = leader == null ? null : Membership.of(running).find(leader);
+        return new Decision.RequestAdmission(via == null ? running.member() : via);
+    }
+
+    /**
+     * The result of a {@link Decision.RequestAdmission}. A refusal is final only if it is repeated: the previous incarnation may
+     * still be shutting down.
+     *
+     * @param refusal null if the request succeeded or may succeed later
+     */
+    public void admissionAnswered(@Nullable String refusal, long nowNanos) {
+        admissionFailure = refusal;
+        if (refusal == null) {
+            notRefusedAt = nowNanos;
+        }
+    }
+
+    private Decision asMember(Peers peers, long nowNanos) {
+        Here own = peers.own();
+        Decision removed = RemovalPolicy.decide(context, peers);
+        if (removed != null) {
+            mayVote = false;
+            return removed;
+        }
+        boolean leads = own.status().role() == Role.LEADER;
+        boolean hasMoved = (own.leader() == null || leads) && RemovalPolicy.hasMoved(peers);
+        mayVote = !hasMoved;
+        if (hasMoved
+                && own.members().size() == 1
+                && Membership.of(own).isVoter(own.member().id())) {
+            return new Decision.Recover(new Membership(List.of(own.member()), List.of())); // nobody else can commit
+        }
+        if (leads) {
+            return assignId(peers);
+        }
+        return hasPassed(LEADER_TIMEOUT, leaderSeenAt, nowNanos)
+                ? withoutLeader(peers, hasMoved, nowNanos)
+                : Decision.NONE;
+    }
+
+    /** A cluster of release 0.2.0 gets its id when all members report, in this term, that they are upgraded and have none. */
+    private Decision assignId(Peers peers) {
+        Here own = peers.own();
+        if (own.clusterId().isKnown()) {
+            return Decision.NONE;
+        }
+        long term = own.status().term();
+        boolean allUpgraded = true;
+        for (Member member : own.all()) {
+            Here here = peers.from(member, ClusterId.NONE);
+            if (here == null || here.details() == null || here.status().term() != term) {
+                allUpgraded = false;
+            } else if (here.clusterId().isKnown() && own.member().id().equals(here.leader())) {
+                return new Decision.AssignId(
+                        new ClusterId(
+                                here.clusterId().bootstrap(), own.clusterId().epoch()),
+                        term);
+            } else {
+                allUpgraded &= !here.clusterId().isKnown();
+            }
+        }
+        return allUpgraded
+                ? new Decision.AssignId(context.newClusterId(own.clusterId().epoch()), term)
+                : Decision.NONE;
+    }
+
+    private Decision withoutLeader(Peers peers, boolean hasMoved, long nowNanos) {
+        Here own = peers.own();
+        Here other = peers.otherCluster();
+        if (peers.isLost(own)) {
+            if (own.status().lastIndex() < 0) {
+                return discard("the other initial members lost their directories before the first log entry");
+            }
+            boolean isKnown =
+                    peers.others().stream().anyMatch(here -> here.all().contains(own.member()));
+            if (context.cluster().startsEmpty() && (other != null || !isKnown)) {
+                return RemovalPolicy.retire(
+                        context, "more than half of " + own.members() + " have lost their data", own, List.of());
+            }
+        }
+        Here running = peers.running(own.clusterId());
+        if (hasMoved) {
+            String moved = "the cluster knows this member as "
+                    + Membership.of(own).find(own.member().id()) + ", but its address is "
+                    + own.member().address();
+            if (running != null) {
+                return RemovalPolicy.retire(context, moved, own, running.all());
+            }
+            if (other == null) {
+                return new Decision.Wait(moved
+                        + ". It rejoins by itself once the others have a quorum; else start it at"
+                        + " its old address, or "
+                        + (context.cluster().startsEmpty() ? Advice.reset(context) : "run: " + Advice.recover(own)));
+            }
+        }
+        if (running != null && running.leader() != null) {
+            return new Decision.Wait("the leader " + running.leader() + " does not reach this member at "
+                    + own.member().address() + "; check the network and the leader's log");
+        }
+        if (other != null) {
+            return new Decision.Wait(Advice.otherCluster(context, other));
+        }
+        if (!peers.hasQuorum(own)) {
+            return new Decision.Wait(Advice.noQuorum(context, peers, own));
+        }
+        return isElectionStalled(nowNanos)
+                ? new Decision.Wait("a quorum is running but elects no leader. Check the status of each member and the"
+                        + " network between them, and start the members that are down; if that does not help, run: "
+                        + Advice.recover(own))
+                : Decision.NONE;
+    }
+
+    /** What a member does whose applied entries conflict with the leader's log. */
+    public Decision.Retire diverged(Here own, String why) {
+        return RemovalPolicy.retire(context, why, own, own.all());
+    }
+
+    private Decision discard(String why) {
+        return new Decision.Discard(why, waitsForOperator() ? context.self() : context.nextIncarnation(), false);
+    }
+
+    private boolean waitsForOperator() {
+        return context.cluster().joining()
+                && !context.cluster().takesIn()
+                && !context.self().isLaterLife();
+    }
+
+    private static boolean hasPassed(Duration time, long sinceNanos, long nowNanos) {
+        return nowNanos - sinceNanos >= time.toNanos();
+    }
+}

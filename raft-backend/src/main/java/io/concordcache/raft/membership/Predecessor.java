@@ -1,0 +1,16 @@
+package io.concordcache.raft.membership;
+
+import io.concordcache.raft.store.Member;
+import io.concordcache.raft.wire.ClusterId;
+import java.util.List;
+
+/**
+ * What an incarnation inherits from one that held data: it joins that cluster only, and never helps to bootstrap another.
+ *
+ * @param contacts members of that cluster, as last known
+ */
+public record Predecessor(ClusterId clusterId, List<Member> contacts) {
+    public Predecessor {
+        contacts = List.copyOf(contacts);
+    }
+}

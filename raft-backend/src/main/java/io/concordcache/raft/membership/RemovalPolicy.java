@@ -1,0 +1,85 @@
+package io.concordcache.raft.membership;
+
+import io.concordcache.raft.settings.ClusterSettings;
+import io.concordcache.raft.store.Member;
+import io.concordcache.raft.wire.Response.Here;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Detects that the cluster continues without a member that holds data. The member's own log does not say so, and no leader sends
+ * it more.
+ */
+final class RemovalPolicy {
+    private RemovalPolicy() {}
+
+    /** What the member does because it was removed or replaced; null if it may still be a member. */
+    static @Nullable Decision decide(MemberContext context, Peers peers) {
+        Here own = peers.own();
+        Here newest = evidence(peers);
+        if (newest == null || Membership.of(newest).find(own.member().id()) != null) {
+            return null;
+        }
+        ClusterSettings cluster = context.cluster();
+        Member self = context.self();
+        Member successor = newest.all().stream()
+                .filter(member -> member.name().equals(self.name()))
+                .findFirst()
+                .orElse(null);
+        boolean isRecovered = newest.clusterId().epoch() > own.clusterId().epoch();
+        String why = successor != null
+                ? successor.address() + " started with an empty directory and took the place of " + self.name()
+                : self + " was removed from the cluster of " + newest.members() + (isRecovered ? " by a recovery" : "");
+        if (cluster.takesIn() || cluster.startsEmpty() || (isRecovered && hasMoved(peers))) {
+            return retire(context, why, own, newest.all());
+        }
+        return new Decision.Stop(why + "; its data is outdated. To run " + self.name() + " here, "
+                + (context.hasDisk() ? "remove the directory and start it again" : "restart this member")
+                + (successor != null || isRecovered
+                        ? ""
+                        : " with join, then run: concord members add " + Incarnations.first(self)));
+    }
+
+    /**
+     * A member whose configuration is final and at least as new as this member's. An entry that only a minority has may be
+     * truncated; a recovery needs no quorum.
+     */
+    private static @Nullable Here evidence(Peers peers) {
+        Here own = peers.own();
+        Here recovered = peers.others().stream()
+                .filter(here -> !here.members().isEmpty() && here.clusterId().matches(own.clusterId()))
+                .filter(here -> here.clusterId().epoch() > own.clusterId().epoch())
+                .max(Peers.BY_CONFIGURATION)
+                .orElse(null);
+        if (recovered != null) {
+            return recovered;
+        }
+        Here newest = peers.running(own.clusterId());
+        if (newest == null || Peers.BY_CONFIGURATION.compare(newest, own) < 0) {
+            return null;
+        }
+        boolean isAgreed = Membership.of(newest).isQuorum(voter -> {
+            Here here = peers.from(voter, own.clusterId());
+            return here != null && here.configurationIndex() == newest.configurationIndex();
+        });
+        return isAgreed ? newest : null;
+    }
+
+    /** Whether the configuration has this member at an address where it does not answer. */
+    static boolean hasMoved(Peers peers) {
+        Here own = peers.own();
+        Member configured = Membership.of(own).find(own.member().id());
+        if (configured == null) {
+            return false;
+        }
+        Here there = peers.at(configured);
+        return there == null || there.incarnation() != own.incarnation();
+    }
+
+    static Decision.Retire retire(MemberContext context, String why, Here own, List<Member> contacts) {
+        return new Decision.Retire(
+                why,
+                context.nextIncarnation(),
+                context.cluster().startsEmpty() ? null : new Predecessor(own.clusterId(), contacts));
+    }
+}

@@ -1,0 +1,72 @@
+package io.concordcache.raft.membership;
+
+import static io.concordcache.raft.membership.Answers.A;
+import static io.concordcache.raft.membership.Answers.B;
+import static io.concordcache.raft.membership.Answers.C;
+import static io.concordcache.raft.membership.Answers.ID;
+import static io.concordcache.raft.membership.Answers.THREE;
+import static io.concordcache.raft.membership.Answers.answer;
+import static io.concordcache.raft.membership.Answers.context;
+import static io.concordcache.raft.membership.Answers.peers;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.concordcache.raft.settings.ClusterSettings;
+import io.concordcache.raft.settings.LostMajority;
+import io.concordcache.raft.store.Member;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+
+class BootstrapPolicyTest {
+    private static final Member A1 = A.nextLife(1);
+    private static final Member B1 = B.nextLife(2);
+    private static final Member C1 = C.nextLife(3);
+    private static final long SECOND = TimeUnit.SECONDS.toNanos(1);
+
+    private static BootstrapPolicy policy(Member self, LostMajority lostMajority) {
+        return new BootstrapPolicy(context(self, ClusterSettings.ALL, lostMajority));
+    }
+
+    @Test
+    void whereAllAreEmptyTheFirstByNameBootstrapsAtOnce() {
+        Decision.Bootstrap bootstrap =
+                policy(A1, LostMajority.WAIT).lead(THREE, peers(answer(A1), answer(B1), answer(C1)), 0);
+
+        assertThat(bootstrap.membership().voters()).containsExactly(A1, B1, C1);
+        assertThat(bootstrap.clusterId().isKnown()).isTrue();
+        assertThat(bootstrap.directories())
+                .isEqualTo(Map.of(B1.id(), Answers.directoryOf(B1), C1.id(), Answers.directoryOf(C1)));
+        assertThat(policy(B1, LostMajority.WAIT).lead(THREE, peers(answer(B1), answer(A1), answer(C1)), 0))
+                .isNull();
+    }
+
+    @Test
+    void theOthersFollowAndTakeItsClusterId() {
+        List<Member> initial = List.of(A1, B1, C1);
+        assertThat(policy(B1, LostMajority.WAIT)
+                        .follow(peers(answer(B1), answer(A1).in(-1, initial).knowing(B1))))
+                .isEqualTo(new Decision.Bootstrap(B1, new Membership(initial, List.of()), ID, Map.of()));
+
+        Member another = B.nextLife(9);
+        assertThat(policy(another, LostMajority.WAIT)
+                        .follow(peers(answer(another), answer(A1).in(-1, initial))))
+                .isNull();
+    }
+
+    @Test
+    void aMajorityBootstrapsByChoiceAfterAWhile() {
+        Peers two = peers(answer(A1), answer(B1));
+        assertThat(policy(A1, LostMajority.WAIT).lead(THREE, two, 9 * SECOND)).isNull();
+
+        BootstrapPolicy policy = policy(A1, LostMajority.START_EMPTY);
+        assertThat(policy.lead(THREE, two, 0)).isNull();
+        assertThat(policy.lead(THREE, peers(answer(A1)), SECOND)).isNull(); // restarts the delay
+        assertThat(policy.lead(THREE, two, 2 * SECOND)).isNull();
+        Decision.Bootstrap bootstrap = policy.lead(THREE, two, 4 * SECOND);
+
+        assertThat(bootstrap.membership().voters()).extracting(Member::name).containsExactly("a", "b", "c");
+        assertThat(bootstrap.membership().voters()).doesNotContain(A1, B1, C1);
+        assertThat(bootstrap.directories()).containsOnlyKeys(B1.id());
+    }
+}

@@ -1,0 +1,68 @@
+package io.concordcache.raft.membership;
+
+import static io.concordcache.raft.membership.Answers.A;
+import static io.concordcache.raft.membership.Answers.B;
+import static io.concordcache.raft.membership.Answers.C;
+import static io.concordcache.raft.membership.Answers.ID;
+import static io.concordcache.raft.membership.Answers.THREE;
+import static io.concordcache.raft.membership.Answers.answer;
+import static io.concordcache.raft.membership.Answers.context;
+import static io.concordcache.raft.membership.Answers.peers;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.concordcache.raft.settings.ClusterSettings;
+import io.concordcache.raft.settings.LostMajority;
+import io.concordcache.raft.store.Member;
+import io.concordcache.raft.wire.ClusterId;
+import io.concordcache.raft.wire.Envelope;
+import org.junit.jupiter.api.Test;
+
+/** How a cluster of release 0.2.0 gets its id, and what the id guards. */
+class ClusterIdPolicyTest {
+    private static final ClusterId OTHER = new ClusterId(8, 0);
+
+    private static Answers upgraded(Member member) {
+        return answer(member).in(0, THREE).of(ClusterId.NONE).ledBy(A);
+    }
+
+    private static Decision leaderDecides(Answers... followers) {
+        MemberPolicy policy =
+                new MemberPolicy(context(A, ClusterSettings.ALL, LostMajority.WAIT), new Introductions(THREE), 0);
+        return policy.decide(peers(upgraded(A), followers), true, 0);
+    }
+
+    @Test
+    void theLeaderAssignsAnIdWhenAllAreUpgraded() {
+        Decision.AssignId assigned = (Decision.AssignId) leaderDecides(upgraded(B), upgraded(C));
+        assertThat(assigned.clusterId().isKnown()).isTrue();
+        assertThat(assigned.term()).isEqualTo(3);
+    }
+
+    @Test
+    void notWhileAMemberCouldHaveOneThatTheLeaderDoesNotSee() {
+        assertThat(leaderDecides(upgraded(B))).isEqualTo(Decision.NONE);
+        assertThat(leaderDecides(upgraded(B), upgraded(C).of(null))).isEqualTo(Decision.NONE);
+        assertThat(leaderDecides(upgraded(B), upgraded(C).term(2))).isEqualTo(Decision.NONE);
+    }
+
+    @Test
+    void anIdThatAFollowerHasIsKept() {
+        assertThat(leaderDecides(upgraded(B).of(ID))).isEqualTo(new Decision.AssignId(ID, 3));
+    }
+
+    @Test
+    void raftMessagesOfOtherClustersAndEarlierEpochsAreRefused() {
+        assertThat(ExchangePolicy.raftRefusal(ID, OTHER)).contains(ID.text(), OTHER.text());
+        assertThat(ExchangePolicy.raftRefusal(ID.recovered(), ID)).contains("recovery");
+        assertThat(ExchangePolicy.raftRefusal(ID, ID.recovered())).isNull();
+        assertThat(ExchangePolicy.raftRefusal(ID, ClusterId.NONE)).isNull();
+        assertThat(ExchangePolicy.raftRefusal(ID.recovered(), null)).isNull();
+    }
+
+    @Test
+    void requestsForOtherClustersAndMembersAreRefused() {
+        assertThat(ExchangePolicy.refusal("a", ID, new Envelope(OTHER, ""))).contains(OTHER.text());
+        assertThat(ExchangePolicy.refusal("a+1", ID, new Envelope(ID, "a"))).contains("not a");
+        assertThat(ExchangePolicy.refusal("a", ID, new Envelope(ID, "a"))).isNull();
+    }
+}

@@ -1,0 +1,151 @@
+package io.concordcache.raft.membership;
+
+import static io.concordcache.raft.membership.Answers.context;
+import static io.concordcache.raft.membership.Answers.peers;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.concordcache.raft.fuzz.SampleSize;
+import io.concordcache.raft.membership.MembershipSimulation.BrokenPromise;
+import io.concordcache.raft.membership.Violation.Kind;
+import io.concordcache.raft.store.Member;
+import io.concordcache.raft.wire.ClusterId;
+import io.concordcache.raft.wire.Envelope;
+import io.concordcache.raft.wire.Response.Here;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
+
+@Tag("sampled")
+class MembershipSimulationTest {
+    private static final long SEEDS = SampleSize.of("concord.membership.seeds", 2_000);
+    private static final long FIRST = Long.getLong("concord.membership.first", 0);
+
+    /** Null if all invariants hold. */
+    private static Violation run(MembershipSimulation simulation) {
+        try {
+            simulation.run();
+            return null;
+        } catch (Violation e) {
+            return e;
+        }
+    }
+
+    @Test
+    void theInvariantsHold() {
+        LongAdder unannounced = new LongAdder();
+        LongAdder bootstrappedAgain = new LongAdder();
+        LongStream.range(FIRST, FIRST + SEEDS).parallel().forEach(seed -> {
+            MembershipSimulation simulation = new MembershipSimulation(seed, new Rules(), BrokenPromise.NONE, null);
+            Violation violation = run(simulation);
+            if (violation != null && violation.kind == Kind.UNANNOUNCED_CLUSTER) {
+                unannounced.increment();
+            } else if (violation != null) {
+                List<String> trace = new ArrayList<>();
+                var unused = run(new MembershipSimulation(seed, new Rules(), BrokenPromise.NONE, trace));
+                throw new AssertionError(
+                        "seed " + seed + ": " + violation.getMessage() + "\n" + String.join("\n", trace));
+            }
+            bootstrappedAgain.add(simulation.cluster.history.clusters > 1 ? 1 : 0);
+        });
+        System.out.println(SEEDS + " seeds, " + unannounced + " of them ended early with an unannounced cluster");
+
+        assertThat(unannounced.sum()).as("runs that ended early").isLessThanOrEqualTo(2 + SEEDS / 100);
+        assertThat(bootstrappedAgain.sum()).as("runs with a second bootstrap").isGreaterThanOrEqualTo(SEEDS / 20);
+    }
+
+    private static boolean finds(Rules rules, BrokenPromise broken, Set<Kind> kinds) {
+        return LongStream.range(0, 20_000).anyMatch(seed -> {
+            Violation violation = run(new MembershipSimulation(seed, rules, broken, null));
+            return violation != null && kinds.contains(violation.kind);
+        });
+    }
+
+    @Tag("slow")
+    @ParameterizedTest
+    @EnumSource(value = BrokenPromise.class, names = "NONE", mode = EnumSource.Mode.EXCLUDE)
+    void startEmptyNeedsBothOfItsPromises(BrokenPromise broken) {
+        assertThat(finds(new Rules(), broken, Set.of(Kind.SECOND_CLUSTER, Kind.STALE_READ)))
+                .isTrue();
+    }
+
+    @Tag("slow")
+    @ParameterizedTest(name = "{0}")
+    @MethodSource("canaries")
+    void eachRuleIsNeeded(String without, Kind expected, Rules rules) {
+        assertThat(finds(rules, BrokenPromise.NONE, Set.of(expected))).isTrue();
+    }
+
+    static Stream<Arguments> canaries() {
+        return Stream.of(
+                Arguments.of("a member forgets its cluster", Kind.FORGOT_CLUSTER, new Rules() {
+                    @Override
+                    Decision decide(
+                            MemberPolicy policy, MemberContext context, Peers peers, boolean hasGroup, long now) {
+                        Decision decision = super.decide(policy, context, peers, hasGroup, now);
+                        return decision instanceof Decision.Retire retire
+                                ? new Decision.Retire(retire.why(), retire.next(), null)
+                                : decision;
+                    }
+                }),
+                Arguments.of("a leader does not announce itself", Kind.SECOND_CLUSTER, new Rules() {
+                    @Override
+                    boolean hearsIntroductions() {
+                        return false;
+                    }
+                }),
+                Arguments.of("a replica never doubts its leader", Kind.STUCK_AFTER_PAUSE, new Rules() {
+                    @Override
+                    Duration leaderTimeout(boolean isVoter) {
+                        return isVoter ? super.leaderTimeout(true) : Duration.ofDays(1);
+                    }
+                }),
+                Arguments.of("a read counts addresses", Kind.STALE_READ, new Rules() {
+                    @Override
+                    boolean reportsPosition(
+                            Member self, ClusterId own, Membership now, Member reader, Envelope envelope) {
+                        return now.find(self.id()) != null;
+                    }
+                }),
+                Arguments.of("a recovery counts replicas as voters", Kind.RECOVERY_FAILED, new Rules() {
+                    @Override
+                    RecoveryPolicy.Outcome recover(Peers peers, boolean isElectionStalled) {
+                        Here own = peers.own();
+                        return peers.answering(Membership.of(own)).size()
+                                        > own.all().size() / 2
+                                ? new RecoveryPolicy.Refused("more than half of the members run")
+                                : super.recover(peers, isElectionStalled);
+                    }
+                }),
+                Arguments.of("only seeds are asked", Kind.STUCK_IN_SCALING, new Rules() {
+                    @Override
+                    List<Member> referrals(Collection<Here> answers, Set<String> asked) {
+                        return List.of();
+                    }
+
+                    @Override
+                    boolean hearsIntroductions() {
+                        return false;
+                    }
+                }),
+                Arguments.of("a stop is taken for scaling down", Kind.NO_QUORUM_OF_DISKS, new Rules() {
+                    @Override
+                    ShutdownPolicy.Change shutdown(
+                            Member self, boolean hasDisk, Membership now, Set<String> answering) {
+                        boolean isNeeded =
+                                !now.isQuorum(voter -> !voter.equals(self) && answering.contains(voter.id()));
+                        return super.shutdown(self, hasDisk && !isNeeded, now, answering);
+                    }
+                }));
+    }
+}

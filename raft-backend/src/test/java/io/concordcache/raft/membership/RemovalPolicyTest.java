@@ -1,0 +1,85 @@
+package io.concordcache.raft.membership;
+
+import static io.concordcache.raft.membership.Answers.A;
+import static io.concordcache.raft.membership.Answers.B;
+import static io.concordcache.raft.membership.Answers.C;
+import static io.concordcache.raft.membership.Answers.ID;
+import static io.concordcache.raft.membership.Answers.THREE;
+import static io.concordcache.raft.membership.Answers.answer;
+import static io.concordcache.raft.membership.Answers.context;
+import static io.concordcache.raft.membership.Answers.peers;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.concordcache.raft.settings.ClusterSettings;
+import io.concordcache.raft.settings.LostMajority;
+import io.concordcache.raft.store.Member;
+import io.concordcache.raft.wire.ClusterId;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class RemovalPolicyTest {
+    private static final Member SUCCESSOR = new Member("a", "d", 1).nextLife(7);
+    private static final List<Member> REPLACED = List.of(SUCCESSOR, B, C);
+    private static final List<Member> TWO = List.of(B, C);
+
+    private static Decision decide(long ownIndex, Answers... others) {
+        return RemovalPolicy.decide(
+                context(A, ClusterSettings.ALL, LostMajority.WAIT),
+                peers(answer(A).in(ownIndex, THREE), others));
+    }
+
+    private static String why(Decision decision) {
+        return ((Decision.Stop) decision).why();
+    }
+
+    @Test
+    void aQuorumThatNamesAnotherIncarnationCounts() {
+        assertThat(why(decide(5, answer(B).in(9, REPLACED), answer(C).in(9, REPLACED))))
+                .contains("d:1 started with an empty directory", "took the place of a", "remove the directory");
+    }
+
+    @Test
+    void aQuorumWithoutThisMemberCounts() {
+        assertThat(why(decide(9, answer(B).in(9, TWO), answer(C).in(9, TWO))))
+                .contains("a=a:1 was removed", "concord members add a=a:1");
+    }
+
+    @Test
+    void anEntryThatMayBeTruncatedDoesNotCount() {
+        assertThat(decide(5, answer(B).in(9, REPLACED), answer(C).in(5, THREE))).isNull();
+        assertThat(decide(5, answer(B).in(9, REPLACED))).isNull();
+        assertThat(decide(5)).isNull();
+    }
+
+    @Test
+    void aMemberThatTheOthersKnowStays() {
+        assertThat(decide(5, answer(B).in(9, THREE), answer(C).in(9, THREE))).isNull();
+    }
+
+    @Test
+    void anOlderConfigurationDoesNotCount() {
+        assertThat(decide(10, answer(B).in(9, TWO), answer(C).in(9, TWO))).isNull();
+    }
+
+    @Test
+    void anotherClusterDoesNotCount() {
+        ClusterId other = new ClusterId(8, 0);
+        assertThat(decide(
+                        5, answer(B).in(9, TWO).of(other), answer(C).in(9, TWO).of(other)))
+                .isNull();
+    }
+
+    @Test
+    void aRecoveryCountsWhateverItsIndex() {
+        assertThat(why(decide(10, answer(B).in(9, TWO).of(ID.recovered())))).contains("by a recovery");
+    }
+
+    @Test
+    void withDynamicMembershipItRejoinsTheSameCluster() {
+        Decision decision = RemovalPolicy.decide(
+                context(A, 3, LostMajority.WAIT),
+                peers(answer(A).in(5, THREE), answer(B).in(9, TWO), answer(C).in(9, TWO)));
+
+        assertThat(((Decision.Retire) decision).predecessor()).isEqualTo(new Predecessor(ID, TWO));
+    }
+}

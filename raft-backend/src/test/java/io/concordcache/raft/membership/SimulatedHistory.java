@@ -1,0 +1,76 @@
+package io.concordcache.raft.membership;
+
+import io.concordcache.raft.membership.Violation.Kind;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/** Judges what the simulated clusters acknowledge and return. */
+final class SimulatedHistory {
+    private final Set<Object> superseded = new HashSet<>();
+    private final Set<Object> recoveries = new HashSet<>();
+    private final List<SimulatedHost> hosts;
+
+    /** The newest entry that was acknowledged. */
+    SimulatedEntry last;
+
+    int clusters;
+
+    SimulatedHistory(List<SimulatedHost> hosts) {
+        this.hosts = hosts;
+    }
+
+    void committed(SimulatedEntry entry) {
+        if (superseded.contains(entry.lineage())) {
+            throw new Violation(Kind.SECOND_CLUSTER, "a superseded cluster committed " + entry);
+        }
+        if (last != null && last.lineage() == entry.lineage()) {
+            if (!SimulatedEntry.contains(entry, last)) {
+                throw new Violation(Kind.LOST_WRITE, last + " is missing");
+            }
+        } else if (!recoveries.contains(entry.lineage())) {
+            if (hasQuorumOfData()) {
+                throw new Violation(Kind.SECOND_CLUSTER, "a quorum of " + last.membership() + " still has its data");
+            }
+            clusters++;
+        }
+        if (last != null && last.lineage() != entry.lineage()) {
+            superseded.add(last.lineage());
+        }
+        last = entry;
+    }
+
+    /** Whether the cluster that acknowledged last could do so again. */
+    boolean hasQuorumOfData() {
+        return last != null
+                && last.membership()
+                        .isQuorum(voter -> hosts.stream()
+                                .map(host -> host.directory)
+                                .anyMatch(directory -> directory != null
+                                        && directory.member.id().equals(voter.id())
+                                        && directory.log != null
+                                        && directory.log.lineage() == last.lineage()));
+    }
+
+    /** A recovery must keep each acknowledged entry that a survivor has. Returns the lineage that it begins. */
+    Object recovered(SimulatedMember by, List<SimulatedMember> survivors) {
+        for (SimulatedMember survivor : survivors) {
+            SimulatedEntry kept = last;
+            while (kept != null && !SimulatedEntry.contains(survivor.directory.log, kept)) {
+                kept = kept.previous();
+            }
+            if (kept != null && kept.lineage() == last.lineage() && !SimulatedEntry.contains(by.directory.log, kept)) {
+                throw new Violation(Kind.LOST_WRITE, "the recovery by " + by + " drops " + kept + " of " + survivor);
+            }
+        }
+        Object lineage = new Object();
+        recoveries.add(lineage);
+        return lineage;
+    }
+
+    void read(SimulatedMember reader) {
+        if (!SimulatedEntry.contains(reader.applied, last)) {
+            throw new Violation(Kind.STALE_READ, reader + " misses " + last);
+        }
+    }
+}
