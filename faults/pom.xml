@@ -33,6 +33,20 @@
       <artifactId>concord-hibernate-region</artifactId>
       <scope>test</scope>
     </dependency>
+    <!-- Only for the build order: the operator mode runs the server's distribution. -->
+    <dependency>
+      <groupId>io.concordcache</groupId>
+      <artifactId>concord-server</artifactId>
+      <version>${project.version}</version>
+      <type>pom</type>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
     <dependency>
       <groupId>org.hibernate.orm</groupId>
       <artifactId>hibernate-core</artifactId>

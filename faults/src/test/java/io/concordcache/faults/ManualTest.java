@@ -3,6 +3,7 @@ package io.concordcache.faults;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
+import io.concordcache.faults.operator.OperatorCommand;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,7 +24,15 @@ class ManualTest {
                 .toList();
         assertThat(commands)
                 .hasSizeGreaterThan(3)
-                .allSatisfy(options -> assertThatCode(() -> new Main().parse(options.split(" +")))
-                        .doesNotThrowAnyException());
+                .allSatisfy(options ->
+                        assertThatCode(() -> parse(options.split(" +"))).doesNotThrowAnyException());
+    }
+
+    private static void parse(String... options) {
+        if (List.of(options).contains("--operator")) {
+            OperatorCommand.parse(options);
+        } else {
+            new Main().parse(options);
+        }
     }
 }

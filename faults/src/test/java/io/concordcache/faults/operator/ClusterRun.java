@@ -1,0 +1,268 @@
+package io.concordcache.faults.operator;
+
+import io.concordcache.faults.operator.HistoryJudge.Loss;
+import io.concordcache.faults.operator.Step.Verb;
+import io.concordcache.faults.operator.Triage.Advice;
+import io.concordcache.faults.operator.Violation.Invariant;
+import io.concordcache.raft.history.Op;
+import io.concordcache.raft.store.Member;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.LocalTime;
+import java.time.ZoneId;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/** The run of one seed: rounds of actions on one cluster, each followed by healing, a checkpoint and the judges. */
+final class ClusterRun {
+    private static final long POLL_MILLIS = 100;
+
+    /** What happened; {@code transcript} has a line for each action, remedy and checkpoint. */
+    record Result(int actions, int remedies, long operations, List<String> transcript, List<Violation> violations) {}
+
+    private final Topology topology;
+    private final Inventory inventory;
+    private final Planner planner;
+    private final Servers servers;
+    private final Consumer<String> progress;
+    private final Workload workload = new Workload();
+    private final DiskJudge disks = new DiskJudge();
+    private final List<String> transcript = new ArrayList<>();
+    private final List<Loss> losses = new ArrayList<>();
+    private int actions;
+    private int remedies;
+    private int bootstraps = 1;
+    private int markers;
+    private String checkpointMarker = "";
+    /** All members that served at the last checkpoint have the writes acknowledged before this time. */
+    private long checkpointNanos = Long.MAX_VALUE;
+
+    private boolean mayStartEmpty;
+
+    private ClusterRun(long seed, Servers servers, int firstPort, Consumer<String> progress) {
+        this.topology = Topology.ofSeed(seed);
+        this.inventory = new Inventory(topology);
+        this.planner = new Planner(topology, inventory, seed, firstPort);
+        this.servers = servers;
+        this.progress = progress;
+    }
+
+    /** Runs until a round ends with at least this many actions, or until a violation. Leaves the evidence in {@code output}. */
+    static Result run(long seed, int actions, Launcher launcher, Path output, Consumer<String> progress)
+            throws IOException, InterruptedException {
+        try (PortRange ports = PortRange.reserve();
+                Servers servers = new Servers(launcher, Topology.ofSeed(seed), output)) {
+            ClusterRun run = new ClusterRun(seed, servers, ports.first(), progress);
+            Result result = run.rounds(actions);
+            Files.write(output.resolve("actions.log"), result.transcript);
+            Files.write(
+                    output.resolve("history.ops"),
+                    run.workload.history().stream().map(Op::toString).toList());
+            return result;
+        }
+    }
+
+    private Result rounds(int wanted) throws IOException, InterruptedException {
+        Set<Violation> violations = new LinkedHashSet<>();
+        try {
+            while (actions < wanted && violations.isEmpty()) {
+                round();
+                violations.addAll(judge());
+            }
+        } catch (Violation.Found e) {
+            violations.add(e.violation);
+            acceptNewCluster();
+            violations.addAll(judge());
+        }
+        long operations = workload.history().stream()
+                .filter(op -> op.outcome() == Op.Outcome.OK)
+                .count();
+        return new Result(actions, remedies, operations, transcript, List.copyOf(violations));
+    }
+
+    private void round() throws IOException, InterruptedException {
+        List<Action> round = planner.nextRound();
+        mayStartEmpty = round.stream().anyMatch(action -> action.kind() == Action.Kind.BOOTSTRAP)
+                || (!topology.hasDisks() && inventory.mayHaveLostQuorum());
+        for (Action action : round) {
+            note(++actions + ". " + action);
+            for (Step step : action.steps()) {
+                execute(step);
+            }
+            Thread.sleep(action.delayMillis());
+            checkDisks();
+        }
+        heal();
+    }
+
+    private void execute(Step step) throws IOException, InterruptedException {
+        String name = step.member().name();
+        switch (step.verb()) {
+            case START, JOIN -> workload.attach(servers.start(step));
+            case TERMINATE -> servers.terminate(name);
+            case STOP -> servers.stop(name);
+            case KILL -> servers.kill(name);
+            case PAUSE -> servers.signal(name, "STOP");
+            case RESUME -> servers.signal(name, "CONT");
+            case WIPE -> {
+                disks.forget(servers.directory(name));
+                servers.wipe(name);
+            }
+            case ADD -> {
+                awaitJoining(servers.get(name));
+                servers.members(others(name), "add", step.member().toString());
+            }
+            case REMOVE -> servers.members(others(name), "remove", name, "--yes");
+            case RETIRE -> {
+                checkDisks();
+                disks.forget(servers.directory(name));
+            }
+        }
+    }
+
+    private List<Server> others(String name) {
+        return servers.all().stream().filter(each -> !each.name().equals(name)).toList();
+    }
+
+    private void awaitJoining(Server server) throws InterruptedException {
+        long began = System.nanoTime();
+        while (!Remedy.namedIn(server.output()).contains(Remedy.ADD)) {
+            if (System.nanoTime() - began > Triage.BOUND_NANOS) {
+                throw new Violation.Found(
+                        Invariant.PROGRESS, server.name() + " does not ask to be added: " + server.outputTail());
+            }
+            Thread.sleep(POLL_MILLIS);
+        }
+    }
+
+    /** Waits for a checkpoint, and follows the members' advice meanwhile. */
+    private void heal() throws IOException, InterruptedException {
+        List<String> survivors = new ArrayList<>(inventory.where(each -> each.isCurrent && each.isRunning()).stream()
+                .map(each -> each.member.name())
+                .toList());
+        Collections.rotate(survivors, actions);
+        long since = System.nanoTime();
+        Triage triage = new Triage(inventory.mayHaveLostQuorum(), survivors, since);
+        while (true) {
+            List<Probe> probes = latestProbes(since);
+            if (probes.stream().allMatch(Probe::serves) && checkpoint()) {
+                return;
+            }
+            Optional<Advice> advice = triage.next(probes, System.nanoTime());
+            if (advice.isPresent()) {
+                checkDisks();
+                probes.stream().filter(each -> !each.serves()).forEach(each -> note("   " + each));
+                follow(advice.get());
+                since = System.nanoTime();
+            }
+            Thread.sleep(POLL_MILLIS);
+        }
+    }
+
+    private List<Probe> latestProbes(long sinceNanos) {
+        return servers.all().stream()
+                .map(each -> workload.latest(each, sinceNanos))
+                .toList();
+    }
+
+    private void follow(Advice advice) throws IOException, InterruptedException {
+        remedies++;
+        note("   remedy: " + advice.remedy() + " " + advice.member());
+        Server server = servers.get(advice.member());
+        Member member = server.member();
+        Step stop = new Step(Verb.STOP, member);
+        Step start = new Step(Verb.START, member, planner.members());
+        switch (advice.remedy()) {
+            case RECOVER -> {
+                losses.add(new Loss(checkpointNanos, System.nanoTime()));
+                inventory.recovered();
+                servers.members(List.of(server), "recover", "--yes");
+            }
+            case RESTART -> perform(stop, start);
+            case REMOVE_DIRECTORY -> perform(stop, new Step(Verb.WIPE, member), start);
+            case ADD -> perform(stop, new Step(Verb.JOIN, member, planner.members()), new Step(Verb.ADD, member));
+        }
+    }
+
+    private void perform(Step... steps) throws IOException, InterruptedException {
+        for (Step step : steps) {
+            inventory.apply(step);
+            execute(step);
+        }
+    }
+
+    /** Writes a marker through one member, and reads it and the previous one through all; false if any of that fails. */
+    private boolean checkpoint() {
+        List<Server> running = servers.all();
+        Server writer = running.get(actions % running.size());
+        Optional<Membership> membership = Membership.ifSettled(
+                writer.admin().get("/v1/status").body(),
+                running.stream().map(Server::name).toList());
+        String marker = "checkpoint-" + ++markers + "-marker";
+        if (membership.isEmpty() || !workload.createCache(writer) || !workload.write(writer, marker, marker)) {
+            return false;
+        }
+        long written = System.nanoTime();
+        for (Server server : running) {
+            if (!workload.read(server, marker)
+                    || !(checkpointMarker.isEmpty() || workload.read(server, checkpointMarker))) {
+                return false;
+            }
+        }
+        acceptNewCluster();
+        checkDisks();
+        for (Server server : running) {
+            if (topology.hasDisks() && !disks.expect(servers.directory(server.name()), marker)) {
+                return false;
+            }
+        }
+        checkpointMarker = marker;
+        checkpointNanos = written;
+        inventory.checkpoint(membership.get().roles().keySet(), membership.get().voters());
+        note("   healthy: " + membership.get().roles());
+        return true;
+    }
+
+    /** Accepts the loss of all data, if this round allows a new cluster and one has appeared. */
+    private void acceptNewCluster() {
+        if (mayStartEmpty) {
+            workload.cacheMissingAfter(checkpointNanos).ifPresent(nanos -> {
+                losses.add(Loss.ofEverything(nanos));
+                losses.sort(Comparator.comparingLong(Loss::untilNanos));
+                bootstraps++;
+                mayStartEmpty = false;
+            });
+        }
+    }
+
+    private void checkDisks() {
+        disks.judge().ifPresent(violation -> {
+            throw new Violation.Found(violation);
+        });
+    }
+
+    private List<Violation> judge() {
+        return Stream.of(
+                        ClusterIdJudge.judge(workload.acks(), bootstraps),
+                        HistoryJudge.judge(workload.history(), losses),
+                        ReadinessJudge.judge(workload.probes()),
+                        disks.judge())
+                .flatMap(Optional::stream)
+                .toList();
+    }
+
+    private void note(String text) {
+        String line = String.format(Locale.ROOT, "%1$tT.%1$tL %2$s", LocalTime.now(ZoneId.systemDefault()), text);
+        transcript.add(line);
+        progress.accept(line);
+    }
+}

@@ -1,0 +1,123 @@
+package io.concordcache.faults.operator;
+
+import io.concordcache.raft.cluster.Disks;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.TimeUnit;
+
+/** The command {@code faults/run --operator}: one cluster after the other, with consecutive seeds. */
+public final class OperatorCommand {
+    private static final int ACTIONS_PER_CLUSTER = 25;
+
+    private long seed = System.nanoTime() & 0xffffff;
+    private long actions = 100;
+    private boolean keepsGoing;
+    private Path output = Path.of(System.getProperty("faults.output", "target/faults"), "operator");
+
+    private OperatorCommand() {}
+
+    public static void main(String[] args) throws InterruptedException {
+        int code;
+        try {
+            code = parse(args).run();
+        } catch (IllegalArgumentException | IOException e) {
+            System.err.println("faults/run: " + e.getMessage() + "; see faults/run --help");
+            code = 2;
+        }
+        System.exit(code);
+    }
+
+    /**
+     * Parses the options.
+     *
+     * @throws IllegalArgumentException if one is unknown or has a bad value
+     */
+    public static OperatorCommand parse(String... args) {
+        OperatorCommand command = new OperatorCommand();
+        for (Iterator<String> words = List.of(args).iterator(); words.hasNext(); ) {
+            String option = words.next();
+            switch (option) {
+                case "--operator" -> {}
+                case "--seed" -> command.seed = number(option, words);
+                case "--actions" -> command.actions = number(option, words);
+                case "--keep-going" -> command.keepsGoing = true;
+                case "--output" -> command.output = Path.of(value(option, words));
+                default -> throw new IllegalArgumentException(option + " is not an option of --operator");
+            }
+        }
+        if (command.actions == 0) {
+            throw new IllegalArgumentException("--actions must be positive");
+        }
+        return command;
+    }
+
+    private static String value(String option, Iterator<String> words) {
+        if (!words.hasNext()) {
+            throw new IllegalArgumentException(option + " needs a value");
+        }
+        return words.next();
+    }
+
+    private static long number(String option, Iterator<String> words) {
+        String value = value(option, words);
+        if (!value.matches("\\d{1,18}")) {
+            throw new IllegalArgumentException(option + " needs a number, not " + value);
+        }
+        return Long.parseLong(value);
+    }
+
+    private int run() throws IOException, InterruptedException {
+        long began = System.nanoTime();
+        Path temporary = output.resolve("temporary");
+        Disks.delete(temporary);
+        Launcher launcher = new Launcher(Path.of(System.getProperty("faults.server")), temporary);
+        launcher.archiveClasses();
+        List<Long> failed = new ArrayList<>();
+        long done = 0;
+        long remedies = 0;
+        long operations = 0;
+        long next = seed;
+        for (; done < actions && (keepsGoing || failed.isEmpty()); next++) {
+            ClusterRun.Result result = runCluster(next, (int) Math.min(ACTIONS_PER_CLUSTER, actions - done), launcher);
+            done += result.actions();
+            remedies += result.remedies();
+            operations += result.operations();
+            if (!result.violations().isEmpty()) {
+                failed.add(next);
+            }
+        }
+        Disks.delete(temporary);
+        System.out.printf(
+                Locale.ROOT,
+                "%s: %d actions, %d remedies and %,d operations in %d s, seeds %d to %d%n",
+                failed.isEmpty() ? "PASSED" : "FAILED with seeds " + failed,
+                done,
+                remedies,
+                operations,
+                TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - began),
+                seed,
+                next - 1);
+        return failed.isEmpty() ? 0 : 1;
+    }
+
+    private ClusterRun.Result runCluster(long clusterSeed, int wanted, Launcher launcher)
+            throws IOException, InterruptedException {
+        Path directory = output.resolve("seed-" + clusterSeed);
+        Disks.delete(directory);
+        System.out.println("seed " + clusterSeed + ": " + Topology.ofSeed(clusterSeed));
+        ClusterRun.Result result = ClusterRun.run(clusterSeed, wanted, launcher, directory, System.out::println);
+        if (result.violations().isEmpty()) {
+            Disks.delete(directory.resolve("data"));
+        } else {
+            result.violations().forEach(each -> System.out.println("VIOLATION, " + each));
+            System.out.println("seed " + clusterSeed + " failed after the actions above; logs and data are in "
+                    + directory + "; repeat with faults/run --operator --seed " + clusterSeed + " --actions "
+                    + Math.min(wanted, result.actions()));
+        }
+        return result;
+    }
+}

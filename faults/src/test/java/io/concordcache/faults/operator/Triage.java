@@ -1,0 +1,102 @@
+package io.concordcache.faults.operator;
+
+import io.concordcache.faults.operator.Violation.Invariant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** Decides after a round whether the operator waits, follows a member's advice, or finds the cluster stuck. */
+final class Triage {
+    /** Advice is followed only when it has stood this long, since members also give it during an election. */
+    static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(4);
+
+    /** The time to heal, after the round and after each remedy. Generous, for a busy machine. */
+    static final long BOUND_NANOS = TimeUnit.SECONDS.toNanos(60);
+
+    /** The health of a member without a problem of its own quotes that of another, after that member's name. */
+    private static final Pattern QUOTED_PROBLEM = Pattern.compile("([^;]*; )?m\\d+: ");
+
+    record Advice(Remedy remedy, String member) {}
+
+    private final boolean mayRecover;
+    private final List<String> survivors;
+    private final List<Advice> followed = new ArrayList<>();
+    private @Nullable Advice standing;
+    private long standingSinceNanos;
+    private long deadlineNanos;
+
+    /**
+     * @param mayRecover whether the quorum may be lost; otherwise the cluster must heal without {@code recover}
+     * @param survivors the members to send {@code recover} to, in order of preference
+     */
+    Triage(boolean mayRecover, List<String> survivors, long nowNanos) {
+        this.mayRecover = mayRecover;
+        this.survivors = survivors;
+        this.deadlineNanos = nowNanos + BOUND_NANOS;
+    }
+
+    /**
+     * The advice to follow now, given the latest probe of each running member. Each remedy has one try per member.
+     *
+     * @throws Violation.Found if the bound has passed
+     */
+    Optional<Advice> next(List<Probe> probes, long nowNanos) {
+        Advice advice = advice(probes);
+        if (!Objects.equals(advice, standing)) {
+            standing = advice;
+            standingSinceNanos = nowNanos;
+        }
+        if (advice != null && nowNanos - standingSinceNanos >= PATIENCE_NANOS) {
+            followed.add(advice);
+            deadlineNanos = nowNanos + BOUND_NANOS;
+            return Optional.of(advice);
+        }
+        if (nowNanos - deadlineNanos > 0) {
+            throw new Violation.Found(
+                    Invariant.PROGRESS,
+                    "not healed within " + TimeUnit.NANOSECONDS.toSeconds(BOUND_NANOS) + " s"
+                            + (followed.isEmpty() ? "" : " after " + followed)
+                            + (mayRecover ? "" : ", although a quorum runs with its data")
+                            + probes.stream().map(each -> "\n  " + each).collect(Collectors.joining()));
+        }
+        return Optional.empty();
+    }
+
+    private @Nullable Advice advice(List<Probe> probes) {
+        // A member that names nothing may still be starting, and recover must not exclude it.
+        boolean allNameRemedies =
+                probes.stream().noneMatch(each -> remedies(each).isEmpty());
+        if (mayRecover && allNameRemedies && followed.stream().noneMatch(each -> each.remedy == Remedy.RECOVER)) {
+            for (String survivor : survivors) {
+                if (probes.stream()
+                        .anyMatch(each ->
+                                each.member().equals(survivor) && remedies(each).contains(Remedy.RECOVER))) {
+                    return new Advice(Remedy.RECOVER, survivor);
+                }
+            }
+        }
+        return probes.stream()
+                .flatMap(probe -> remedies(probe).stream()
+                        .filter(remedy -> remedy != Remedy.RECOVER)
+                        .limit(1)
+                        .map(remedy -> new Advice(remedy, probe.member())))
+                .filter(each -> !followed.contains(each))
+                .findFirst()
+                .orElse(null);
+    }
+
+    private static List<Remedy> remedies(Probe probe) {
+        if (probe.isReady()) {
+            return List.of();
+        }
+        boolean isQuoted = QUOTED_PROBLEM.matcher(probe.problem()).lookingAt();
+        return Remedy.namedIn(probe.problem()).stream()
+                .filter(remedy -> !isQuoted || remedy == Remedy.RECOVER)
+                .toList();
+    }
+}

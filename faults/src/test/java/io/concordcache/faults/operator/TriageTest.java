@@ -1,0 +1,71 @@
+package io.concordcache.faults.operator;
+
+import static io.concordcache.faults.operator.Triage.BOUND_NANOS;
+import static io.concordcache.faults.operator.Triage.PATIENCE_NANOS;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.concordcache.faults.operator.Triage.Advice;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+class TriageTest {
+    private static final String RECOVER = "no quorum; if the others are lost, run concord members recover";
+
+    private final Triage triage = new Triage(true, List.of("m2"), 0);
+
+    private static Probe failing(String member, String problem) {
+        return new Probe(member, 0, false, false, problem);
+    }
+
+    private static Optional<Advice> afterPatience(Triage triage, Probe... probes) {
+        assertThat(triage.next(List.of(probes), 0)).isEmpty();
+        return triage.next(List.of(probes), PATIENCE_NANOS);
+    }
+
+    private static void assertStuck(Triage triage, Probe... probes) {
+        assertThatThrownBy(() -> triage.next(List.of(probes), 2 * BOUND_NANOS)).isInstanceOf(Violation.Found.class);
+    }
+
+    @Test
+    void recoverGoesToASurvivor() {
+        assertThat(afterPatience(triage, failing("m1", RECOVER), failing("m2", RECOVER)))
+                .contains(new Advice(Remedy.RECOVER, "m2"));
+    }
+
+    @Test
+    void recoverWaitsForMembersThatStartOrServe() {
+        assertThat(afterPatience(triage, failing("m1", "starting"), failing("m2", RECOVER)))
+                .isEmpty();
+        assertThat(afterPatience(triage, new Probe("m1", 0, true, true, ""), failing("m2", RECOVER)))
+                .isEmpty();
+    }
+
+    @Test
+    void aClusterWithAQuorumMustHealWithoutRecover() {
+        Triage withQuorum = new Triage(false, List.of("m2"), 0);
+        assertThat(afterPatience(withQuorum, failing("m2", RECOVER))).isEmpty();
+        assertStuck(withQuorum, failing("m2", RECOVER));
+    }
+
+    @Test
+    void aMemberThatNamesNoRemedyIsStuck() {
+        assertThat(afterPatience(triage, failing("m1", "no leader is known"))).isEmpty();
+        assertStuck(triage, failing("m1", "no leader is known"));
+    }
+
+    @Test
+    void adviceIsAppliedToTheMemberThatGivesIt() {
+        Probe quoting = failing("m1", "no leader is known; m2: restart this member");
+        assertThat(afterPatience(triage, quoting, failing("m2", "restart this member")))
+                .contains(new Advice(Remedy.RESTART, "m2"));
+    }
+
+    @Test
+    void aRemedyMustWorkAtTheFirstTry() {
+        Probe orphan = failing("m1", "it belongs to another cluster. Move the directory away");
+        assertThat(afterPatience(triage, orphan)).contains(new Advice(Remedy.REMOVE_DIRECTORY, "m1"));
+        assertStuck(triage, orphan);
+    }
+}

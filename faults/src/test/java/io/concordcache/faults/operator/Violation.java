@@ -1,0 +1,39 @@
+package io.concordcache.faults.operator;
+
+/** A broken invariant, with the evidence. */
+record Violation(Invariant invariant, String evidence) {
+    enum Invariant {
+        ONE_CLUSTER("second cluster"),
+        LINEARIZABLE("stale read or lost write"),
+        DATA_KEPT("data deleted"),
+        READINESS("falsely ready"),
+        PROGRESS("stuck");
+
+        private final String label;
+
+        Invariant(String label) {
+            this.label = label;
+        }
+    }
+
+    /** Ends the run of a cluster. */
+    static final class Found extends RuntimeException {
+        private static final long serialVersionUID = 1;
+
+        final transient Violation violation;
+
+        Found(Violation violation) {
+            super(violation.toString());
+            this.violation = violation;
+        }
+
+        Found(Invariant invariant, String evidence) {
+            this(new Violation(invariant, evidence));
+        }
+    }
+
+    @Override
+    public String toString() {
+        return invariant.label + ": " + evidence;
+    }
+}
