@@ -171,6 +171,7 @@ final class Node {
                 case "stop" -> stop();
                 case "probe" -> probe();
                 case "status" -> status();
+                case "cluster-id" -> "id " + store.admin().status().id();
                 case "members" ->
                     "members "
                             + store.admin().status().members().stream()

@@ -151,14 +151,17 @@ final class Upgrade {
             restart(id, false, false);
             step(id + " is of this release");
         }
+        String clusterId = awaitClusterId();
         commandLines();
         lead(last);
         restart(first, true, false);
         step(first + " is of the previous release again, alone");
         lead(first);
         step("and leads members of this release");
+        checkClusterId(clusterId);
         restart(first, false, false);
         step("all members of this release; a client of each release");
+        checkClusterId(clusterId);
 
         for (String id : nodes.all()) {
             String said = nodes.ask(id, "stop");
@@ -274,6 +277,27 @@ final class Upgrade {
         await(id + " answers", () -> said(id, "probe").equals("ok") ? "" : null);
         if (nodes.logged(SNAPSHOT_TAKEN) == before) {
             wrong(id + " took no snapshot of the leader");
+        }
+    }
+
+    /** Waits until all members of this release report the same cluster id. */
+    private String awaitClusterId() {
+        String answer = await("the members of this release have one cluster id", () -> {
+            List<String> answers = nodes.members().stream()
+                    .filter(id -> !old.contains(id))
+                    .map(id -> said(id, "cluster-id"))
+                    .distinct()
+                    .toList();
+            return answers.size() == 1 && answers.get(0).matches("id (?!null$).+") ? answers.get(0) : null;
+        });
+        System.out.println("the members of this release have the cluster " + answer);
+        return answer;
+    }
+
+    private void checkClusterId(String expected) {
+        String found = awaitClusterId();
+        if (!found.equals(expected)) {
+            wrong("the rollback changed the cluster " + expected + " to " + found);
         }
     }
 
