@@ -143,6 +143,7 @@ public final class ClientStore implements CacheStore {
                 traces);
         writes = new Writes(commit, settings.limits(), settings.operationTimeout(), observers);
         reads = new Reads(servers, settings.operationTimeout());
+        servers.onNewCluster(reads::beganAnew);
         joined = new JoinedReads(servers, channels, reads, settings.operationTimeout());
         lease = settings.readLease().isZero() ? null : new ClientLease(servers, channels, settings.readLease());
         channels.listen(news(servers, lease));
@@ -164,7 +165,7 @@ public final class ClientStore implements CacheStore {
                 if (lease != null) {
                     lease.lost(member);
                 }
-                servers.lost(member);
+                servers.lost();
             }
         };
     }

@@ -1,5 +1,6 @@
 package io.concordcache.raft.client;
 
+import io.concordcache.raft.log.Log;
 import io.concordcache.raft.ratis.link.Channels;
 import io.concordcache.raft.ratis.link.RefusedLinkException;
 import io.concordcache.raft.ratis.link.Replies;
@@ -7,6 +8,7 @@ import io.concordcache.raft.store.Answers;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.StoreException;
 import io.concordcache.raft.store.StoreUnavailableException;
+import io.concordcache.raft.wire.ClusterId;
 import io.concordcache.raft.wire.Request;
 import io.concordcache.raft.wire.Response;
 import java.time.Duration;
@@ -22,6 +24,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
 
 /** The members that a client knows: which one it asks, another when that fails, and which one leads. Thread-safe. */
 final class Servers {
@@ -33,6 +36,7 @@ final class Servers {
     /** How often a client asks who the members are, when nothing fails. */
     static final Duration LEARN_EACH = Duration.ofSeconds(2);
 
+    private static final Logger LOG = Log.of(Servers.class);
     private static final Duration LEARN_TIMEOUT = Duration.ofSeconds(1);
     private static final long LEARN_AGAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
@@ -49,6 +53,10 @@ final class Servers {
     /** When that was heard last. Guarded by this. */
     private long heardAt;
 
+    /** Members of any other cluster refuse this client. */
+    private volatile ClusterId clusterId = ClusterId.NONE;
+
+    private volatile Runnable onNewCluster = () -> {};
     private volatile List<Member> known;
     private volatile @Nullable Member leader;
 
@@ -59,6 +67,12 @@ final class Servers {
         this.channels = channels;
         this.checkOpen = checkOpen;
         turn.set(ThreadLocalRandom.current().nextInt(named.size()));
+        channels.identify(() -> clusterId);
+    }
+
+    /** @param listener runs before the client turns to a cluster that has replaced its own; must not block */
+    void onNewCluster(Runnable listener) {
+        onNewCluster = listener;
     }
 
     /** Learns of the members that the settings do not name. */
@@ -68,22 +82,48 @@ final class Servers {
         }
     }
 
-    /** An older list is of a member that lags, or of a cluster that began anew; the second when nobody confirms the newer one. */
+    /**
+     * An older list is of a member that lags, and another cluster id of whoever has reused an address. Either counts when nobody
+     * confirms what is known here; another cluster also when it has taken over most addresses.
+     */
     synchronized void heard(Response.Here here, long now) {
-        boolean isOlder = here.configurationIndex() < configurationIndex;
-        if (here.all().isEmpty() || (isOlder && now - heardAt < STALE.toNanos())) {
+        ClusterId id = here.clusterId();
+        boolean isOther = !id.matches(clusterId);
+        boolean isDoubtful = isOther
+                ? !hasMostAddresses(here)
+                : id.epoch() <= clusterId.epoch() && here.configurationIndex() < configurationIndex;
+        if (here.all().isEmpty() || (isDoubtful && now - heardAt < STALE.toNanos())) {
             return;
+        }
+        if (isOther) {
+            LOG.warn(
+                    "The cluster with id {} is gone; continuing with the new one at {}, id {}",
+                    clusterId.text(),
+                    here.all(),
+                    id.text());
+            onNewCluster.run();
+        }
+        if (id.isKnown()) {
+            clusterId = id;
         }
         heardAt = now;
         configurationIndex = here.configurationIndex();
         Member used = current();
         known = here.all();
         turn.set(Math.max(0, known.indexOf(used)));
-        String id = here.leader();
+        String leading = here.leader();
         leader = known.stream()
-                .filter(member -> member.id().equals(id))
+                .filter(member -> member.id().equals(leading))
                 .findFirst()
                 .orElse(null);
+    }
+
+    private boolean hasMostAddresses(Response.Here here) {
+        List<String> addresses = here.all().stream().map(Member::address).toList();
+        return known.stream()
+                        .filter(member -> addresses.contains(member.address()))
+                        .count()
+                > known.size() / 2;
     }
 
     /**
@@ -92,7 +132,7 @@ final class Servers {
     void learn() {
         Member asked = current();
         var unused = ask(asked).exceptionally(failure -> {
-            learnWithout(asked);
+            learnFromAll();
             return null;
         });
     }
@@ -108,12 +148,12 @@ final class Servers {
     }
 
     /** The connection to one has ended, and perhaps it with it: the others are asked while there are any. Does not wait. */
-    void lost(Member member) {
-        learnWithout(member);
+    void lost() {
+        learnFromAll();
     }
 
-    /** One does not answer: asks all others, those of the settings too, whose names may stand for new members. */
-    private void learnWithout(Member silent) {
+    /** One does not serve this client: asks all members, those of the settings too, whose names may stand for new members. */
+    private void learnFromAll() {
         long due = learnAgain.get();
         long now = System.nanoTime();
         if (now - due < 0 || !learnAgain.compareAndSet(due, now + LEARN_AGAIN_NANOS)) {
@@ -121,7 +161,6 @@ final class Servers {
         }
         Set<Member> others = new LinkedHashSet<>(known);
         others.addAll(named);
-        others.remove(silent);
         for (Member other : others) {
             var unused = ask(other);
         }
@@ -160,7 +199,7 @@ final class Servers {
         if (current().equals(failed)) {
             var unused = turn.compareAndSet(now, now + 1);
         }
-        learnWithout(failed);
+        learnFromAll();
     }
 
     /** No answer came to an entry of the log. */
@@ -173,6 +212,8 @@ final class Servers {
     void redirect(Member asked, Response response) {
         if (response instanceof Response.Appended) {
             leader = asked;
+        } else if (response instanceof Response.Failed failed && failed.kind() == Response.Failed.Kind.UNAVAILABLE) {
+            learnFromAll(); // it may belong to another cluster by now
         } else if (response instanceof Response.NotLeader not) {
             Member hint = not.leader();
             leader = asked.equals(hint) ? null : hint;

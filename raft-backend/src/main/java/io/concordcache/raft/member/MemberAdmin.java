@@ -271,6 +271,10 @@ final class MemberAdmin implements ClusterAdmin {
     }
 
     private static void remove(RatisMember leader, Member removed, Membership now, Membership next) {
+        if (next.voters().equals(List.of(removed))) {
+            throw new StoreUnavailableException(
+                    "not removed: " + removed + " is the only voter, and no replica answers");
+        }
         change(leader.change(now, next), "removed");
         if (next.all().contains(removed)) { // a replica had to become a voter first
             change(leader.change(next, next.without(removed)), "removed");

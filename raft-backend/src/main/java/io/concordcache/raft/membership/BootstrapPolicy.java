@@ -96,7 +96,7 @@ final class BootstrapPolicy {
         if (all && !cluster.takesIn()) {
             return Duration.ZERO;
         }
-        Duration least = all ? MemberPolicy.ANNOUNCEMENT_TIMEOUT : cluster.away();
+        Duration least = all ? Introductions.ANNOUNCEMENT_TIMEOUT : cluster.away();
         return Collections.max(List.of(least, context.readLease().multipliedBy(2)));
     }
 

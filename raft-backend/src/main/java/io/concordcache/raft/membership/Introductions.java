@@ -12,6 +12,9 @@ import org.jspecify.annotations.Nullable;
 
 /** What a member learns from the probes that others send it. Thread-safe. */
 public final class Introductions {
+    /** Within this time a running cluster probes its seeds, even if one of them hangs. */
+    static final Duration ANNOUNCEMENT_TIMEOUT = Duration.ofMillis(1500);
+
     private static final long CONTACT_NANOS = Duration.ofSeconds(30).toNanos();
 
     /** More than a cluster has members. */

@@ -21,9 +21,6 @@ public final class MemberPolicy {
     /** Longer than an election takes. A leader that has been silent for so long counts as unknown. */
     public static final Duration LEADER_TIMEOUT = Duration.ofSeconds(2);
 
-    /** Within this time a running cluster probes its seeds, even if one of them hangs. */
-    static final Duration ANNOUNCEMENT_TIMEOUT = Duration.ofMillis(1500);
-
     /** For how long a condition must last before it is taken as final. */
     static final Duration SETTLE_TIMEOUT = Duration.ofSeconds(10);
 
@@ -240,8 +237,8 @@ public final class MemberPolicy {
             }
             if (other == null) {
                 return new Decision.Wait(moved
-                        + ". It rejoins by itself once the others have a quorum; else start it at"
-                        + " its old address, or "
+                        + ". It rejoins by itself once the others have a quorum. If they have moved too,"
+                        + " correct the list of members and restart this member; else start it at its old address, or "
                         + (context.cluster().startsEmpty() ? Advice.reset(context) : "run: " + Advice.recover(own)));
             }
         }

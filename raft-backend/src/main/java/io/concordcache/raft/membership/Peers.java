@@ -127,14 +127,19 @@ public final class Peers {
      * @param cluster {@link ClusterId#NONE} for any
      */
     public @Nullable Here running(ClusterId cluster) {
-        List<Here> surviving = surviving(cluster);
-        return surviving.stream()
-                .filter(view -> surviving.stream()
-                        .noneMatch(other -> other.clusterId().matches(view.clusterId())
-                                && BY_CONFIGURATION.compare(other, view) > 0))
+        return surviving(cluster).stream()
+                .filter(view -> others.stream().noneMatch(other -> supersedes(other, view)))
                 .filter(this::hasQuorum)
                 .findFirst()
                 .orElse(null);
+    }
+
+    /** Without ids, a lost configuration may be that of an earlier cluster. */
+    private boolean supersedes(Here newer, Here older) {
+        return !newer.members().isEmpty()
+                && newer.clusterId().matches(older.clusterId())
+                && BY_CONFIGURATION.compare(newer, older) > 0
+                && ((newer.clusterId().isKnown() && older.clusterId().isKnown()) || !isLost(newer));
     }
 
     /** A member of another cluster that has a quorum; null if there is none. */

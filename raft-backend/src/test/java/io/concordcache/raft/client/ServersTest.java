@@ -7,9 +7,11 @@ import io.concordcache.raft.ratis.link.LinkCompression;
 import io.concordcache.raft.store.ClusterStatus.MemberStatus;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.Traces;
+import io.concordcache.raft.wire.ClusterId;
 import io.concordcache.raft.wire.Response;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 class ServersTest {
@@ -21,6 +23,41 @@ class ServersTest {
         List<Member> members = members(ids);
         return new Response.Here(
                 MemberStatus.unreachable(members.get(0), ""), 1, 0, true, configurationIndex, members, null, members);
+    }
+
+    private static Response.Here cluster(long id, int... ports) {
+        List<Member> members = Arrays.stream(ports)
+                .mapToObj(port -> new Member("m" + port, "127.0.0.1", port))
+                .toList();
+        return new Response.Here(
+                MemberStatus.unreachable(members.get(0), ""),
+                1,
+                0,
+                true,
+                100 * id,
+                members,
+                null,
+                members,
+                List.of(),
+                new Response.Details(new ClusterId(id, 0), 1));
+    }
+
+    @Test
+    void anotherClusterCountsWhenItHasMostAddressesOrTheKnownOneIsSilent() {
+        try (Channels channels = new Channels("c", LinkCompression.OFF, null, null, Traces.none())) {
+            Servers servers = new Servers(members("a"), channels, () -> {});
+            AtomicInteger changes = new AtomicInteger();
+            servers.onNewCluster(changes::incrementAndGet);
+            servers.heard(cluster(1, 1, 2, 3), 0);
+
+            servers.heard(cluster(2, 3, 4, 5), 1);
+            assertThat(servers.known()).extracting(Member::port).containsExactly(1, 2, 3);
+            servers.heard(cluster(3, 2, 3, 6), 1);
+            assertThat(servers.known()).extracting(Member::port).containsExactly(2, 3, 6);
+            servers.heard(cluster(2, 7), 1 + Servers.STALE.toNanos());
+            assertThat(servers.known()).extracting(Member::port).containsExactly(7);
+            assertThat(changes).hasValue(2);
+        }
     }
 
     /** One that lags knows an older list; so does a cluster that began anew after the other had ended. */

@@ -394,7 +394,12 @@ final class MembershipSimulation {
         others.stream().filter(host -> host.running != null).forEach(this::kill);
         String refusal = cluster.recover(asked);
         if (refusal == null) {
-            others.forEach(host -> host.isDeclaredLost = host.directory != null);
+            for (SimulatedHost host : others) {
+                if (host.directory != null && !host.directory.clusterId.matches(cluster.history.recoveredId)) {
+                    cluster.empty(host); // a later bootstrap, which the operator has given up for the recovery
+                }
+                host.isDeclaredLost = host.directory != null;
+            }
             pass(4);
         }
         return refusal;

@@ -155,8 +155,9 @@ final class SimulatedCluster {
                 ? policy.replacing(removed, now, self, seen)
                 : policy.without(removed, now, self, seen);
         return next != null
+                && !next.voters().equals(List.of(removed))
                 && raft.change(leader, next)
-                && (next.voters().equals(List.of(removed)) || raft.change(leader, next.without(removed)));
+                && raft.change(leader, next.without(removed));
     }
 
     private void monitor(SimulatedMember member) {
@@ -225,7 +226,7 @@ final class SimulatedCluster {
 
     /** Whether a leader whose list covers this member's has been able to reach it for long enough. */
     private boolean couldAnnounce(SimulatedMember to) {
-        long since = network.now - MemberPolicy.ANNOUNCEMENT_TIMEOUT.toNanos();
+        long since = network.now - Introductions.ANNOUNCEMENT_TIMEOUT.toNanos();
         return network.cutAt < since
                 && network.members.stream()
                         .anyMatch(member -> member.leads

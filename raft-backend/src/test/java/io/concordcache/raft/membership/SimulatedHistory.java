@@ -1,6 +1,7 @@
 package io.concordcache.raft.membership;
 
 import io.concordcache.raft.membership.Violation.Kind;
+import io.concordcache.raft.wire.ClusterId;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -15,6 +16,9 @@ final class SimulatedHistory {
     SimulatedEntry last;
 
     int clusters;
+
+    /** Of the cluster that was recovered last. */
+    ClusterId recoveredId = ClusterId.NONE;
 
     SimulatedHistory(List<SimulatedHost> hosts) {
         this.hosts = hosts;
@@ -63,6 +67,7 @@ final class SimulatedHistory {
                 throw new Violation(Kind.LOST_WRITE, "the recovery by " + by + " drops " + kept + " of " + survivor);
             }
         }
+        recoveredId = by.directory.clusterId;
         Object lineage = new Object();
         recoveries.add(lineage);
         return lineage;

@@ -213,6 +213,10 @@ public final class Channels implements AutoCloseable {
 
     private Metadata headers() {
         Metadata headers = new Metadata();
+        String id = clusterId.get().text();
+        if (id != null) {
+            headers.put(RpcService.CLUSTER_ID, id);
+        }
         if (token != null) {
             headers.put(RpcService.TOKEN, token.value());
         }

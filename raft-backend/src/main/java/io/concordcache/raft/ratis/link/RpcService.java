@@ -8,12 +8,14 @@ import io.concordcache.raft.store.Traces;
 import io.concordcache.raft.store.Tracing;
 import io.concordcache.raft.tls.Peer;
 import io.concordcache.raft.tls.Tls;
+import io.concordcache.raft.wire.ClusterId;
 import io.concordcache.raft.wire.CorruptDataException;
 import io.concordcache.raft.wire.Envelope;
 import io.concordcache.raft.wire.Request;
 import io.concordcache.raft.wire.Response;
 import io.concordcache.raft.wire.RpcCodec;
 import java.nio.ByteBuffer;
+import java.util.HexFormat;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -115,6 +117,11 @@ public final class RpcService {
     /** The token of the caller, as text. */
     static final Metadata.Key<String> TOKEN = Metadata.Key.of("concord-token", Metadata.ASCII_STRING_MARSHALLER);
 
+    /** The caller's cluster id, in place of an {@link Envelope}: older releases ignore a header. */
+    static final Metadata.Key<String> CLUSTER_ID = Metadata.Key.of("concord-cluster", Metadata.ASCII_STRING_MARSHALLER);
+
+    private static final Context.Key<Envelope> ENVELOPE = Context.key("concord-envelope");
+
     private static final SeldomLog FAILED = new SeldomLog(LOG);
     /** Where gRPC tells, with a stack, of each connection that ends badly; whoever connects can cause that. */
     private static final java.util.logging.Logger ENDED = java.util.logging.Logger.getLogger(
@@ -177,7 +184,13 @@ public final class RpcService {
                     call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR),
                     peer,
                     token == null ? null : Token.of(token));
-            return Contexts.interceptCall(Context.current().withValue(CALLER, caller), call, headers, next);
+            Context context = Context.current().withValue(CALLER, caller);
+            String id = headers.get(CLUSTER_ID);
+            if (id != null && id.matches("\\p{XDigit}{16}")) {
+                context = context.withValue(
+                        ENVELOPE, new Envelope(new ClusterId(HexFormat.fromHexDigitsToLong(id), 0), ""));
+            }
+            return Contexts.interceptCall(context, call, headers, next);
         }
     }
 
@@ -288,7 +301,14 @@ public final class RpcService {
     private static void stream(String cluster, Handler handler, ByteBuffer request, StreamObserver<ByteBuffer> answer) {
         Sink sink = new Sink((ServerCallStreamObserver<ByteBuffer>) answer);
         try {
-            handler.stream(read(cluster, request).request(), CALLER.get(), sink);
+            Request asked = read(cluster, request).request();
+            String why = handler.refusal(asked, ENVELOPE.get());
+            if (why == null) {
+                handler.stream(asked, CALLER.get(), sink);
+            } else {
+                sink.send(new Response.Failed(Response.Failed.Kind.UNAVAILABLE, "", why));
+                sink.complete();
+            }
         } catch (RefusedException e) {
             sink.send(e.response());
             sink.complete();

@@ -61,11 +61,14 @@ class OlderMemberTest {
                 if (kind >= KINDS) {
                     return;
                 }
-                Request request = RpcCodec.decodeRequest(ByteBuffer.wrap(body)).request();
-                byte[] answer = RawPeer.bytes(RpcCodec.encode(KNOWN.getOrDefault(
-                        request,
-                        new Response.Failed(
-                                Response.Failed.Kind.REJECTED, "NO_CLUSTER", "not understood: unknown request tag"))));
+                RpcCodec.Addressed call = RpcCodec.decodeRequest(ByteBuffer.wrap(body));
+                Response known = call.envelope() == null ? KNOWN.get(call.request()) : null;
+                String why = call.envelope() == null ? "unknown request tag" : "a request of protocol version 129";
+                byte[] answer = RawPeer.bytes(RpcCodec.encode(
+                        known != null
+                                ? known
+                                : new Response.Failed(
+                                        Response.Failed.Kind.REJECTED, "NO_CLUSTER", "not understood: " + why)));
                 out.writeInt(HEAD_BYTES + answer.length);
                 out.writeByte(Link.Kind.ANSWER.ordinal());
                 out.writeLong(id);

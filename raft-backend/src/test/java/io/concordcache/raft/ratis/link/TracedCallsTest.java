@@ -196,7 +196,7 @@ class TracedCallsTest {
         assertThat(told.ends).containsExactly("done");
     }
 
-    /** Members of 0.1.0 give the second reason. */
+    /** The envelope is dropped first, then the trace. Members of 0.1.0 give the second reason. */
     @ParameterizedTest
     @EnumSource(names = {"NOT_UNDERSTOOD", "NO_CLUSTER"})
     void aMemberThatDoesNotIsAskedAgainWithoutAndNotToldAnyMore(Reason reason) throws Exception {
@@ -204,7 +204,7 @@ class TracedCallsTest {
         peer = new Peer(false);
         assertThat(ask(new Request.Caches())).isInstanceOf(Response.Done.class);
         assertThat(ask(new Request.Status())).isInstanceOf(Response.Done.class);
-        assertThat(peer.came).containsExactly("not understood", "null", "null");
+        assertThat(peer.came).containsExactly("not understood", "not understood", "null", "null");
         assertThat(told.ends).containsExactly("done", "done");
     }
 
@@ -224,7 +224,7 @@ class TracedCallsTest {
         Request append = new Request.Append(LogEntry.registration(0), "a", true);
         assertThat(ask(append)).isInstanceOf(Response.Done.class);
         assertThat(ask(append)).isInstanceOf(Response.Done.class);
-        assertThat(peer.came).containsExactly("not understood", "null", "null");
+        assertThat(peer.came).containsExactly("not understood", "not understood", "null", "null");
     }
 
     @Test
