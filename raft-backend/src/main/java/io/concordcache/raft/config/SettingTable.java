@@ -236,7 +236,7 @@ final class SettingTable {
                     ValueType.duration(Duration.ofSeconds(1), Duration.ofDays(7)),
                     ClusterSettings.DEFAULT_AWAY,
                     "After so long without an answer a member is replaced by another, where `members.voters` is a number. If"
-                            + " it comes back later, it begins anew with what the others have. With `lost-majority` `start-empty`"
+                            + " it comes back later, it rejoins and gets the data from the others. With `lost-majority` `start-empty`"
                             + " members that have lost their data wait so long for the others.")
             .harm(
                     "A restart or a pause is enough to lose the place, and everything is sent again.",

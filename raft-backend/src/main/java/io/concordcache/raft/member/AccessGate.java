@@ -8,6 +8,7 @@ import io.concordcache.raft.core.Command;
 import io.concordcache.raft.ratis.RatisStateMachine;
 import io.concordcache.raft.ratis.link.Caller;
 import io.concordcache.raft.ratis.link.MemberCheck;
+import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.RequestRejectedException;
 import io.concordcache.raft.store.RequestRejectedException.Reason;
 import io.concordcache.raft.store.StoreException;
@@ -77,6 +78,16 @@ final class AccessGate {
         } catch (RequestRejectedException e) {
             members.refused();
             throw e;
+        }
+    }
+
+    /** Whether the caller is a member, or has the role to become one. */
+    boolean mayJoin(Caller caller, Member as) {
+        try {
+            require(caller, new Request.AddMember(as));
+            return true;
+        } catch (StoreException e) {
+            return false;
         }
     }
 

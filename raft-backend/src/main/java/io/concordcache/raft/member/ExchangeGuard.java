@@ -59,6 +59,12 @@ final class ExchangeGuard implements ClusterGuard {
         }
     }
 
+    /** Notes a probe from a caller that may be a member. */
+    void introduced(Request.Starting caller, @Nullable Envelope envelope) {
+        introductions.heard(
+                caller, envelope == null ? ClusterId.NONE : envelope.clusterId(), clusterId(), System.nanoTime());
+    }
+
     /**
      * Why a request is not for this member; null if it is. Anybody may ask for its state.
      *
@@ -66,18 +72,7 @@ final class ExchangeGuard implements ClusterGuard {
      */
     @Nullable
     String refusal(Request request, @Nullable Envelope envelope) {
-        if (request instanceof Request.Probe probe) {
-            Request.Starting caller = probe.from();
-            if (caller != null) {
-                introductions.heard(
-                        caller,
-                        envelope == null ? ClusterId.NONE : envelope.clusterId(),
-                        clusterId(),
-                        System.nanoTime());
-            }
-            return null;
-        }
-        return envelope == null || request instanceof Request.Status
+        return envelope == null || request instanceof Request.Probe || request instanceof Request.Status
                 ? null
                 : ExchangePolicy.refusal(self.id(), clusterId(), envelope);
     }

@@ -48,11 +48,13 @@ final class IncarnationFiles {
         String id = stored == null ? null : stored.memberId();
         if (stored != null && id != null && Member.nameOf(id).equals(self.name())) {
             Member member = new Member(id, self.host(), self.port());
+            boolean isInitialMember = !stored.initialMembership().voters().isEmpty();
             Incarnations.Stored facts = new Incarnations.Stored(
                     member,
-                    Files.exists(group),
+                    Files.exists(group)
+                            || (stored.clusterId().isKnown() && !isInitialMember), // or was about to open one
                     StartChecks.hasEntries(group) || (!member.isLaterLife() && StartChecks.hasConfiguration(group)),
-                    !stored.initialMembership().voters().isEmpty());
+                    isInitialMember);
             if (Incarnations.resumes(cluster, facts)) {
                 return member;
             }
@@ -82,18 +84,22 @@ final class IncarnationFiles {
         }
     }
 
-    /** Sets the data aside, in place of older retired data. */
+    /** Sets the data aside. If there is retired data already, that stays the copy to restore: this one never caught up. */
     void retire() throws IOException {
         if (!StartChecks.hasEntries(group)) {
             discard();
-            return;
+        } else if (Files.exists(retiredIdentity)) {
+            Path partial = retired.resolve("partial");
+            delete(partial);
+            DurableFiles.move(group, partial);
+            discard();
+        } else {
+            Files.createDirectories(retired);
+            DurableFiles.syncDirectory(directory);
+            DurableFiles.move(group, retiredGroup);
+            DurableFiles.move(identity, retiredIdentity);
+            DurableFiles.syncDirectory(directory);
         }
-        deleteRetired();
-        Files.createDirectories(retired);
-        DurableFiles.syncDirectory(directory);
-        DurableFiles.move(group, retiredGroup);
-        DurableFiles.move(identity, retiredIdentity);
-        DurableFiles.syncDirectory(directory);
     }
 
     /** Called once the member holds the current state of its cluster. */

@@ -111,7 +111,7 @@ final class MemberAdmin implements ClusterAdmin {
                         : MemberStatus.unreachable(
                                 member,
                                 failure instanceof NotSentException
-                                        ? "cannot be reached: " + failure.getMessage()
+                                        ? String.valueOf(failure.getMessage())
                                         : "no answer within " + STATUS_TIMEOUT.toMillis() + " ms"));
     }
 
@@ -389,7 +389,10 @@ final class MemberAdmin implements ClusterAdmin {
                                 + ", for this member lost the lead meanwhile; look at the status",
                         e);
             }
-            throw new StoreUnavailableException("not " + what + ": " + cause.getMessage(), e);
+            String why = RatisMember.isChangeInProgress(cause)
+                    ? "another membership change is in progress; try again"
+                    : cause.getMessage();
+            throw new StoreUnavailableException("not " + what + ": " + why, e);
         } catch (TimeoutException e) {
             throw new OutcomeUnknownException(
                     "no answer within " + CHANGE_TIMEOUT.toSeconds() + " s; look at the status", e);

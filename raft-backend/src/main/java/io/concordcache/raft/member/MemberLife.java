@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -33,6 +34,7 @@ final class MemberLife {
 
     private static final long INTERRUPTED_MILLIS = 3_000;
     private static final long START_PAUSE_MILLIS = 5;
+    private static final long CATCH_UP_POLL_MILLIS = 200;
     private static final long CONNECT_NANOS = TimeUnit.SECONDS.toNanos(2);
     private static final long CONNECT_PAUSE_MILLIS = 20;
     /** How often we look whether Ratis gave the member up, and whether it can be started again. */
@@ -42,6 +44,9 @@ final class MemberLife {
     private static final Duration LEAVE_PATIENCE = Duration.ofSeconds(10);
 
     private final MemberParts parts;
+
+    /** The read barrier that the start waits for; null for none. Used by the thread that waits. */
+    private @Nullable CompletableFuture<Void> catchUp;
 
     /** Whether this member was part of its cluster, and so has something to leave. */
     private volatile boolean served;
@@ -154,7 +159,7 @@ final class MemberLife {
     /** Waits until there is a leader and this replica is up to date; false if the incarnation ends first. */
     private boolean awaitCluster(ClusterSettings cluster) {
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(Replica.START_TIMEOUT_SECONDS);
-        while (parts.standing.leader() == null || !passes(Duration.ofMillis(200))) {
+        while (parts.standing.leader() == null || !isUpToDate()) {
             RatisMember member = parts.replica.memberOrNull();
             if (ended().isDone()) {
                 return false;
@@ -206,13 +211,15 @@ final class MemberLife {
         }
     }
 
-    private boolean passes(Duration patience) {
-        CompletableFuture<Void> pass = parts.barrier.await();
+    /** Waits a moment for the read barrier. One that takes longer stays pending for the next call. */
+    private boolean isUpToDate() {
+        CompletableFuture<Void> pass =
+                catchUp == null || catchUp.isCompletedExceptionally() ? parts.barrier.await() : catchUp;
+        catchUp = pass;
         try {
-            pass.get(patience.toMillis(), TimeUnit.MILLISECONDS);
+            pass.get(CATCH_UP_POLL_MILLIS, TimeUnit.MILLISECONDS);
             return true;
-        } catch (ExecutionException | TimeoutException e) {
-            pass.cancel(false);
+        } catch (ExecutionException | TimeoutException | CancellationException e) {
             return false;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

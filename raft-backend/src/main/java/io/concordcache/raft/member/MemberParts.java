@@ -43,6 +43,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -171,7 +172,7 @@ final class MemberParts {
         }
         memberCheck = tls == null
                 ? MemberCheck.none()
-                : MemberCheck.of(new KnownMembers(cluster, replica::members, forwarding.channels()));
+                : MemberCheck.of(new KnownMembers(cluster, this::currentMembers, forwarding.channels()));
         identity = Identity.of(directory.path(), cluster.self());
         seats = new VoterReconciler(cluster, replica);
         boolean hasDisk = settings.durability() != Durability.MEMORY;
@@ -209,6 +210,14 @@ final class MemberParts {
             leases.wanted();
         }
         return left;
+    }
+
+    /** Those of the log; without a leader also those that the probes have found, one of whom may lead. */
+    private List<Member> currentMembers() {
+        return standing.leader() != null || monitor == null
+                ? replica.members()
+                : Stream.concat(replica.members().stream(), monitor.discovered().stream())
+                        .toList();
     }
 
     private void confirmed() {

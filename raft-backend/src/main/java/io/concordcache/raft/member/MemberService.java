@@ -62,7 +62,11 @@ final class MemberService implements RpcService.Handler {
     }
 
     @Override
-    public @Nullable String refusal(Request request, @Nullable Envelope envelope) {
+    public @Nullable String refusal(Request request, @Nullable Envelope envelope, Caller caller) {
+        Request.Starting from = request instanceof Request.Probe probe ? probe.from() : null;
+        if (from != null && gate.mayJoin(caller, from.self())) { // its answers will be believed
+            guard.introduced(from, envelope);
+        }
         return guard.refusal(request, envelope);
     }
 

@@ -3,6 +3,7 @@ package io.concordcache.raft.member;
 import io.concordcache.raft.commit.Threads;
 import io.concordcache.raft.log.Log;
 import io.concordcache.raft.membership.Decision;
+import io.concordcache.raft.membership.ExchangePolicy;
 import io.concordcache.raft.membership.Introductions;
 import io.concordcache.raft.membership.MemberContext;
 import io.concordcache.raft.membership.MemberPolicy;
@@ -44,6 +45,8 @@ final class MembershipMonitor implements AutoCloseable {
     /** The leader continues with the admission after that, and the log tells when it is done. */
     private static final Duration ADMISSION_TIMEOUT = Duration.ofSeconds(10);
 
+    private static final long ADMISSION_RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+
     private final MemberContext context;
     private final Identity identity;
     private final ExchangeGuard guard;
@@ -57,6 +60,7 @@ final class MembershipMonitor implements AutoCloseable {
 
     private final CompletableFuture<Decision> ended = new CompletableFuture<>();
     private final Thread thread = Threads.daemon("concord-membership").newThread(this::run);
+    private volatile List<Member> discovered = List.of();
     private volatile boolean closed;
 
     private @Nullable String logged;
@@ -129,7 +133,8 @@ final class MembershipMonitor implements AutoCloseable {
                 status,
                 identity.incarnation(),
                 caller == null ? 0 : identity.known(caller.id()),
-                predecessor != null || (member != null && member.hasGroup()),
+                // Also while the group is being opened, which takes a cold JVM a while.
+                predecessor != null || clusterId.isKnown() || (member != null && member.hasGroup()),
                 member == null ? -1 : member.position().configurationIndex(),
                 membership.voters(),
                 leader == null ? null : leader.id(),
@@ -145,7 +150,24 @@ final class MembershipMonitor implements AutoCloseable {
         synchronized (policy) {
             contacts = policy.contacts(own, System.nanoTime());
         }
-        return prober.discover(contacts);
+        PeerProber.Result result = prober.discover(contacts);
+        discovered = result.peers().others().stream()
+                .filter(here -> here.clusterId().matches(own.clusterId()))
+                .flatMap(here -> here.all().stream())
+                .distinct()
+                .toList();
+        return result;
+    }
+
+    /** The members that the answers to the latest probes named. */
+    List<Member> discovered() {
+        return discovered;
+    }
+
+    boolean awaitsSurvivor(Peers peers) {
+        synchronized (policy) {
+            return policy.awaitsSurvivor(peers, System.nanoTime());
+        }
     }
 
     boolean isElectionStalled() {
@@ -226,7 +248,7 @@ final class MembershipMonitor implements AutoCloseable {
                 member.awaitJoin();
             }
         } else if (decision instanceof Decision.RequestAdmission request) {
-            requestAdmission(request.via());
+            requestAdmission(request.leader());
         } else if (decision instanceof Decision.AssignId assign) {
             assignId(member, assign);
         } else if (decision instanceof Decision.Recover recover) {
@@ -246,20 +268,19 @@ final class MembershipMonitor implements AutoCloseable {
 
     private void assignId(RatisMember member, Decision.AssignId assign) {
         try {
-            identity.update(own -> !own.isKnown() && member.term() == assign.term() ? assign.clusterId() : own);
-            LOG.info(
-                    "All members are upgraded; the cluster id is {}",
-                    identity.clusterId().text());
+            identity.update(
+                    own -> member.term() == assign.term() ? ExchangePolicy.following(own, assign.clusterId()) : own);
+            LOG.info("The cluster id is {}", identity.clusterId().text());
         } catch (IOException e) {
             report("the cluster id cannot be stored: " + e);
         }
     }
 
-    private void requestAdmission(Member via) {
+    private void requestAdmission(Member leader) {
         String refusal = null;
         try {
             Response answer = channels.call(
-                            via, new Request.AddMember(context.cluster().self()), ADMISSION_TIMEOUT)
+                            leader, new Request.AddMember(context.cluster().self()), ADMISSION_TIMEOUT)
                     .get(2 * ADMISSION_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
             StoreException failure = Replies.failure(answer);
             if (failure instanceof RequestRejectedException) {
@@ -267,9 +288,10 @@ final class MembershipMonitor implements AutoCloseable {
             }
             if (failure != null) {
                 report("not admitted yet: " + failure.getMessage());
+                LockSupport.parkNanos(ADMISSION_RETRY_NANOS);
             }
         } catch (ExecutionException | TimeoutException e) {
-            report("waiting for " + via + " to admit this member and send it the data");
+            report("waiting for " + leader + " to admit this member and send it the data");
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

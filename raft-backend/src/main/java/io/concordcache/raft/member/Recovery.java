@@ -1,6 +1,7 @@
 package io.concordcache.raft.member;
 
 import io.concordcache.raft.log.Log;
+import io.concordcache.raft.membership.MemberPolicy;
 import io.concordcache.raft.membership.Peers;
 import io.concordcache.raft.membership.RecoveryPolicy;
 import io.concordcache.raft.ratis.RatisMember;
@@ -11,6 +12,7 @@ import io.concordcache.raft.store.OutcomeUnknownException;
 import io.concordcache.raft.store.RequestRejectedException;
 import io.concordcache.raft.store.RequestRejectedException.Reason;
 import io.concordcache.raft.store.StoreException;
+import io.concordcache.raft.store.StoreUnavailableException;
 import io.concordcache.raft.wire.Request;
 import io.concordcache.raft.wire.Response;
 import java.time.Duration;
@@ -42,7 +44,7 @@ final class Recovery {
 
     /** Blocks until the survivors have a leader. */
     void recover() {
-        Peers peers = monitor.discover().peers();
+        Peers peers = settledPeers();
         RecoveryPolicy.Outcome outcome = RecoveryPolicy.decide(peers, monitor.isElectionStalled());
         if (outcome instanceof RecoveryPolicy.Refused refused) {
             throw new RequestRejectedException(Reason.NO_CLUSTER, refused.why());
@@ -63,6 +65,22 @@ final class Recovery {
                 return replica.problem() == null && member != null && member.leader() != null;
             });
         }
+    }
+
+    /** Waits for survivors that have only just stopped answering; ten seconds at most for each. */
+    private Peers settledPeers() {
+        long began = System.nanoTime();
+        Peers peers = monitor.discover().peers();
+        while (monitor.awaitsSurvivor(peers)) {
+            if (System.nanoTime() - began > TIMEOUT.toNanos()
+                    || Thread.currentThread().isInterrupted()) {
+                throw new StoreUnavailableException(
+                        "not recovered: other members keep starting and stopping; try again");
+            }
+            LockSupport.parkNanos(MemberPolicy.INTERVAL.toNanos());
+            peers = monitor.discover().peers();
+        }
+        return peers;
     }
 
     /** That member restarts its Raft server, which ends the connection; so its answer is a refusal or none. */

@@ -109,6 +109,9 @@ final class Replica {
     private volatile boolean closed;
     /** The configuration that the next start writes; null unless a recovery is pending. */
     private volatile @Nullable Membership recovery;
+
+    /** A recovery that cannot start must not happen much later, when the lost members may be back. */
+    private volatile long recoveryDeadline;
     /** Whether this member is none any more. */
     private volatile boolean retired;
     /** Why nothing can be read now, null while all is well. */
@@ -352,6 +355,7 @@ final class Replica {
 
     /** Has the supervisor restart the server with this configuration. Does not wait. */
     void recover(Membership membership) {
+        recoveryDeadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(END_TIMEOUT_SECONDS);
         recovery = membership;
         problem = "a recovery is in progress";
     }
@@ -395,6 +399,10 @@ final class Replica {
                 LOG.warn("starting the member in {} again: {}", directory, why);
             }
             stateMachine = newStateMachine();
+            if (recovery != null && System.nanoTime() - recoveryDeadline > 0) {
+                LOG.warn("The recovery of the member in {} could not start in time and was abandoned", directory);
+                recovery = null;
+            }
             Membership recovered = recovery;
             stateMachine.recover(recovered);
             startServer();

@@ -19,9 +19,10 @@ final class Advice {
 
     /** @param view a member that has data of the cluster */
     static String noQuorum(MemberContext context, Peers peers, Here view) {
-        String missing = "no quorum: the voters " + peers.missingVoters(view) + " of "
-                + view.members().size()
-                + " do not answer or have lost their data. Start them; if they have moved, correct the list of members and restart this member";
+        boolean losesData = !context.hasDisk() && !peers.own().members().isEmpty();
+        String missing = "no quorum: of " + view.members().size() + " voters, " + peers.missingVoters(view)
+                + " do not answer or have lost their data. Start them; only if they run at other addresses, correct the"
+                + " list of members and restart this member" + (losesData ? ", which drops its copy of the data" : "");
         return context.cluster().startsEmpty()
                 ? missing
                 : missing + "; if they are gone for good, run: " + recover(view);
@@ -30,6 +31,8 @@ final class Advice {
     static String otherCluster(MemberContext context, Here other) {
         String id = other.clusterId().text();
         return "this member's cluster has no quorum, and " + other.member() + " serves another cluster of the same name"
-                + (id == null ? "" : " (id " + id + ")") + ". To join that one, " + reset(context);
+                + (id == null ? "" : " (id " + id + ")") + ". To join that one and give up this member's data, "
+                + reset(context)
+                + ". To keep the data instead, stop the members of that cluster; the status then says how to continue";
     }
 }

@@ -72,7 +72,7 @@ final class BootstrapPolicy {
         }
         boolean isLed = peers.others().stream().anyMatch(here -> here.leader() != null);
         boolean isMajority = context.cluster().startsEmpty() && without.size() > list.size() / 2;
-        if (all ? !peers.surviving(ClusterId.NONE).isEmpty() : isLed || !isMajority) {
+        if (all ? mayContinue(peers) : isLed || !isMajority) {
             empty = Set.of();
             return null;
         }
@@ -85,6 +85,17 @@ final class BootstrapPolicy {
             return null;
         }
         return bootstrap(list, without, all);
+    }
+
+    /**
+     * Whether members outside the list have a cluster that takes precedence. With disks any data does, since a recovery can use it.
+     * Without, a cluster whose voters have all restarted is over.
+     */
+    private boolean mayContinue(Peers peers) {
+        return !peers.surviving(ClusterId.NONE).isEmpty()
+                || (context.hasDisk()
+                        && peers.others().stream()
+                                .anyMatch(here -> here.status().lastIndex() >= 0));
     }
 
     /**

@@ -29,10 +29,10 @@ public sealed interface Decision {
     /** Open an empty Raft group and wait to be added to this cluster. */
     record Join(ClusterId clusterId) implements Decision {}
 
-    /** Ask this member to have the leader add us. */
-    record RequestAdmission(Member via) implements Decision {}
+    /** Ask the leader to add this member. */
+    record RequestAdmission(Member leader) implements Decision {}
 
-    /** Store this cluster id, if the member still leads in this term. */
+    /** Store this cluster id, if the member is still in this term. */
     record AssignId(ClusterId clusterId, long term) implements Decision {}
 
     /** Write this configuration into the log without a quorum, and restart the Raft server. */

@@ -6,7 +6,9 @@ import io.concordcache.raft.wire.ClusterId;
 import io.concordcache.raft.wire.Response.Here;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,6 +32,12 @@ public final class MemberPolicy {
 
     /** Whether this incarnation's configuration has named it since the start. */
     private boolean wasMember;
+
+    /** Configurations up to this index may name an earlier member that had the same id. */
+    private long joinedAfter = Long.MIN_VALUE;
+
+    /** When each other member with data last answered, since this one has had no leader. */
+    private final Map<String, Long> survivorsSeenAt = new HashMap<>();
 
     private boolean hasProbed;
     private boolean mayVote;
@@ -88,6 +96,17 @@ public final class MemberPolicy {
     }
 
     /**
+     * Whether a recovery has to wait for a member that survived the loss of the leader and has only just stopped answering. It may
+     * be restarting for a recovery of its own, and two would make two clusters.
+     */
+    public boolean awaitsSurvivor(Peers peers, long nowNanos) {
+        return survivorsSeenAt.entrySet().stream()
+                .anyMatch(seen -> !hasPassed(SETTLE_TIMEOUT, seen.getValue(), nowNanos)
+                        && peers.others().stream()
+                                .noneMatch(here -> here.member().name().equals(seen.getKey())));
+    }
+
+    /**
      * The next step.
      *
      * @param peers without answers if no probes were needed
@@ -104,6 +123,11 @@ public final class MemberPolicy {
                 notRefusedAt = nowNanos;
                 electionPossibleSince = nowNanos;
             }
+            Here running =
+                    decision instanceof Decision.Join && waitsForOperator() ? peers.running(ClusterId.NONE) : null;
+            if (running != null) {
+                joinedAfter = running.configurationIndex();
+            }
             boolean hasRetiredData = context.predecessor() != null && context.hasDisk();
             return decision instanceof Decision.Wait
                             && hasRetiredData
@@ -111,9 +135,15 @@ public final class MemberPolicy {
                     ? discard("the cluster that " + context.self().name() + " was to rejoin has no quorum")
                     : decision;
         }
-        wasMember |= Membership.of(own).find(own.member().id()) != null;
+        wasMember |= Membership.of(own).find(own.member().id()) != null && own.configurationIndex() > joinedAfter;
         if (own.leader() != null) {
             leaderSeenAt = nowNanos;
+            survivorsSeenAt.clear();
+        } else {
+            peers.others().stream()
+                    .filter(here ->
+                            !here.members().isEmpty() && here.clusterId().matches(own.clusterId()))
+                    .forEach(here -> survivorsSeenAt.put(here.member().name(), nowNanos));
         }
         if (own.leader() != null || !peers.hasQuorum(own)) {
             electionPossibleSince = nowNanos;
@@ -146,9 +176,16 @@ public final class MemberPolicy {
             return new Decision.Stop(
                     "the cluster does not admit " + context.self().name() + ": " + admissionFailure);
         }
-        String leader = running.leader();
-        Member via = leader == null ? null : Membership.of(running).find(leader);
-        return new Decision.RequestAdmission(via == null ? running.member() : via);
+        Member leader = peers.surviving(own.clusterId()).stream()
+                .filter(here -> here.status().role() == Role.LEADER)
+                .map(Here::member)
+                .findFirst()
+                .orElse(null);
+        return leader == null
+                ? new Decision.Wait(
+                        "the cluster has no leader that could admit this member; see: concord status --servers "
+                                + running.member().address())
+                : new Decision.RequestAdmission(leader);
     }
 
     /**
@@ -166,6 +203,10 @@ public final class MemberPolicy {
 
     private Decision asMember(Peers peers, long nowNanos) {
         Here own = peers.own();
+        ClusterId missed = missedEpoch(peers);
+        if (missed != null) {
+            return new Decision.AssignId(missed, own.status().term());
+        }
         Decision removed = RemovalPolicy.decide(context, peers);
         if (removed != null) {
             mayVote = false;
@@ -185,6 +226,20 @@ public final class MemberPolicy {
         return hasPassed(LEADER_TIMEOUT, leaderSeenAt, nowNanos)
                 ? withoutLeader(peers, hasMoved, nowNanos)
                 : Decision.NONE;
+    }
+
+    /** The id after a recovery that this member's log includes, but that it did not count because it ran release 0.2.0. */
+    private static @Nullable ClusterId missedEpoch(Peers peers) {
+        Here own = peers.own();
+        return peers.others().stream()
+                .filter(here -> here.clusterId().matches(own.clusterId())
+                        && here.clusterId().epoch() > own.clusterId().epoch()
+                        && own.all().contains(here.member())
+                        && here.configurationIndex() <= own.configurationIndex()
+                        && here.lastTerm() <= own.lastTerm())
+                .map(Here::clusterId)
+                .findFirst()
+                .orElse(null);
     }
 
     /** A cluster of release 0.2.0 gets its id when all members report, in this term, that they are upgraded and have none. */
@@ -218,11 +273,11 @@ public final class MemberPolicy {
         Here other = peers.otherCluster();
         if (peers.isLost(own)) {
             if (own.status().lastIndex() < 0) {
-                return discard("the other initial members lost their directories before the first log entry");
+                return hasPassed(SETTLE_TIMEOUT, leaderSeenAt, nowNanos) // they may be slow to follow the bootstrap
+                        ? discard("the other initial members did not complete the bootstrap; starting over")
+                        : Decision.NONE;
             }
-            boolean isKnown =
-                    peers.others().stream().anyMatch(here -> here.all().contains(own.member()));
-            if (context.cluster().startsEmpty() && (other != null || !isKnown)) {
+            if (context.cluster().startsEmpty()) {
                 return RemovalPolicy.retire(
                         context, "more than half of " + own.members() + " have lost their data", own, List.of());
             }

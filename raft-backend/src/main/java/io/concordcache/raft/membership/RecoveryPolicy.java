@@ -2,11 +2,11 @@ package io.concordcache.raft.membership;
 
 import io.concordcache.raft.store.ClusterStatus.Role;
 import io.concordcache.raft.store.Member;
-import io.concordcache.raft.wire.Response;
 import io.concordcache.raft.wire.Response.Here;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Decides how the surviving members continue after the quorum is lost for good. Raft has no safe way to do that: the operator
@@ -41,10 +41,11 @@ public final class RecoveryPolicy {
                         + here.status().problem() + "); repair or stop it first");
             }
         }
-        Here other = peers.otherCluster();
+        Here other = otherCluster(peers);
         if (other != null) {
-            return new Refused(other.member() + " serves another cluster of the same name, and a recovery would make"
-                    + " two; stop the members of that cluster first");
+            return new Refused(
+                    other.member() + " belongs to another cluster of the same name, and a recovery would"
+                            + " make two. Stop the members of the cluster that you give up; concord status shows their cluster ids");
         }
         Here best = survivors.stream()
                 .filter(here -> !here.members().isEmpty())
@@ -65,14 +66,22 @@ public final class RecoveryPolicy {
         return new Proceed(remaining(peers));
     }
 
+    /** A member with data of another cluster than this member's, or than that of the others; null if there is none. */
+    private static @Nullable Here otherCluster(Peers peers) {
+        List<Here> withData =
+                peers.all().filter(here -> !here.members().isEmpty()).toList();
+        return withData.stream()
+                .filter(here -> !here.clusterId().matches(peers.own().clusterId())
+                        || !here.clusterId().matches(withData.get(0).clusterId()))
+                .findFirst()
+                .orElseGet(peers::otherCluster);
+    }
+
     /** By term first (Raft, 5.4.1), unless a member of an older release does not tell it. All survivors get the same order. */
     private static Comparator<Here> byLog(List<Here> survivors) {
         boolean knowsTerms = survivors.stream().allMatch(here -> here.details() != null);
         return Comparator.<Here>comparingLong(here -> here.clusterId().epoch())
-                .thenComparingLong(here -> {
-                    Response.Details details = here.details();
-                    return knowsTerms && details != null ? details.lastTerm() : 0;
-                })
+                .thenComparingLong(here -> knowsTerms ? here.lastTerm() : 0)
                 .thenComparingLong(here -> here.status().lastIndex())
                 .thenComparing(here -> Membership.of(here).isVoter(here.member().id()))
                 .thenComparing(here -> here.member().id(), Comparator.reverseOrder());

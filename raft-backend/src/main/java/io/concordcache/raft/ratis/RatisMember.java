@@ -48,6 +48,7 @@ import org.apache.ratis.protocol.TransferLeadershipRequest;
 import org.apache.ratis.protocol.exceptions.LeaderNotReadyException;
 import org.apache.ratis.protocol.exceptions.LeaderSteppingDownException;
 import org.apache.ratis.protocol.exceptions.NotLeaderException;
+import org.apache.ratis.protocol.exceptions.ReconfigurationInProgressException;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
@@ -507,6 +508,11 @@ public final class RatisMember implements AutoCloseable {
     /** Whether this is why a change of the members failed: the lead was lost meanwhile. */
     public static boolean isLostLead(Throwable failure) {
         return failure instanceof NotLeaderException;
+    }
+
+    /** Whether this is why a change of the members failed: another one is in progress. */
+    public static boolean isChangeInProgress(Throwable failure) {
+        return failure instanceof ReconfigurationInProgressException;
     }
 
     /** Ids of the members that may lead on when this one does not, the best first; none if this one does not lead. */

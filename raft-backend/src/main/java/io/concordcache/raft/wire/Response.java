@@ -113,6 +113,11 @@ public sealed interface Response {
             return status.member();
         }
 
+        /** 0 if it is not known. */
+        public long lastTerm() {
+            return details == null ? 0 : details.lastTerm();
+        }
+
         public ClusterId clusterId() {
             return details == null ? ClusterId.NONE : details.clusterId();
         }

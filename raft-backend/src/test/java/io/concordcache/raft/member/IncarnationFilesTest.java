@@ -69,6 +69,17 @@ class IncarnationFilesTest {
     }
 
     @Test
+    void aPartialCopyDoesNotReplaceTheRetiredOne() throws IOException {
+        Path log = store(SELF, "complete");
+        files.retire();
+        store(NEXT, "partial");
+        files.retire();
+
+        assertThat(files.resume(CLUSTER)).isEqualTo(SELF);
+        assertThat(log).hasContent("complete");
+    }
+
+    @Test
     void aCrashBetweenTheTwoRenamesLosesNothing() throws IOException {
         Path log = store(SELF, "old");
         Files.move(group, Files.createDirectory(directory.resolve("retired")).resolve(group.getFileName()));

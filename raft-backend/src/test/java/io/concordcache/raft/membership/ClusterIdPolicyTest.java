@@ -15,6 +15,7 @@ import io.concordcache.raft.settings.LostMajority;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.wire.ClusterId;
 import io.concordcache.raft.wire.Envelope;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** How a cluster of release 0.2.0 gets its id, and what the id guards. */
@@ -48,6 +49,14 @@ class ClusterIdPolicyTest {
     @Test
     void anIdThatAFollowerHasIsKept() {
         assertThat(leaderDecides(upgraded(B).of(ID))).isEqualTo(new Decision.AssignId(ID, 3));
+    }
+
+    @Test
+    void aRecoveryThatAnOlderReleaseDidNotCountIsAdopted() {
+        assertThat(leaderDecides(answer(B).in(0, THREE).of(ID.recovered())))
+                .isEqualTo(new Decision.AssignId(ID.recovered(), 3));
+        assertThat(leaderDecides(answer(B).in(0, List.of(B)).log(101, 0).of(ID.recovered())))
+                .isInstanceOf(Decision.Stop.class);
     }
 
     @Test

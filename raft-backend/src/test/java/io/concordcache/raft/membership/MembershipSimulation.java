@@ -393,7 +393,13 @@ final class MembershipSimulation {
                 .toList();
         others.stream().filter(host -> host.running != null).forEach(this::kill);
         String refusal = cluster.recover(asked);
-        if (refusal == null) {
+        if (refusal != null && refusal.contains("another cluster")) {
+            hosts.stream()
+                    .filter(host -> host.directory != null
+                            && host.directory.log != null
+                            && !host.directory.clusterId.matches(cluster.history.lastId))
+                    .forEach(this::loseDisk);
+        } else if (refusal == null) {
             for (SimulatedHost host : others) {
                 if (host.directory != null && !host.directory.clusterId.matches(cluster.history.recoveredId)) {
                     cluster.empty(host); // a later bootstrap, which the operator has given up for the recovery

@@ -88,5 +88,10 @@ class RecoveryPolicyTest {
                         answer(A).in(0, THREE).of(other),
                         answer(B).in(0, THREE).of(other))))
                 .contains("another cluster");
+        assertThat(why(decide(
+                        answer(C),
+                        answer(D).in(0, THREE, D),
+                        answer(A).in(0, THREE).of(other))))
+                .contains("another cluster");
     }
 }

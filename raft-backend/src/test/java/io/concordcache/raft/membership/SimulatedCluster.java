@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
 import java.util.function.Function;
@@ -184,9 +185,9 @@ final class SimulatedCluster {
             directory.clusterId = join.clusterId();
             directory.hasGroup = true;
         } else if (decision instanceof Decision.RequestAdmission request) {
-            member.policy.admissionAnswered(admit(member, request.via()), network.now);
+            member.policy.admissionAnswered(admit(member, request.leader()), network.now);
         } else if (decision instanceof Decision.AssignId assign) {
-            directory.clusterId = assign.clusterId();
+            directory.clusterId = ExchangePolicy.following(directory.clusterId, assign.clusterId());
         } else if (decision instanceof Decision.Recover recover) {
             recover(member, recover.membership());
         } else if (decision instanceof Decision.Discard discard) {
@@ -195,10 +196,10 @@ final class SimulatedCluster {
             }
             discard(host, discard.next(), member.context.predecessor());
         } else if (decision instanceof Decision.Retire retire) {
-            directory.retired = null;
+            SimulatedDirectory retired = Objects.requireNonNullElse(directory.retired, directory);
             run(
                     host,
-                    new SimulatedDirectory(retire.next(), random.nextLong(), hasDisks ? directory : null),
+                    new SimulatedDirectory(retire.next(), random.nextLong(), hasDisks ? retired : null),
                     retire.predecessor());
         } else {
             kill(host);
@@ -237,10 +238,8 @@ final class SimulatedCluster {
     }
 
     /** Returns the refusal; null if there is none. */
-    private String admit(SimulatedMember member, Member via) {
-        SimulatedMember asked = network.at(via, member);
-        SimulatedMember leader =
-                asked == null || asked.leads || asked.leader == null ? asked : network.at(asked.leader, asked);
+    private String admit(SimulatedMember member, Member asked) {
+        SimulatedMember leader = network.at(asked, member);
         if (leader == null || !leader.leads || !leader.directory.clusterId.matches(member.directory.clusterId)) {
             return null;
         }

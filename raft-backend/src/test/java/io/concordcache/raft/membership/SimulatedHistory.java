@@ -5,6 +5,7 @@ import io.concordcache.raft.wire.ClusterId;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** Judges what the simulated clusters acknowledge and return. */
 final class SimulatedHistory {
@@ -15,6 +16,9 @@ final class SimulatedHistory {
     /** The newest entry that was acknowledged. */
     SimulatedEntry last;
 
+    /** Of the cluster that acknowledged it. */
+    ClusterId lastId = ClusterId.NONE;
+
     int clusters;
 
     /** Of the cluster that was recovered last. */
@@ -24,7 +28,7 @@ final class SimulatedHistory {
         this.hosts = hosts;
     }
 
-    void committed(SimulatedEntry entry) {
+    void committed(SimulatedEntry entry, ClusterId by) {
         if (superseded.contains(entry.lineage())) {
             throw new Violation(Kind.SECOND_CLUSTER, "a superseded cluster committed " + entry);
         }
@@ -42,6 +46,7 @@ final class SimulatedHistory {
             superseded.add(last.lineage());
         }
         last = entry;
+        lastId = by;
     }
 
     /** Whether the cluster that acknowledged last could do so again. */
@@ -49,7 +54,11 @@ final class SimulatedHistory {
         return last != null
                 && last.membership()
                         .isQuorum(voter -> hosts.stream()
-                                .map(host -> host.directory)
+                                .flatMap(host -> Stream.of(
+                                        host.directory,
+                                        host.directory == null || host.settings.startsEmpty()
+                                                ? null
+                                                : host.directory.retired))
                                 .anyMatch(directory -> directory != null
                                         && directory.member.id().equals(voter.id())
                                         && directory.log != null

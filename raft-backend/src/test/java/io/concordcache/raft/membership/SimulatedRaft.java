@@ -143,7 +143,7 @@ final class SimulatedRaft {
         if (own.membership()
                 .isQuorum(voter ->
                         upToDate.stream().anyMatch(each -> each.self().id().equals(voter.id())))) {
-            history.committed(own.log);
+            history.committed(own.log, own.clusterId);
             upToDate.forEach(each -> each.applied = own.log);
         }
     }

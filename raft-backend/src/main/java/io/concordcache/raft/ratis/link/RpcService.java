@@ -64,7 +64,7 @@ public final class RpcService {
          * @param envelope null from a caller of release 0.2.0 or older
          */
         @Nullable
-        String refusal(Request request, @Nullable Envelope envelope);
+        String refusal(Request request, @Nullable Envelope envelope, Caller caller);
 
         /** How to tell of what is answered. */
         Traces traces();
@@ -226,7 +226,7 @@ public final class RpcService {
                     read = null;
                     refused = new Response.Done();
                 } else {
-                    String why = handler.refusal(read, envelope);
+                    String why = handler.refusal(read, envelope, caller);
                     if (why != null) { // another member may be the right one
                         read = null;
                         refused = new Response.Failed(Response.Failed.Kind.UNAVAILABLE, "", why);
@@ -302,7 +302,7 @@ public final class RpcService {
         Sink sink = new Sink((ServerCallStreamObserver<ByteBuffer>) answer);
         try {
             Request asked = read(cluster, request).request();
-            String why = handler.refusal(asked, ENVELOPE.get());
+            String why = handler.refusal(asked, ENVELOPE.get(), CALLER.get());
             if (why == null) {
                 handler.stream(asked, CALLER.get(), sink);
             } else {

@@ -1,0 +1,71 @@
+package io.concordcache.raft.membership;
+
+import static io.concordcache.raft.membership.Answers.A;
+import static io.concordcache.raft.membership.Answers.B;
+import static io.concordcache.raft.membership.Answers.C;
+import static io.concordcache.raft.membership.Answers.D;
+import static io.concordcache.raft.membership.Answers.THREE;
+import static io.concordcache.raft.membership.Answers.answer;
+import static io.concordcache.raft.membership.Answers.context;
+import static io.concordcache.raft.membership.Answers.peers;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.concordcache.raft.settings.ClusterSettings;
+import io.concordcache.raft.settings.LostMajority;
+import io.concordcache.raft.store.Member;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+
+/** Schedules that need slow steps or a log replay, which the simulation does not have. */
+class MemberPolicyTest {
+    private static final long SECOND = TimeUnit.SECONDS.toNanos(1);
+
+    private static MemberPolicy policy(MemberContext context) {
+        return new MemberPolicy(context, new Introductions(THREE), 0);
+    }
+
+    @Test
+    void aBootstrapWaitsForSlowFollowers() {
+        MemberPolicy policy = policy(context(A, ClusterSettings.ALL, LostMajority.WAIT));
+        Peers slow = peers(answer(A).in(-1, THREE), answer(B), answer(C));
+
+        assertThat(policy.decide(slow, true, 9 * SECOND)).isEqualTo(Decision.NONE);
+        assertThat(policy.decide(slow, true, 10 * SECOND)).isInstanceOf(Decision.Discard.class);
+    }
+
+    @Test
+    void seedsWithEmptyDisksDoNotBootstrapBesideData() {
+        MemberPolicy policy = policy(context(A.nextLife(1), 3, LostMajority.WAIT));
+        Peers peers =
+                peers(answer(A.nextLife(1)), answer(B), answer(C), answer(D).in(5, List.of(A, B, D), C));
+
+        var unused = policy.decide(peers, false, 0);
+        assertThat(((Decision.Wait) policy.decide(peers, false, 60 * SECOND)).problem())
+                .endsWith("concord members recover --servers d:1");
+    }
+
+    @Test
+    void aRecoveryWaitsForASurvivorThatMayBeRecoveringItself() {
+        MemberPolicy policy = policy(context(A, 3, LostMajority.WAIT));
+        var unused = policy.decide(peers(answer(A).in(0, THREE, D), answer(D).in(0, THREE, D)), true, 0);
+        Peers alone = peers(answer(A).in(0, THREE, D));
+
+        assertThat(policy.awaitsSurvivor(alone, 9 * SECOND)).isTrue();
+        assertThat(policy.awaitsSurvivor(alone, 10 * SECOND)).isFalse();
+    }
+
+    @Test
+    void aMemberThatIsAddedAgainIgnoresItsEarlierRemovalInTheLog() {
+        List<Member> two = List.of(A, B);
+        MemberPolicy policy =
+                policy(new MemberContext(new ClusterSettings(C, THREE, true), true, Duration.ZERO, null, () -> 1));
+        Answers a = answer(A).in(9, two).ledBy(A);
+        Answers b = answer(B).in(9, two).ledBy(A);
+
+        assertThat(policy.decide(peers(answer(C), a, b), false, 0)).isInstanceOf(Decision.Join.class);
+        assertThat(policy.decide(peers(answer(C).in(0, THREE).ledBy(A), a, b), true, SECOND))
+                .isInstanceOf(Decision.Wait.class);
+    }
+}
