@@ -103,8 +103,10 @@ final class Recovery {
     private static void await(BooleanSupplier hasLeader) {
         long began = System.nanoTime();
         while (!hasLeader.getAsBoolean()) {
-            if (System.nanoTime() - began > TIMEOUT.toNanos()
-                    || Thread.currentThread().isInterrupted()) {
+            if (Thread.currentThread().isInterrupted()) { // the restart ends all remote requests
+                throw new OutcomeUnknownException("interrupted; the recovery continues, see concord status");
+            }
+            if (System.nanoTime() - began > TIMEOUT.toNanos()) {
                 throw new OutcomeUnknownException("no leader yet after the recovery; see concord status");
             }
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(POLL_MILLIS));

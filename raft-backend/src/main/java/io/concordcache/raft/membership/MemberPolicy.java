@@ -128,9 +128,8 @@ public final class MemberPolicy {
             if (running != null) {
                 joinedAfter = running.configurationIndex();
             }
-            boolean hasRetiredData = context.predecessor() != null && context.hasDisk();
             return decision instanceof Decision.Wait
-                            && hasRetiredData
+                            && mayNeedRetiredData(peers)
                             && hasPassed(SETTLE_TIMEOUT, quorumSeenAt, nowNanos)
                     ? discard("the cluster that " + context.self().name() + " was to rejoin has no quorum")
                     : decision;
@@ -152,6 +151,17 @@ public final class MemberPolicy {
         Decision decision = awaitsAdmission ? awaitAdmission(peers, nowNanos) : asMember(peers, nowNanos);
         hasProbed = true;
         return decision;
+    }
+
+    /** Retired data could serve a recovery, unless an earlier recovery has superseded it. */
+    private boolean mayNeedRetiredData(Peers peers) {
+        Predecessor predecessor = context.predecessor();
+        return predecessor != null
+                && context.hasDisk()
+                && peers.others().stream()
+                        .noneMatch(here -> here.clusterId().matches(predecessor.clusterId())
+                                && here.clusterId().epoch()
+                                        > predecessor.clusterId().epoch());
     }
 
     private Decision awaitAdmission(Peers peers, long nowNanos) {

@@ -495,8 +495,9 @@ final class LinkAppender extends LogAppenderBase {
             case SUCCESS -> {
                 succeeded();
                 getLeaderState().onFollowerCommitIndex(getFollower(), reply.getFollowerCommit());
-                if (getFollower().updateMatchIndex(reply.getMatchIndex())) {
-                    getFollower().updateNextIndex(reply.getMatchIndex() + 1);
+                long matched = sent == null ? reply.getMatchIndex() : matched(reply, sent.firstIndex);
+                if (getFollower().updateMatchIndex(matched)) {
+                    getFollower().updateNextIndex(matched + 1);
                     getLeaderState().onFollowerSuccessAppendEntries(getFollower());
                 }
             }
@@ -512,6 +513,16 @@ final class LinkAppender extends LogAppenderBase {
         if (shouldSendAppendEntries()) {
             notifyLogAppender();
         }
+    }
+
+    /**
+     * Up to where a successful reply proves that the logs match. Ratis reports nothing for a heartbeat, so after a lost reply an
+     * idle leader would never learn that a follower has caught up. Only committed entries count, so this commits nothing.
+     *
+     * @param firstIndex of the request's entries, or the one that follows its previous entry
+     */
+    static long matched(AppendEntriesReplyProto reply, long firstIndex) {
+        return Math.max(reply.getMatchIndex(), Math.min(firstIndex - 1, reply.getFollowerCommit()));
     }
 
     private void succeeded() {

@@ -396,7 +396,7 @@ final class MembershipSimulation {
         if (refusal != null && refusal.contains("another cluster")) {
             hosts.stream()
                     .filter(host -> host.directory != null
-                            && host.directory.log != null
+                            && host.directory.hasGroup
                             && !host.directory.clusterId.matches(cluster.history.lastId))
                     .forEach(this::loseDisk);
         } else if (refusal == null) {
@@ -424,9 +424,12 @@ final class MembershipSimulation {
                 return;
             }
             List<SimulatedHost> failing = new ArrayList<>(wanted());
+            List<SimulatedHost> silent = new ArrayList<>(failing);
             for (int i = 0; i < 6; i++) { // a follower may lag for a moment
                 cluster.tick();
                 failing.removeIf(cluster::isReady);
+                silent.removeIf(
+                        host -> !failing.contains(host) || !host.problem().isEmpty());
             }
             network.note(this::state);
             boolean serves = failing.size() < wanted().size();
@@ -434,7 +437,7 @@ final class MembershipSimulation {
                     .filter(host -> host.problem().contains("members recover"))
                     .findFirst()
                     .orElse(null);
-            if (failing.stream().anyMatch(host -> host.problem().isEmpty())) {
+            if (!silent.isEmpty()) {
                 throw new Violation(hasRecovered ? Kind.RECOVERY_FAILED : Kind.STUCK_IN_SILENCE, state());
             } else if (!serves && advising != null && round % 2 == 1) {
                 hasRecovered = true;

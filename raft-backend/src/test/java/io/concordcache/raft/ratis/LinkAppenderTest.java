@@ -15,6 +15,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.conf.RaftProperties;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.DivisionProperties;
@@ -132,6 +133,19 @@ class LinkAppenderTest {
         assertThatThrownBy(this::sent).isInstanceOf(RaftLogIOException.class);
         next = 8;
         assertThat(sent()).containsExactly(8L, 9L);
+    }
+
+    @Test
+    void aHeartbeatConfirmsTheCommittedEntriesBeforeIt() {
+        AppendEntriesReplyProto.Builder reply =
+                AppendEntriesReplyProto.newBuilder().setMatchIndex(-1);
+        assertThat(LinkAppender.matched(reply.setFollowerCommit(48).build(), 49))
+                .isEqualTo(48);
+        assertThat(LinkAppender.matched(reply.setFollowerCommit(40).build(), 49))
+                .isEqualTo(40);
+        assertThat(LinkAppender.matched(reply.setFollowerCommit(48).build(), 10))
+                .isEqualTo(9);
+        assertThat(LinkAppender.matched(reply.setMatchIndex(60).build(), 49)).isEqualTo(60);
     }
 
     /** Each write would wake each replica otherwise. */
