@@ -135,7 +135,7 @@ final class ClusterRun {
 
     private void awaitJoining(Server server) throws InterruptedException {
         long began = System.nanoTime();
-        while (!Remedy.namedIn(server.output()).contains(Remedy.ADD)) {
+        while (!Remedy.ADD.isNamedIn(server.output())) {
             if (System.nanoTime() - began > Triage.BOUND_NANOS) {
                 throw new Violation.Found(
                         Invariant.PROGRESS, server.name() + " does not ask to be added: " + server.outputTail());
@@ -180,6 +180,7 @@ final class ClusterRun {
         Server server = servers.get(advice.member());
         Member member = server.member();
         Step stop = new Step(Verb.STOP, member);
+        Step wipe = new Step(Verb.WIPE, member);
         Step start = new Step(Verb.START, member, planner.members());
         switch (advice.remedy()) {
             case RECOVER -> {
@@ -187,9 +188,9 @@ final class ClusterRun {
                 inventory.recovered();
                 servers.members(List.of(server), "recover", "--yes");
             }
-            case RESTART -> perform(stop, start);
-            case REMOVE_DIRECTORY -> perform(stop, new Step(Verb.WIPE, member), start);
-            case ADD -> perform(stop, new Step(Verb.JOIN, member, planner.members()), new Step(Verb.ADD, member));
+            case RESTART, CORRECT_SEEDS -> perform(stop, start);
+            case REMOVE_DIRECTORY -> perform(stop, wipe, start);
+            case ADD -> perform(stop, wipe, new Step(Verb.JOIN, member, planner.members()), new Step(Verb.ADD, member));
         }
     }
 

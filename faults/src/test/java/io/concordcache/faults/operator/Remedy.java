@@ -1,15 +1,18 @@
 package io.concordcache.faults.operator;
 
 import java.util.Arrays;
-import java.util.List;
+import java.util.Optional;
 import java.util.regex.Pattern;
 
-/** What a member that cannot serve tells the operator to do. */
+/** What a member that cannot serve tells the operator to do. Of several in one message the first here includes or replaces the rest. */
 enum Remedy {
     RECOVER("concord members recover"),
-    REMOVE_DIRECTORY("(re)?move (the|its) directory"),
-    RESTART("restart this member"),
-    ADD("concord members add");
+    /** Start it empty with {@code --join}, and add it. */
+    ADD("concord members add"),
+    REMOVE_DIRECTORY("(re)?move the directory"),
+    /** Restart it with a complete seed list. */
+    CORRECT_SEEDS("correct the list of members"),
+    RESTART("restart this member");
 
     private final String phrase;
 
@@ -17,11 +20,11 @@ enum Remedy {
         this.phrase = phrase;
     }
 
-    static List<Remedy> namedIn(String text) {
-        return Arrays.stream(values())
-                .filter(remedy -> Pattern.compile(remedy.phrase, Pattern.CASE_INSENSITIVE)
-                        .matcher(text)
-                        .find())
-                .toList();
+    static Optional<Remedy> namedIn(String text) {
+        return Arrays.stream(values()).filter(each -> each.isNamedIn(text)).findFirst();
+    }
+
+    boolean isNamedIn(String text) {
+        return Pattern.compile(phrase, Pattern.CASE_INSENSITIVE).matcher(text).find();
     }
 }

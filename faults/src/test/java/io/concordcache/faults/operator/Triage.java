@@ -2,12 +2,14 @@ package io.concordcache.faults.operator;
 
 import io.concordcache.faults.operator.Violation.Invariant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Decides after a round whether the operator waits, follows a member's advice, or finds the cluster stuck. */
@@ -51,7 +53,7 @@ final class Triage {
             standing = advice;
             standingSinceNanos = nowNanos;
         }
-        if (advice != null && nowNanos - standingSinceNanos >= PATIENCE_NANOS) {
+        if (advice != null && nowNanos - standingSinceNanos >= patienceNanos(advice)) {
             followed.add(advice);
             deadlineNanos = nowNanos + BOUND_NANOS;
             return Optional.of(advice);
@@ -68,35 +70,30 @@ final class Triage {
     }
 
     private @Nullable Advice advice(List<Probe> probes) {
+        List<Advice> given =
+                probes.stream().flatMap(each -> adviceOf(each).stream()).toList();
         // A member that names nothing may still be starting, and recover must not exclude it.
-        boolean allNameRemedies =
-                probes.stream().noneMatch(each -> remedies(each).isEmpty());
-        if (mayRecover && allNameRemedies && followed.stream().noneMatch(each -> each.remedy == Remedy.RECOVER)) {
-            for (String survivor : survivors) {
-                if (probes.stream()
-                        .anyMatch(each ->
-                                each.member().equals(survivor) && remedies(each).contains(Remedy.RECOVER))) {
-                    return new Advice(Remedy.RECOVER, survivor);
-                }
-            }
-        }
-        return probes.stream()
-                .flatMap(probe -> remedies(probe).stream()
-                        .filter(remedy -> remedy != Remedy.RECOVER)
-                        .limit(1)
-                        .map(remedy -> new Advice(remedy, probe.member())))
-                .filter(each -> !followed.contains(each))
-                .findFirst()
-                .orElse(null);
+        boolean canRecover = mayRecover
+                && given.size() == probes.size()
+                && followed.stream().noneMatch(each -> each.remedy == Remedy.RECOVER);
+        Stream<Advice> recoveries = survivors.stream()
+                .map(survivor -> new Advice(Remedy.RECOVER, survivor))
+                .filter(each -> canRecover && given.contains(each));
+        Stream<Advice> others = given.stream()
+                .filter(each -> each.remedy != Remedy.RECOVER && !followed.contains(each))
+                .sorted(Comparator.comparing(Triage::patienceNanos));
+        return Stream.concat(recoveries, others).findFirst().orElse(null);
     }
 
-    private static List<Remedy> remedies(Probe probe) {
-        if (probe.isReady()) {
-            return List.of();
-        }
+    private static Optional<Advice> adviceOf(Probe probe) {
         boolean isQuoted = QUOTED_PROBLEM.matcher(probe.problem()).lookingAt();
-        return Remedy.namedIn(probe.problem()).stream()
-                .filter(remedy -> !isQuoted || remedy == Remedy.RECOVER)
-                .toList();
+        return Remedy.namedIn(probe.problem())
+                .filter(remedy -> !probe.isReady() && (!isQuoted || remedy == Remedy.RECOVER))
+                .map(remedy -> new Advice(remedy, probe.member()));
+    }
+
+    /** A member also blames its seed list while the others are merely slow to start. */
+    private static long patienceNanos(Advice advice) {
+        return advice.remedy == Remedy.CORRECT_SEEDS ? BOUND_NANOS * 3 / 4 : PATIENCE_NANOS;
     }
 }

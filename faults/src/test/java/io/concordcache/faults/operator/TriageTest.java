@@ -11,7 +11,8 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class TriageTest {
-    private static final String RECOVER = "no quorum; if the others are lost, run concord members recover";
+    private static final String RECOVER =
+            "no quorum; correct the list of members and restart this member, or run: concord members recover";
 
     private final Triage triage = new Triage(true, List.of("m2"), 0);
 
