@@ -169,7 +169,7 @@ final class MemberLife {
             }
             parts.replica.superviseStart();
             StoreException why = parts.replica.unreadable();
-            if (why != null) {
+            if (why != null && !parts.replica.hasDiverged()) {
                 throw new StartException(
                         "the store in " + parts.directory.path() + " cannot serve: " + why.getMessage(), why);
             }

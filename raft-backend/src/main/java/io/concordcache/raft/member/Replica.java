@@ -107,6 +107,7 @@ final class Replica {
     private volatile @Nullable RatisMember member;
     private volatile boolean leading;
     private volatile boolean closed;
+    private volatile boolean hasDiverged;
     /** The configuration that the next start writes; null unless a recovery is pending. */
     private volatile @Nullable Membership recovery;
 
@@ -223,6 +224,11 @@ final class Replica {
     @Nullable
     StoreException unreadable() {
         return unreadable;
+    }
+
+    /** Whether this replica is unreadable because it conflicts with the leader's log; a new incarnation replaces it. */
+    boolean hasDiverged() {
+        return hasDiverged;
     }
 
     void checkReadable() {
@@ -529,6 +535,11 @@ final class Replica {
 
         @Override
         public void diverged(String why) {
+            hasDiverged = true;
+            // At once: the member is retired later, on another thread.
+            StoreUnavailableException failure = new StoreUnavailableException("this member cannot serve: " + why);
+            applyFailure = failure;
+            unreadable = failure;
             listener.diverged(why);
         }
 

@@ -1,6 +1,7 @@
 package io.concordcache.raft.member;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.concordcache.raft.commit.LeaderClock;
@@ -13,6 +14,7 @@ import io.concordcache.raft.ratis.RatisStateMachine;
 import io.concordcache.raft.settings.Durability;
 import io.concordcache.raft.settings.MemberSettings;
 import io.concordcache.raft.store.StoreUnavailableException;
+import java.lang.reflect.Method;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -89,6 +91,25 @@ class ReplicaTest {
 
         @Override
         public void failed(StoreUnavailableException why) {}
+    }
+
+    @Test
+    void nothingIsReadFromTheMomentADivergenceIsDetected() throws Exception {
+        MemberSettings settings = MemberSettings.durable(Durability.DISK, directory);
+        Replica replica = new Replica(
+                settings,
+                directory,
+                new LeaderClock(System::currentTimeMillis, System::nanoTime),
+                new RatisStateMachine.LogWatch() {},
+                Runnable::run,
+                new Starter(settings),
+                new Slow());
+        Method diverged = RatisStateMachine.class.getDeclaredMethod("diverged", String.class);
+        diverged.setAccessible(true);
+        diverged.invoke(replica.stateMachine(), "its log has diverged");
+        assertThatThrownBy(replica::checkReadable)
+                .isInstanceOf(StoreUnavailableException.class)
+                .hasMessageContaining("diverged");
     }
 
     /** Ratis closes servers by itself too; who closes one that is closing does not wait for it. */
