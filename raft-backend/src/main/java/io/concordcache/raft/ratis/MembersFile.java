@@ -100,6 +100,27 @@ final class MembersFile {
         }
     }
 
+    /**
+     * Withdraws the index of a list that lies beyond the log. With durability {@code disk} the file is fsynced before its entry, so
+     * a power loss can leave that. As a leader this member would rank the list above all that it appends, and the reads of its
+     * followers would wait for it for ever.
+     *
+     * @param snapshotIndex -1 for none
+     */
+    void rewind(long lastIndex, long snapshotIndex) throws IOException {
+        LogEntryProto there = read(file);
+        if (there == null || there.getIndex() <= Math.max(lastIndex, snapshotIndex)) {
+            return;
+        }
+        LOG.warn("{} is of entry {}, but the log ends at {}: it is rewound", file, there.getIndex(), lastIndex);
+        Files.deleteIfExists(copy);
+        if (snapshotIndex < 0) {
+            Files.delete(file); // the log has every list
+        } else {
+            write(file, there.toBuilder().setIndex(snapshotIndex).build().toByteArray());
+        }
+    }
+
     // While the member runs
 
     /** Renews the copy at the start of a member, which has checked the file. */

@@ -256,6 +256,7 @@ public final class StartChecks {
                     newest.index());
             LogFiles.delete(current);
         }
+        new MembersFile(current).rewind(last, newest == null ? -1 : newest.index());
     }
 
     private static void refuseFullDisk(Path directory) {

@@ -99,6 +99,30 @@ class PowerLossIT extends FilesFixture {
         assertThat(losePower().resolve("client-leases")).hasContent("1000000000");
     }
 
+    /** With durability {@code disk}, the members file can be durable while the entry of a new term is not. */
+    @ParameterizedTest
+    @ValueSource(ints = {50, 1_000_000})
+    void aMembersFileAheadOfTheLogIsRewound(int snapshotEntries) throws IOException {
+        MemberSettings settings = alone(snapshotEntries);
+        stopped(settings);
+        List<Path> synced = files(directory(), "log_");
+        Path open = synced.get(synced.size() - 1);
+        byte[] content = Files.readAllBytes(open);
+        try (MemberStore store = MemberStore.start(alone(1_000_000))) {
+            fill(store, Objects.requireNonNull(store.cache("c")).id(), ENTRIES);
+        }
+        MemberStore.start(alone(1_000_000)).close();
+        for (Path segment : files(directory(), "log_")) {
+            Files.delete(segment);
+        }
+        Files.write(open, content);
+        try (MemberStore store = MemberStore.start(settings)) {
+            assertThat(store.current().position().configurationIndex())
+                    .isLessThanOrEqualTo(store.current().position().lastIndex());
+            assertFilled(store, ENTRIES);
+        }
+    }
+
     /** The state between the two renames by which Ratis installs a snapshot. */
     @Test
     void anInterruptedSnapshotInstallationIsUndone() throws IOException {
