@@ -275,7 +275,10 @@ public final class HookedRpcType implements RpcType {
             if (division.getInfo().getCurrentTerm() != term) {
                 throw new IllegalStateException("this member does not lead any more");
             }
-            long matched = (previous == null ? RaftLog.LEAST_VALID_LOG_INDEX : previous.getIndex()) + entries.size();
+            // A heartbeat without a previous entry proves no match, not even of the first entry.
+            long matched = !entries.isEmpty()
+                    ? entries.get(entries.size() - 1).getIndex()
+                    : previous == null ? RaftLog.INVALID_LOG_INDEX : previous.getIndex();
             long committed = Math.min(division.getRaftLog().getLastCommittedIndex(), hooks.stable());
             AppendEntriesRequestProto.Builder request = AppendEntriesRequestProto.newBuilder()
                     .setServerRequest(ClusterStamp.stamp(
