@@ -432,7 +432,7 @@ final class MembershipSimulation {
                         host -> !failing.contains(host) || !host.problem().isEmpty());
             }
             network.note(this::state);
-            boolean serves = failing.size() < wanted().size();
+            boolean serves = network.members.stream().anyMatch(member -> member.leads);
             SimulatedHost advising = failing.stream()
                     .filter(host -> host.problem().contains("members recover"))
                     .findFirst()
