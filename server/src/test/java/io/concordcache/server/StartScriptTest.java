@@ -3,12 +3,14 @@ package io.concordcache.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -37,6 +39,7 @@ class StartScriptTest {
             case " $* " in
               *" -Xshare:dump "*)
                 echo dump >>"$jdk/calls"
+                while [ -f "$jdk/blocked" ]; do sleep 1; done
                 [ -f "$jdk/fails" ] || echo classes >"$archive" ;;
               *" -Xshare:on "*)
                 echo check >>"$jdk/calls"
@@ -110,6 +113,18 @@ class StartScriptTest {
         int before = wanted();
         assertThat(run()).doesNotContain(ARCHIVE);
         await().until(() -> wanted() > before);
+    }
+
+    @Test
+    void theOutputEndsWhileTheArchiveIsStillBeingBuilt() throws Exception {
+        runFirst();
+        Path blocked = Files.createFile(jdk.resolve("blocked"));
+        try {
+            assertTimeoutPreemptively(Duration.ofSeconds(20), () -> run());
+        } finally {
+            Files.delete(blocked);
+        }
+        await().until(() -> files(home.resolve("cache"), ".wanted").isEmpty());
     }
 
     private int wanted() throws IOException {
