@@ -11,6 +11,7 @@ import io.concordcache.raft.core.Mutation;
 import io.concordcache.raft.core.Outcome;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.Definitions;
+import io.concordcache.raft.store.ReadLevel;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -53,8 +54,9 @@ final class BulkRoutes {
 
     private Answer get(HttpRequest request) throws IOException {
         List<Bytes> keys = keys(Json.object(request.jsonBody(), Set.of(KEYS, KEY_TYPE)));
-        long cache = CacheRoutes.existing(store, request.path("cache")).id();
-        List<@Nullable Entry> entries = store.getAll(cache, keys, EntryRoutes.level(request.query("level")));
+        ReadLevel level = EntryRoutes.level(request.query("level"));
+        long cache = CacheRoutes.existing(store, request.path("cache"), level).id();
+        List<@Nullable Entry> entries = store.getAll(cache, keys, level);
         List<@Nullable Map<String, @Nullable Object>> shown = new ArrayList<>();
         for (int i = 0; i < keys.size(); i++) {
             Entry entry = entries.get(i);

@@ -11,6 +11,7 @@ import io.concordcache.raft.core.Role;
 import io.concordcache.raft.core.Stamp;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.Definitions;
+import io.concordcache.raft.store.ReadLevel;
 import io.concordcache.raft.store.RequestRejectedException;
 import io.concordcache.raft.store.StoreMetrics.CacheMetrics;
 import io.concordcache.raft.store.StoreMetrics.Stored;
@@ -43,7 +44,12 @@ final class CacheRoutes {
 
     /** The cache of this name, which must exist. */
     static CacheInfo existing(CacheStore store, String name) {
-        CacheInfo info = store.cache(name);
+        return existing(store, name, ReadLevel.LINEARIZABLE);
+    }
+
+    /** The same for a read of this level. */
+    static CacheInfo existing(CacheStore store, String name, ReadLevel level) {
+        CacheInfo info = store.cache(name, level);
         if (info == null) {
             throw noCache(name);
         }

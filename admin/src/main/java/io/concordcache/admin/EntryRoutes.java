@@ -148,9 +148,10 @@ final class EntryRoutes {
     }
 
     private Answer get(HttpRequest request) {
-        CacheInfo cache = CacheRoutes.existing(store, request.path("cache"));
+        ReadLevel level = level(request.query(LEVEL));
+        CacheInfo cache = CacheRoutes.existing(store, request.path("cache"), level);
         Bytes key = key(request);
-        Entry entry = store.get(cache.id(), key, level(request.query(LEVEL)));
+        Entry entry = store.get(cache.id(), key, level);
         if (entry == null) {
             throw noEntry(request);
         }
@@ -302,8 +303,9 @@ final class EntryRoutes {
     }
 
     private Answer timeToLive(HttpRequest request) {
-        CacheInfo cache = CacheRoutes.existing(store, request.path("cache"));
-        Entry entry = store.get(cache.id(), key(request), level(request.query(LEVEL)));
+        ReadLevel level = level(request.query(LEVEL));
+        CacheInfo cache = CacheRoutes.existing(store, request.path("cache"), level);
+        Entry entry = store.get(cache.id(), key(request), level);
         if (entry == null) {
             throw noEntry(request);
         }
@@ -316,7 +318,7 @@ final class EntryRoutes {
         String after = request.query("after");
         Bytes from = after == null ? null : EntryText.key(EntryText.KeyType.HEX, after);
         ReadLevel level = level(request.query(LEVEL));
-        long cache = CacheRoutes.existing(store, request.path("cache")).id();
+        long cache = CacheRoutes.existing(store, request.path("cache"), level).id();
         PriorityQueue<Bytes> first = new PriorityQueue<>(Comparator.reverseOrder());
         for (Iterator<Bytes> all = store.keys(cache, level); all.hasNext(); ) {
             Bytes key = all.next();

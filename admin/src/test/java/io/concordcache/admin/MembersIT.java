@@ -100,6 +100,11 @@ class MembersIT {
         await().atMost(PATIENCE)
                 .until(() -> json(0, "v1/members").getAsJsonArray("members").size() == 3);
 
+        assertThat(call(0, "POST", "v1/caches", "{\"name\":\"orders\"}").status())
+                .isEqualTo(201);
+        assertThat(call(0, "PUT", "v1/caches/orders/entries/k", "\"shipped\"").status())
+                .isBetween(200, 204);
+
         // Without the two others nobody is ready, and says why.
         servers.subList(1, 3).forEach(AdminServer::close);
         stores.subList(1, 4).parallelStream().forEach(MemberStore::close);
@@ -110,7 +115,10 @@ class MembersIT {
         assertThat(call(0, "GET", "health/live", "").status()).isEqualTo(200);
         assertThat(call(0, "GET", "metrics", "").body()).contains("concord_member_serving");
 
-        // The survivor reports its status and recovers without a quorum.
+        // The survivor serves weak reads, reports its status, and recovers without a quorum.
+        for (String read : List.of("entries/k?level=eventual", "entries/k?level=session", "entries?level=eventual")) {
+            assertThat(call(0, "GET", "v1/caches/orders/" + read, "").body()).contains("shipped");
+        }
         await().atMost(PATIENCE).until(() -> leaderAt(0).isEmpty());
         await().atMost(PATIENCE)
                 .untilAsserted(() ->

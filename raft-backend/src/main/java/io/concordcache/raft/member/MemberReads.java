@@ -103,6 +103,14 @@ final class MemberReads {
         return replica.state().cache(name);
     }
 
+    /** A cache that this replica lacks may only not have arrived yet, so its absence is confirmed with a quorum. */
+    @Nullable
+    CacheInfo cache(String name, ReadLevel level) {
+        consistency.ready(level);
+        CacheInfo local = replica.state().cache(name);
+        return local != null || level == ReadLevel.LINEARIZABLE ? local : cache(name);
+    }
+
     List<CacheInfo> caches() {
         consistency.ready(ReadLevel.LINEARIZABLE);
         return replica.state().caches();

@@ -168,6 +168,11 @@ public final class MemberStore implements CacheStore {
     }
 
     @Override
+    public @Nullable CacheInfo cache(String name, ReadLevel level) {
+        return parts().reads.cache(name, level);
+    }
+
+    @Override
     public List<CacheInfo> caches() {
         return parts().reads.caches();
     }

@@ -75,6 +75,14 @@ public interface CacheStore extends AutoCloseable {
     @Nullable
     CacheInfo cache(String name);
 
+    /**
+     * As {@link #cache(String)}, for a read of this level. Below {@link ReadLevel#LINEARIZABLE} a member needs no quorum to find a
+     * cache that its replica has.
+     */
+    default @Nullable CacheInfo cache(String name, ReadLevel level) {
+        return cache(name);
+    }
+
     /** The caches that exist, oldest first. */
     List<CacheInfo> caches();
 
