@@ -8,6 +8,7 @@ spec:
   publishNotReadyAddresses: true # the instances look for each other before they are ready
   selector:
     app: shop
+    concord-member: "true" # leaves out pods of an earlier version that has no Concord
   ports:
     - name: concord
       port: 7800
@@ -46,7 +47,7 @@ kind: Deployment
 metadata:
   name: shop
 spec:
-  replicas: 3 # change it at any time; go down one by one
+  replicas: 3 # scale up at any time; scale down one at a time
   minReadySeconds: 5
   strategy:
     rollingUpdate: # a new instance has all data before an old one ends
@@ -59,17 +60,26 @@ spec:
     metadata:
       labels:
         app: shop
+        concord-member: "true"
     spec:
       terminationGracePeriodSeconds: 60
+      topologySpreadConstraints: # so that the loss of one node does not take a quorum with it
+        - maxSkew: 1
+          topologyKey: kubernetes.io/hostname
+          whenUnsatisfiable: ScheduleAnyway
+          labelSelector:
+            matchLabels:
+              app: shop
+          matchLabelKeys: [pod-template-hash] # counts only the pods of the same rollout
       containers:
         - name: shop
           image: registry.example/shop:1.0.0
           env:
             - name: CONCORD_MEMBERS_DNS
               value: shop-members:7800
-            - name: CONCORD_MEMBERS_COUNT # so many must run at the first start
+            - name: CONCORD_MEMBERS_COUNT # a new instance waits up to 30 s for this many addresses
               value: "3"
-            - name: CONCORD_MEMBERS_VOTERS # so many hold each write before it is answered; the others have replicas
+            - name: CONCORD_MEMBERS_VOTERS # further instances are replicas, which do not vote
               value: "3"
             - name: CONCORD_LISTEN
               value: 0.0.0.0:7800
@@ -92,3 +102,10 @@ spec:
               memory: 1Gi
             limits:
               memory: 1Gi
+          volumeMounts:
+            - name: shm
+              mountPath: /dev/shm
+      volumes:
+        - name: shm # keeps the temporary log and snapshots off the node's disk; counts towards the memory limit
+          emptyDir:
+            medium: Memory

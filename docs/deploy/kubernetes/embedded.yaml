@@ -58,6 +58,13 @@ spec:
         app: shop
     spec:
       terminationGracePeriodSeconds: 60
+      topologySpreadConstraints: # so that the loss of one node does not take a quorum with it
+        - maxSkew: 1
+          topologyKey: kubernetes.io/hostname
+          whenUnsatisfiable: ScheduleAnyway
+          labelSelector:
+            matchLabels:
+              app: shop
       containers:
         - name: shop
           image: registry.example/shop:1.0.0
@@ -89,3 +96,10 @@ spec:
               memory: 1Gi
             limits:
               memory: 1Gi
+          volumeMounts:
+            - name: shm
+              mountPath: /dev/shm
+      volumes:
+        - name: shm # keeps the temporary log and snapshots off the node's disk; counts towards the memory limit
+          emptyDir:
+            medium: Memory

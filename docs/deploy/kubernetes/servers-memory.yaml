@@ -1,4 +1,4 @@
-# Three servers without volumes. They need service.yaml, too.
+# Three servers without persistent volumes. They need service.yaml, too.
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
@@ -48,7 +48,7 @@ spec:
             - name: CONCORD_ADMIN
               value: 127.0.0.1:7900
             - name: CONCORD_JAVA_OPTS # the last two let it find servers that have a new address
-              value: -XX:MaxRAMPercentage=60 -Dsun.net.inetaddr.ttl=1 -Dnetworkaddress.cache.ttl=1
+              value: -XX:MaxRAMPercentage=30 -Dsun.net.inetaddr.ttl=1 -Dnetworkaddress.cache.ttl=1
           ports:
             - name: concord
               containerPort: 7800
@@ -72,9 +72,9 @@ spec:
           resources:
             requests:
               cpu: 500m
-              memory: 1Gi
+              memory: 2Gi
             limits:
-              memory: 1Gi
+              memory: 2Gi # for the heap and for /dev/shm
           securityContext:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true
@@ -83,6 +83,11 @@ spec:
           volumeMounts:
             - name: tmp
               mountPath: /tmp
+            - name: shm
+              mountPath: /dev/shm
       volumes:
         - name: tmp
           emptyDir: {}
+        - name: shm # keeps the temporary log and snapshots off the node's disk
+          emptyDir:
+            medium: Memory

@@ -273,7 +273,11 @@ final class Assembly {
                             : topology.lookUp(Objects.requireNonNull(dns), count);
             String named = value(SettingTable.MEMBER);
             Member comes = takesIn && named != null ? Topology.unlisted(all, named) : null;
-            boolean isLate = comes != null || (takesIn && members == null && all.size() < count);
+            // Members that DNS does not list may still have disks, so a short list must not bootstrap a durable
+            // cluster.
+            boolean mayMissDisks =
+                    takesIn && members == null && all.size() < count && value(SettingTable.DIRECTORY) != null;
+            boolean isLate = comes != null || mayMissDisks;
             return new ClusterSettings(
                     comes == null ? Topology.self(all, named) : comes,
                     comes == null

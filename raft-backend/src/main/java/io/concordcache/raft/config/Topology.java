@@ -153,29 +153,34 @@ final class Topology {
     }
 
     /**
-     * The members behind a DNS name whose addresses come and go: all that are there when the list has stopped to grow, if there
-     * are so many; fewer after a while, for then a cluster may run that has shrunk. This machine is always one of them.
+     * The members behind a DNS name whose addresses come and go; this machine is always one of them. Returns when the list is stable
+     * and has {@code count} addresses. A shorter list is accepted after {@value #FEWER_SECONDS} s, because the deployment may be
+     * that small. This machine alone is accepted only if DNS has given nothing else for that long: with no other member to ask, a
+     * partial answer would bootstrap a second cluster.
      *
-     * @throws IllegalArgumentException if nobody else appears, but others are waited for
+     * @throws IllegalArgumentException if the name does not resolve to this machine, or its addresses keep changing
      */
     List<Member> lookUpAll(HostPort name, long count) {
         List<Member> members = List.of();
-        for (long second = 0; second < LOOK_UP_SECONDS; second++) {
-            List<Member> before = members;
+        long stableSince = 0;
+        for (long second = 0; second < LOOK_UP_SECONDS + FEWER_SECONDS; second++) {
             Found found = find(name);
-            members = found.members;
+            if (!found.members.equals(members)) {
+                members = found.members;
+                stableSince = second;
+            }
             boolean isHere = members.stream().anyMatch(member -> isHere(member.host()));
-            boolean isWhole = members.size() >= count || (second >= FEWER_SECONDS && members.size() > 1);
-            if (isHere && isWhole && members.equals(before)) {
+            long waited = members.size() == 1 ? second - stableSince : second;
+            if (isHere && second > stableSince && (members.size() >= count || waited >= FEWER_SECONDS)) {
                 List<Member> named = byName(found, name);
                 return named == null || named.size() != members.size() ? members : named;
             }
-            if (!pause()) {
+            if (!pause() || (!isHere && second + 1 >= LOOK_UP_SECONDS)) {
                 break;
             }
         }
-        throw new IllegalArgumentException("the name " + name.host() + " should resolve to this machine and others, "
-                + count + " at the first start, but gave " + members);
+        throw new IllegalArgumentException("the name " + name.host()
+                + " should resolve to a stable list of members that includes this machine, but gave " + members);
     }
 
     /** False when the thread was interrupted. */

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntFunction;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -151,12 +152,46 @@ class TopologyTest {
                 .isEqualTo(members("10.0.0.2:7800", "127.0.0.1:7800"));
     }
 
+    /** Answers by the number of the lookup, of which there is one a second. */
+    private static final class ChangingZone implements Dns {
+        private final IntFunction<Zone> answers;
+        private int lookups;
+
+        ChangingZone(IntFunction<Zone> answers) {
+            this.answers = answers;
+        }
+
+        @Override
+        public List<InetAddress> addresses(String name) {
+            return name.equals("concord") ? answers.apply(lookups++).addresses(name) : List.of();
+        }
+
+        @Override
+        public List<String> names(InetAddress address) {
+            return List.of();
+        }
+    }
+
+    @Test
+    void thisMachineAloneIsAcceptedAfterThirtySeconds() {
+        ChangingZone zone = new ChangingZone(second -> machines("127.0.0.1"));
+        assertThat(lookUpAll(zone, 3)).isEqualTo(members("127.0.0.1:7800"));
+        assertThat(zone.lookups).isEqualTo(31);
+    }
+
+    @Test
+    void aBriefAnswerWithThisMachineAloneIsNotAccepted() {
+        ChangingZone zone = new ChangingZone(
+                second -> second > 25 && second < 45 ? machines("127.0.0.1") : machines("127.0.0.1", "10.0.0.2"));
+        assertThat(lookUpAll(zone, 3)).isEqualTo(members("10.0.0.2:7800", "127.0.0.1:7800"));
+    }
+
     @Test
     void nobodyIsAMemberWhomItsNameDoesNotGive() {
-        for (Zone zone : List.of(machines("127.0.0.1"), machines("10.0.0.1", "10.0.0.2", "10.0.0.3"), new Zone())) {
+        for (Zone zone : List.of(machines("10.0.0.1"), machines("10.0.0.1", "10.0.0.2", "10.0.0.3"), new Zone())) {
             assertThatThrownBy(() -> lookUpAll(zone, 3))
                     .isInstanceOf(IllegalArgumentException.class)
-                    .hasMessageContaining("should resolve to this machine and others, 3 at the first start");
+                    .hasMessageContaining("includes this machine, but gave");
         }
     }
 

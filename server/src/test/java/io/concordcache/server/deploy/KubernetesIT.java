@@ -33,19 +33,13 @@ class KubernetesIT {
     /** Three pods, the three that replace them, and a client. */
     private static final int HOSTS = 7;
 
-    private static final List<String> SHOP = List.of(
-            Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-            "-cp",
-            System.getProperty("java.class.path"),
-            Shop.class.getName());
-
     @TempDir
     Path directory;
 
     private static void replaceUnderLoad(Platform platform, StatefulSet set, List<String> command, PodSpec client)
             throws IOException {
         platform.start(set, command);
-        Process shop = platform.start("client", "", client, SHOP);
+        Process shop = platform.start("client", "", client, Shop.COMMAND);
         BufferedReader said = shop.inputReader();
         assertThat(said.readLine()).isEqualTo("open");
         platform.replaceAll(set, command);
@@ -138,7 +132,7 @@ class KubernetesIT {
                 .filter(variable -> variable.getName().equals("CONCORD_SERVERS"))
                 .forEach(variable -> variable.setValue(members));
         try (Platform platform = new Platform(directory, HOSTS)) {
-            replaceUnderLoad(platform, application, SHOP, client);
+            replaceUnderLoad(platform, application, Shop.COMMAND, client);
         }
     }
 
@@ -147,27 +141,26 @@ class KubernetesIT {
     @Tag("long")
     void instancesOfADeploymentComeAndGoAndLoseNothing() throws Exception {
         Deployment application = Recipes.only(Deployment.class, "deployment.yaml");
-        String service =
-                Recipes.only(Service.class, "deployment.yaml").getMetadata().getName();
+        Service service = Recipes.only(Service.class, "deployment.yaml");
         PodSpec client = client();
         client.getContainers().get(0).getEnv().stream()
                 .filter(variable -> variable.getName().equals("CONCORD_SERVERS"))
-                .forEach(variable -> variable.setValue(service + ":7800"));
+                .forEach(variable -> variable.setValue(service.getMetadata().getName() + ":7800"));
         try (Platform platform = new Platform(directory, 11)) {
             Deque<String> running = new ArrayDeque<>();
             for (int i = 0; i < application.getSpec().getReplicas(); i++) {
-                running.add(platform.startOne(application, service, SHOP));
+                running.add(platform.startOne(application, service, Shop.COMMAND));
             }
             running.forEach(platform::awaitReady);
-            Process shop = platform.start("client", "", client, SHOP);
+            Process shop = platform.start("client", "", client, Shop.COMMAND);
             BufferedReader said = shop.inputReader();
             assertThat(said.readLine()).isEqualTo("open");
             for (int i = 0; i < 2; i++) {
-                running.add(platform.startOne(application, service, SHOP));
+                running.add(platform.startOne(application, service, Shop.COMMAND));
                 platform.awaitReady(running.getLast());
             }
             for (int i = 0; i < 5; i++) {
-                running.add(platform.startOne(application, service, SHOP));
+                running.add(platform.startOne(application, service, Shop.COMMAND));
                 platform.awaitReady(running.getLast());
                 platform.end(running.remove());
             }

@@ -13,6 +13,7 @@ import io.fabric8.kubernetes.api.model.IntOrString;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.Probe;
 import io.fabric8.kubernetes.api.model.Quantity;
+import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.VolumeMount;
 import io.fabric8.kubernetes.api.model.apps.Deployment;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
@@ -44,7 +45,7 @@ final class Platform implements AutoCloseable {
     /** Of {@code ip netns}: what lies here for a host takes the place of the files in /etc. */
     private static final Path FILES_OF_HOSTS = Path.of("/etc/netns");
 
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration PATIENCE = Duration.ofSeconds(120);
     private static final String IMAGE_HOME = "/opt/concord";
     private static final Path HOME = Path.of("target/concord").toAbsolutePath();
 
@@ -143,10 +144,21 @@ final class Platform implements AutoCloseable {
         return set.getMetadata().getName() + "-" + number + "." + set.getSpec().getServiceName();
     }
 
-    /** Starts one more pod of a deployment behind this service, under a name that nobody had, and returns that. */
-    String startOne(Deployment of, String service, List<String> command) throws IOException {
+    /** Starts one more pod of a deployment, and returns its new name. The service lists it if it selects the pod's labels. */
+    String startOne(Deployment of, Service service, List<String> command) throws IOException {
+        boolean selected = of.getSpec()
+                .getTemplate()
+                .getMetadata()
+                .getLabels()
+                .entrySet()
+                .containsAll(service.getSpec().getSelector().entrySet());
         String name = of.getMetadata().getName() + "-" + Integer.toHexString(1_000_000 + used);
-        var unused = start(name, "", service, of.getSpec().getTemplate().getSpec(), command);
+        var unused = start(
+                name,
+                "",
+                selected ? service.getMetadata().getName() : "",
+                of.getSpec().getTemplate().getSpec(),
+                command);
         return name;
     }
 
@@ -270,6 +282,23 @@ final class Platform implements AutoCloseable {
         publish();
     }
 
+    /** As when its node is lost and deleted: the pod ends without notice, and its address goes with it. */
+    void kill(String name) throws IOException {
+        Objects.requireNonNull(pods.remove(name))
+                .process
+                .destroyForcibly()
+                .onExit()
+                .join();
+        publish();
+    }
+
+    /** Waits until the readiness probe fails. */
+    void awaitNotReady(String name) {
+        Pod pod = Objects.requireNonNull(pods.get(name));
+        Container container = pod.spec.getContainers().get(0);
+        await(name).atMost(PATIENCE).until(() -> !passes(pod, container, container.getReadinessProbe()));
+    }
+
     void awaitReady(String name) {
         Pod pod = Objects.requireNonNull(pods.get(name));
         Container container = pod.spec.getContainers().get(0);
@@ -344,9 +373,21 @@ final class Platform implements AutoCloseable {
     /** Runs a command in the container of a pod, as {@code kubectl exec} does, and returns what it prints. */
     String run(String name, String line) throws IOException, InterruptedException {
         Pod pod = Objects.requireNonNull(pods.get(name));
+        return run(pod, line, pod.environment);
+    }
+
+    /** Runs a command as {@code kubectl debug} does: in the pod's network, without the variables of its container. */
+    String debug(String name, String line) throws IOException, InterruptedException {
+        Pod pod = Objects.requireNonNull(pods.get(name));
+        Map<String, String> environment = new LinkedHashMap<>(pod.environment);
+        environment.keySet().retainAll(List.of("PATH", "JAVA_HOME", "JDK_JAVA_OPTIONS"));
+        return run(pod, line, environment);
+    }
+
+    private String run(Pod pod, String line, Map<String, String> environment) throws IOException, InterruptedException {
         List<String> words = new ArrayList<>(network.in(pod.host));
         words.addAll(List.of(line.split(" ")));
-        Process process = builder(words, pod.environment)
+        Process process = builder(words, environment)
                 .redirectError(ProcessBuilder.Redirect.appendTo(pod.log.toFile()))
                 .start();
         String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);

@@ -117,6 +117,15 @@ final class Recipes {
                 .orElseThrow(() -> new IllegalArgumentException("the page does not show " + text));
     }
 
+    /** The command that the page runs in a pod with {@code kubectl debug}. */
+    static String debugCommand() throws IOException {
+        return Files.readAllLines(ROOT.resolve("docs/deploy.md")).stream()
+                .filter(line -> line.startsWith("kubectl debug") && line.contains("recover"))
+                .map(line -> line.substring(line.indexOf(" -- ") + 4))
+                .findFirst()
+                .orElseThrow(() -> new IllegalArgumentException("the page does not show how to recover a Deployment"));
+    }
+
     /** What an application has besides when the servers use TLS: a part of its pod. */
     static PodSpec tlsOfApplications() throws IOException {
         Object part = new Load(LoadSettings.builder().build()).loadFromString(block("CONCORD_TLS_TRUST"));

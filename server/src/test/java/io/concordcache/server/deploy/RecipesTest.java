@@ -13,6 +13,8 @@ import io.concordcache.raft.store.Member;
 import io.fabric8.certmanager.api.model.v1.Certificate;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.PodSpec;
+import io.fabric8.kubernetes.api.model.PodTemplateSpec;
 import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.apps.Deployment;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
@@ -147,6 +149,48 @@ class RecipesTest {
                 .allMatch(labels::equals);
     }
 
+    private static PodTemplateSpec template(String manifest) throws IOException {
+        return manifest.equals("deployment.yaml")
+                ? Recipes.only(Deployment.class, manifest).getSpec().getTemplate()
+                : set(manifest).getSpec().getTemplate();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"servers.yaml", "embedded.yaml", "deployment.yaml"})
+    void membersAreSpreadOverNodes(String manifest) throws IOException {
+        PodTemplateSpec template = template(manifest);
+        assertThat(template.getSpec().getTopologySpreadConstraints())
+                .singleElement()
+                .satisfies(spread -> {
+                    assertThat(spread.getTopologyKey()).isEqualTo("kubernetes.io/hostname");
+                    assertThat(template.getMetadata().getLabels())
+                            .containsAllEntriesOf(spread.getLabelSelector().getMatchLabels());
+                });
+    }
+
+    /** The default /dev/shm of a container is too small, and members would fall back to the disk of the node. */
+    @ParameterizedTest
+    @ValueSource(strings = {"servers-memory.yaml", "embedded.yaml", "deployment.yaml"})
+    void membersWithoutDisksKeepTheirFilesInMemory(String manifest) throws IOException {
+        PodSpec pod = template(manifest).getSpec();
+        assertThat(pod.getContainers().get(0).getVolumeMounts())
+                .anyMatch(mount -> mount.getMountPath().equals("/dev/shm")
+                        && mount.getName().equals("shm"));
+        assertThat(pod.getVolumes())
+                .anyMatch(volume -> volume.getName().equals("shm")
+                        && "Memory".equals(volume.getEmptyDir().getMedium()));
+    }
+
+    /** The selector of a Deployment is immutable, so it matches the pods from before Concord too. */
+    @Test
+    void theServiceOfTheDeploymentSelectsOnlyPodsWithConcord() throws IOException {
+        Deployment deployment = Recipes.only(Deployment.class, "deployment.yaml");
+        assertThat(Recipes.only(Service.class, "deployment.yaml").getSpec().getSelector())
+                .isEqualTo(template("deployment.yaml").getMetadata().getLabels())
+                .hasSizeGreaterThan(
+                        deployment.getSpec().getSelector().getMatchLabels().size());
+    }
+
     @Test
     void theCertificateOfTheServersNamesTheirHosts() throws IOException {
         List<String> hosts = Stream.of(Recipes.variable(container("servers-tls.yaml"), "CONCORD_MEMBERS")
@@ -172,6 +216,10 @@ class RecipesTest {
                 set.getSpec().getTemplate().getSpec().getContainers().get(0);
         container.setVolumeMounts(null);
         container.setPorts(null);
+        container.setResources(null); // without a disk, the log and the snapshots take memory too
+        container.getEnv().stream()
+                .filter(variable -> variable.getName().equals("CONCORD_JAVA_OPTS"))
+                .forEach(options -> options.setValue(options.getValue().replaceAll("Percentage=\\d+", "")));
         container
                 .getEnv()
                 .removeIf(variable ->
@@ -215,7 +263,7 @@ class RecipesTest {
 
     /** Without these options Java remembers the address that a member had for half a minute. */
     @ParameterizedTest
-    @ValueSource(strings = {"servers.yaml", "embedded.yaml", "client.yaml"})
+    @ValueSource(strings = {"servers.yaml", "embedded.yaml", "deployment.yaml", "client.yaml"})
     void newAddressesAreFoundAtOnce(String manifest) throws IOException {
         assertThat(Files.readString(Recipes.KUBERNETES.resolve(manifest)))
                 .contains("-Dsun.net.inetaddr.ttl=1 -Dnetworkaddress.cache.ttl=1");

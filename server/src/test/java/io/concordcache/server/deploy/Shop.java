@@ -22,6 +22,8 @@ import io.concordcache.raft.store.StoreException;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
@@ -31,6 +33,12 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * time between two.
  */
 final class Shop {
+    static final List<String> COMMAND = List.of(
+            Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+            "-cp",
+            System.getProperty("java.class.path"),
+            Shop.class.getName());
+
     private static final int KEYS = 1000;
     private static final int PORT = 8080;
 
