@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.concordcache.raft.cluster.Jvm;
+import io.concordcache.server.runbook.Covers;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -217,6 +218,7 @@ class ServerProcessIT {
     @Test
     @EnabledOnOs(OS.LINUX)
     @Tag("slow")
+    @Covers("Quick starts")
     void serversStartFromAnArchiveOfTheirClasses() throws Exception {
         javaOptions = "-Xmx200m"; // other options turn the archive off
         Path folder = Path.of(CONCORD).resolveSibling("../cache").normalize();
