@@ -216,7 +216,8 @@ final class SettingTable {
             3L,
             "How many members `members.dns` stands for. Addresses come one by one while a cluster is deployed, so the"
                     + " name alone does not tell. Where `members.voters` is a number, there may be more, and fewer once the"
-                    + " cluster exists.");
+                    + " cluster exists. A list that stays shorter for 30 s is used as it is: members without a directory may"
+                    + " bootstrap from it, members with one only join.");
 
     static final Setting<Long> MEMBERS_VOTERS = Setting.of(
                     "members.voters",
