@@ -150,9 +150,10 @@ public final class Peers {
             return null;
         }
         // Without ids: the configurations of one cluster only get newer.
-        boolean isOther = running.clusterId().isKnown() && own.clusterId().isKnown()
+        boolean haveIds = running.clusterId().isKnown() && own.clusterId().isKnown();
+        boolean isOther = haveIds
                 ? !running.clusterId().matches(own.clusterId())
-                : isLost(own) && BY_CONFIGURATION.compare(running, own) < 0;
+                : (isLost(own) && BY_CONFIGURATION.compare(running, own) < 0);
         return isOther ? running : null;
     }
 }
