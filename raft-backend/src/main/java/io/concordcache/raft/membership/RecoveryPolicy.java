@@ -26,7 +26,11 @@ public final class RecoveryPolicy {
 
     private RecoveryPolicy() {}
 
-    /** @param isElectionStalled see {@link MemberPolicy#isElectionStalled} */
+    /**
+     * Decides one request.
+     *
+     * @param isElectionStalled see {@link MemberPolicy#isElectionStalled}
+     */
     public static Outcome decide(Peers peers, boolean isElectionStalled) {
         Here own = peers.own();
         List<Here> survivors = peers.all()
