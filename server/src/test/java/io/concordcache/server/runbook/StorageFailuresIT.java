@@ -189,9 +189,10 @@ class StorageFailuresIT extends ClusterFixture {
             String large = "x".repeat(200_000);
             await().untilAsserted(() -> {
                 a.write("large", large);
-                assertThat(a.http().members("role")).containsEntry("c", "impaired");
+                assertThat(c.http().members("role")).containsEntry("c", "impaired");
             });
             c.awaitNotReady("cannot be written");
+            await().untilAsserted(() -> assertThat(a.http().members("role")).containsEntry("c", "unreachable"));
             a.write("k", "new");
 
             Files.delete(ballast);
