@@ -134,6 +134,7 @@ class NeedsTest {
         all.put(new Request.RemoveMember("a"), List.of("cluster"));
         all.put(new Request.Transfer("a"), List.of("cluster"));
         all.put(new Request.Recover(), List.of("cluster"));
+        all.put(new Request.ReplaceVoter("a"), List.of("cluster"));
         all.put(new Request.Snapshot("a"), List.of("cluster"));
         all.put(new Request.Backup(), List.of("cluster"));
         all.put(new Request.Fetch(0, -1, -1, 0), List.of("member"));
