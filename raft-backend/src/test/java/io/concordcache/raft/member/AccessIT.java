@@ -18,6 +18,7 @@ import io.concordcache.raft.core.Outcome;
 import io.concordcache.raft.log.LogLines;
 import io.concordcache.raft.settings.Changed;
 import io.concordcache.raft.settings.ClientSettings;
+import io.concordcache.raft.settings.SizeLimits;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.EntryReader;
 import io.concordcache.raft.store.Member;
@@ -213,11 +214,27 @@ class AccessIT {
 
     @Test
     void whatComesInPartsIsJudgedToo() throws Exception {
-        ClientSettings settings = client("both");
+        ClientSettings usual = client("both");
+        // Small parts: without C2, TLS takes longer than an election timeout for megabytes.
+        SizeLimits limits = new SizeLimits(1 << 10, 1 << 20, 64 << 10);
+        ClientSettings settings = new ClientSettings(
+                usual.clusterName(),
+                usual.servers(),
+                usual.tls(),
+                usual.token(),
+                usual.operationTimeout(),
+                limits,
+                usual.readLease());
         Command.Write large = new Command.Write(
-                orders, bytes("large"), Condition.ANY, new Mutation.Put(Bytes.wrap(new byte[5 << 20]), Expiry.BY_RULE));
+                orders,
+                bytes("large"),
+                Condition.ANY,
+                new Mutation.Put(Bytes.wrap(new byte[200 << 10]), Expiry.BY_RULE));
         Command.Write foreign = new Command.Write(
-                users, bytes("large"), Condition.ANY, new Mutation.Put(Bytes.wrap(new byte[5 << 20]), Expiry.BY_RULE));
+                users,
+                bytes("large"),
+                Condition.ANY,
+                new Mutation.Put(Bytes.wrap(new byte[200 << 10]), Expiry.BY_RULE));
         try (ClientStore both = ClientStore.connect(settings)) {
             assertThat(both.execute(large).held()).isTrue();
             refused(Reason.FORBIDDEN, "'write' for the cache 'users'", () -> both.execute(foreign));
