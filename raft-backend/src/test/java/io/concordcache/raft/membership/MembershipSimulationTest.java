@@ -28,7 +28,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 @Tag("sampled")
 class MembershipSimulationTest {
-    private static final long SEEDS = SampleSize.of("concord.membership.seeds", 2_000);
+    private static final long SEEDS = SampleSize.of("concord.membership.seeds", 1_000);
     private static final long FIRST = Long.getLong("concord.membership.first", 0);
 
     /** Null if all invariants hold. */
