@@ -14,7 +14,7 @@ import io.concordcache.raft.ratis.link.SharedPort;
 import io.concordcache.raft.tls.Peer;
 import io.concordcache.raft.tls.Tls;
 import io.concordcache.raft.wire.Response;
-import io.concordcache.raft.wire.RpcCodec;
+import io.concordcache.raft.wire.ResponseCodec;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.Socket;
@@ -258,7 +258,7 @@ public final class LinkServer implements Closeable, SharedPort.Links {
 
         private void tell(Response news) {
             try {
-                if (!link.send(Link.Kind.ANSWER, Link.UNASKED, RpcCodec.encode(news))) {
+                if (!link.send(Link.Kind.ANSWER, Link.UNASKED, ResponseCodec.encode(news))) {
                     LOG.debug("the caller is gone");
                 }
             } catch (IOException e) {

@@ -12,8 +12,9 @@ import io.concordcache.raft.ratis.link.LinkCompression;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.Traces;
 import io.concordcache.raft.wire.Request;
+import io.concordcache.raft.wire.RequestCodec;
 import io.concordcache.raft.wire.Response;
-import io.concordcache.raft.wire.RpcCodec;
+import io.concordcache.raft.wire.ResponseCodec;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -84,7 +85,7 @@ class JoinedReadsTest {
     private final class Noting implements Link.Receiver {
         @Override
         public void received(Link.Kind kind, long id, ByteBuffer body) {
-            asked.add(new Asked(id, (Request.Read) RpcCodec.decodeRequest(body).request()));
+            asked.add(new Asked(id, (Request.Read) RequestCodec.decode(body).request()));
         }
 
         @Override
@@ -109,7 +110,8 @@ class JoinedReadsTest {
     private void answer(Asked question) throws IOException {
         List<Entry> entries = new ArrayList<>();
         question.read.keys().forEach(key -> entries.add(Entry.of(key, 1, 0)));
-        assertThat(link.send(Link.Kind.ANSWER, question.id, RpcCodec.encode(new Response.Entries(entries, 1, 1, 1))))
+        assertThat(link.send(
+                        Link.Kind.ANSWER, question.id, ResponseCodec.encode(new Response.Entries(entries, 1, 1, 1))))
                 .isTrue();
     }
 

@@ -23,8 +23,8 @@ import io.concordcache.raft.store.Member;
 import io.concordcache.raft.tls.Security;
 import io.concordcache.raft.tls.TlsSettings;
 import io.concordcache.raft.wire.Request;
+import io.concordcache.raft.wire.RequestCodec;
 import io.concordcache.raft.wire.Response;
-import io.concordcache.raft.wire.RpcCodec;
 import java.io.EOFException;
 import java.io.IOException;
 import java.net.SocketException;
@@ -163,9 +163,10 @@ class BadInputIT extends BadInputFixture {
             assertThat(answer.text()).startsWith("UNSUPPORTED: a frame of kind 31");
             assertThat(peer.isCutOff()).isTrue();
         }
-        byte[] request = RawPeer.bytes(RpcCodec.encode("concord", new Request.Fence()));
+        byte[] request = RawPeer.bytes(RequestCodec.encode("concord", new Request.Fence()));
         request[request.length - 1] = 99;
-        byte[] command = RawPeer.bytes(RpcCodec.encode("concord", append(1, new ClientId(1, 1), new Command.Tick())));
+        byte[] command =
+                RawPeer.bytes(RequestCodec.encode("concord", append(1, new ClientId(1, 1), new Command.Tick())));
         command[command.length - 1] = 98;
         try (RawPeer peer = RawPeer.greeted(plainMember)) {
             Response.Failed refused = peer.frame(Link.Kind.CALL, request).refusal();
@@ -180,12 +181,13 @@ class BadInputIT extends BadInputFixture {
     @Test
     @DisplayName("6: a newer protocol")
     void newerProtocol() throws Exception {
-        byte[] request = RawPeer.bytes(RpcCodec.encode("concord", new Request.Fence()));
-        request[0] = RpcCodec.VERSION + 1;
+        byte[] request = RawPeer.bytes(RequestCodec.encode("concord", new Request.Fence()));
+        request[0] = RequestCodec.VERSION + 1;
         try (RawPeer peer = RawPeer.greeted(plainMember)) {
             Response.Failed refused = peer.frame(Link.Kind.CALL, request).refusal();
             assertThat(refused.message())
-                    .contains("protocol version " + (RpcCodec.VERSION + 1), "speaks version " + RpcCodec.VERSION);
+                    .contains(
+                            "protocol version " + (RequestCodec.VERSION + 1), "speaks version " + RequestCodec.VERSION);
         }
         try (RawPeer peer = RawPeer.silent(plainMember)) {
             peer.write((byte) 'C', (byte) 'N', (byte) 'C', (byte) 3);

@@ -10,7 +10,7 @@ import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.ratis.link.Rpc;
 import io.concordcache.raft.ratis.link.RpcService;
 import io.concordcache.raft.wire.Response;
-import io.concordcache.raft.wire.RpcCodec;
+import io.concordcache.raft.wire.ResponseCodec;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,7 +40,7 @@ class ChangeStreamsTest {
                 throw new OutOfMemoryError("as told");
             }
             assertThat(message.remaining()).isLessThan(Rpc.MAX_MESSAGE_BYTES);
-            messages.add((Response.Changes) RpcCodec.decodeResponse(message));
+            messages.add((Response.Changes) ResponseCodec.decode(message));
         }
 
         @Override

@@ -113,14 +113,14 @@ class GoldenBytesTest {
             }
             byte[] bytes = HexFormat.of().parseHex(line.substring(line.indexOf(": ") + 2));
             if (line.startsWith("request ")) {
-                RpcCodec.Addressed read = RpcCodec.decodeRequest(ByteBuffer.wrap(bytes));
-                assertThat(CommandCodecTest.array(RpcCodec.encode(read.cluster(), read.request())))
+                RequestCodec.Addressed read = RequestCodec.decode(ByteBuffer.wrap(bytes));
+                assertThat(CommandCodecTest.array(RequestCodec.encode(read.cluster(), read.request())))
                         .as(line)
                         .isEqualTo(bytes);
                 met.add(read.request());
             } else {
-                Response read = RpcCodec.decodeResponse(ByteBuffer.wrap(bytes));
-                assertThat(CommandCodecTest.array(RpcCodec.encode(read)))
+                Response read = ResponseCodec.decode(ByteBuffer.wrap(bytes));
+                assertThat(CommandCodecTest.array(ResponseCodec.encode(read)))
                         .as(line)
                         .isEqualTo(bytes);
                 met.add(read);
@@ -153,10 +153,10 @@ class GoldenBytesTest {
     @Test
     void requestsOfThePreviousReleaseRoundTrip() throws IOException {
         assertThat(messagesOfAllReleases("request")).isNotEmpty().allSatisfy(bytes -> {
-            RpcCodec.Addressed read = RpcCodec.decodeRequest(ByteBuffer.wrap(bytes));
-            assertThat(read).isEqualTo(new RpcCodec.Addressed(CLUSTER, read.request(), null, null));
+            RequestCodec.Addressed read = RequestCodec.decode(ByteBuffer.wrap(bytes));
+            assertThat(read).isEqualTo(new RequestCodec.Addressed(CLUSTER, read.request(), null, null));
             assertThat(RpcCodecTest.requests()).contains(read.request());
-            assertThat(CommandCodecTest.array(RpcCodec.encode(CLUSTER, read.request())))
+            assertThat(CommandCodecTest.array(RequestCodec.encode(CLUSTER, read.request())))
                     .isEqualTo(bytes);
         });
     }
@@ -164,10 +164,10 @@ class GoldenBytesTest {
     @Test
     void tracedRequestsOfThePreviousReleaseRoundTrip() throws IOException {
         assertThat(messages("traced")).zipSatisfy(messages("request"), (traced, plain) -> {
-            Request request = RpcCodec.decodeRequest(ByteBuffer.wrap(plain)).request();
-            assertThat(RpcCodec.decodeRequest(ByteBuffer.wrap(traced)))
-                    .isEqualTo(new RpcCodec.Addressed(CLUSTER, request, TRACE, null));
-            assertThat(CommandCodecTest.array(RpcCodec.traced(RpcCodec.encode(CLUSTER, request), TRACE)))
+            Request request = RequestCodec.decode(ByteBuffer.wrap(plain)).request();
+            assertThat(RequestCodec.decode(ByteBuffer.wrap(traced)))
+                    .isEqualTo(new RequestCodec.Addressed(CLUSTER, request, TRACE, null));
+            assertThat(CommandCodecTest.array(RequestCodec.traced(RequestCodec.encode(CLUSTER, request), TRACE)))
                     .isEqualTo(traced);
         });
     }
@@ -175,9 +175,9 @@ class GoldenBytesTest {
     @Test
     void responsesOfThePreviousReleaseRoundTrip() throws IOException {
         assertThat(messagesOfAllReleases("response")).isNotEmpty().allSatisfy(bytes -> {
-            Response read = RpcCodec.decodeResponse(ByteBuffer.wrap(bytes));
+            Response read = ResponseCodec.decode(ByteBuffer.wrap(bytes));
             assertThat(RpcCodecTest.responses()).contains(read);
-            assertThat(CommandCodecTest.array(RpcCodec.encode(read))).isEqualTo(bytes);
+            assertThat(CommandCodecTest.array(ResponseCodec.encode(read))).isEqualTo(bytes);
         });
     }
 
@@ -186,9 +186,9 @@ class GoldenBytesTest {
         Envelope envelope = new Envelope(new ClusterId(0x0123456789abcdefL, 2), "m1");
         Request request = new Request.Position("m2");
         assertThat(messagesOfAllReleases("envelope")).singleElement().satisfies(bytes -> {
-            assertThat(RpcCodec.decodeRequest(ByteBuffer.wrap(bytes)))
-                    .isEqualTo(new RpcCodec.Addressed(CLUSTER, request, null, envelope));
-            assertThat(CommandCodecTest.array(RpcCodec.encode(CLUSTER, envelope, request)))
+            assertThat(RequestCodec.decode(ByteBuffer.wrap(bytes)))
+                    .isEqualTo(new RequestCodec.Addressed(CLUSTER, request, null, envelope));
+            assertThat(CommandCodecTest.array(RequestCodec.encode(CLUSTER, envelope, request)))
                     .isEqualTo(bytes);
         });
     }
@@ -196,12 +196,13 @@ class GoldenBytesTest {
     /** Put the lines of a new tag into a file for the release that adds it, and read it in {@link #messagesOfAllReleases} too. */
     @Test
     void everyTagHasAGoldenMessage() throws IOException, ClassNotFoundException {
-        assertCovers("RequestTag", messagesOfAllReleases("request"), REQUEST_TAG_OFFSET);
-        assertCovers("ResponseTag", messagesOfAllReleases("response"), 0);
+        assertCovers("RequestCodec$RequestTag", messagesOfAllReleases("request"), REQUEST_TAG_OFFSET);
+        assertCovers("ResponseCodec$ResponseTag", messagesOfAllReleases("response"), 0);
     }
 
     private static void assertCovers(String tagEnum, List<byte[]> messages, int offset) throws ClassNotFoundException {
-        Object[] tags = Class.forName(RpcCodec.class.getName() + "$" + tagEnum).getEnumConstants();
+        Object[] tags =
+                Class.forName(Request.class.getPackageName() + "." + tagEnum).getEnumConstants();
         assertThat(messages.stream().map(bytes -> tags[bytes[offset]]))
                 .as("a golden line for each " + tagEnum)
                 .contains(tags);

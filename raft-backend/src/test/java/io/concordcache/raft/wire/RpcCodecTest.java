@@ -130,50 +130,50 @@ class RpcCodecTest {
     @ParameterizedTest
     @MethodSource("requests")
     void requestsSurvive(Request request) {
-        assertThat(RpcCodec.decodeRequest(RpcCodec.encode("cluster", request)))
-                .isEqualTo(new RpcCodec.Addressed("cluster", request, null, null));
+        assertThat(RequestCodec.decode(RequestCodec.encode("cluster", request)))
+                .isEqualTo(new RequestCodec.Addressed("cluster", request, null, null));
     }
 
     @ParameterizedTest
     @MethodSource("requests")
     void requestsSayWhereInATraceTheyAre(Request request) {
-        ByteBuffer plain = RpcCodec.encode("cluster", request);
-        assertThat(RpcCodec.decodeRequest(RpcCodec.traced(plain, CONTEXT)))
-                .isEqualTo(new RpcCodec.Addressed("cluster", request, CONTEXT, null));
-        assertThat(RpcCodec.decodeRequest(plain)).isEqualTo(new RpcCodec.Addressed("cluster", request, null, null));
+        ByteBuffer plain = RequestCodec.encode("cluster", request);
+        assertThat(RequestCodec.decode(RequestCodec.traced(plain, CONTEXT)))
+                .isEqualTo(new RequestCodec.Addressed("cluster", request, CONTEXT, null));
+        assertThat(RequestCodec.decode(plain)).isEqualTo(new RequestCodec.Addressed("cluster", request, null, null));
     }
 
     /** Members that do not know of traces take the first byte for a version, and refuse it. */
     @Test
     void whereInATraceIsSaidBeforeTheVersion() {
-        ByteBuffer plain = RpcCodec.encode("c", new Request.Status());
-        byte[] traced = bytes(RpcCodec.traced(plain, "00-ab"));
+        ByteBuffer plain = RequestCodec.encode("c", new Request.Status());
+        byte[] traced = bytes(RequestCodec.traced(plain, "00-ab"));
         assertThat(traced).isEqualTo(new byte[] {
-            (byte) 0x80, 5, '0', '0', '-', 'a', 'b', RpcCodec.VERSION, 1, 'c', bytes(plain)[3]
+            (byte) 0x80, 5, '0', '0', '-', 'a', 'b', RequestCodec.VERSION, 1, 'c', bytes(plain)[3]
         });
     }
 
     @ParameterizedTest
     @MethodSource("responses")
     void responsesSurvive(Response response) {
-        assertThat(RpcCodec.decodeResponse(RpcCodec.encode(response))).isEqualTo(response);
+        assertThat(ResponseCodec.decode(ResponseCodec.encode(response))).isEqualTo(response);
     }
 
     @ParameterizedTest
     @MethodSource("requests")
     void whatIsCutOffIsRefused(Request request) {
-        byte[] whole = bytes(RpcCodec.encode("cluster", request));
+        byte[] whole = bytes(RequestCodec.encode("cluster", request));
         for (int length = 0; length < whole.length; length++) {
             ByteBuffer cut = ByteBuffer.wrap(Arrays.copyOf(whole, length));
-            assertThatThrownBy(() -> RpcCodec.decodeRequest(cut)).isInstanceOf(CorruptDataException.class);
+            assertThatThrownBy(() -> RequestCodec.decode(cut)).isInstanceOf(CorruptDataException.class);
         }
     }
 
     @Test
     void anotherVersionIsNamed() {
-        byte[] bytes = bytes(RpcCodec.encode("cluster", new Request.Status()));
+        byte[] bytes = bytes(RequestCodec.encode("cluster", new Request.Status()));
         bytes[0] = 9;
-        assertThatThrownBy(() -> RpcCodec.decodeRequest(ByteBuffer.wrap(bytes)))
+        assertThatThrownBy(() -> RequestCodec.decode(ByteBuffer.wrap(bytes)))
                 .isInstanceOf(CorruptDataException.class)
                 .hasMessageContaining("version 9")
                 .hasMessageContaining("version 1");
@@ -186,12 +186,12 @@ class RpcCodecTest {
             byte[] bytes = new byte[random.nextInt(40)];
             random.nextBytes(bytes);
             if (bytes.length > 0 && i % 2 == 0) {
-                bytes[0] = RpcCodec.VERSION;
+                bytes[0] = RequestCodec.VERSION;
             }
             try {
                 var unused = i % 4 < 2
-                        ? RpcCodec.decodeRequest(ByteBuffer.wrap(bytes))
-                        : RpcCodec.decodeResponse(ByteBuffer.wrap(bytes));
+                        ? RequestCodec.decode(ByteBuffer.wrap(bytes))
+                        : ResponseCodec.decode(ByteBuffer.wrap(bytes));
             } catch (CorruptDataException e) {
                 assertThat(e).hasMessageContaining("");
             }

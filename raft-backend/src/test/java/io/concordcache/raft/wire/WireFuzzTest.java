@@ -70,28 +70,29 @@ class WireFuzzTest {
     void requests() throws Exception {
         List<byte[]> valid = Stream.concat(
                         RpcCodecTest.requests(), entries().stream().map(entry -> new Request.Append(entry.at(0), "m")))
-                .map(request -> RpcCodec.encode("cluster", request))
-                .flatMap(request -> Stream.of(bytes(request.duplicate()), bytes(RpcCodec.traced(request, "00-ab-01"))))
+                .map(request -> RequestCodec.encode("cluster", request))
+                .flatMap(request ->
+                        Stream.of(bytes(request.duplicate()), bytes(RequestCodec.traced(request, "00-ab-01"))))
                 .toList();
-        new Fuzz<>("requests", valid, bytes -> RpcCodec.decodeRequest(ByteBuffer.wrap(bytes)))
+        new Fuzz<>("requests", valid, bytes -> RequestCodec.decode(ByteBuffer.wrap(bytes)))
                 .refusing(CorruptDataException.class)
-                .then(read -> assertThat(RpcCodec.decodeRequest(encode(read))).isEqualTo(read))
+                .then(read -> assertThat(RequestCodec.decode(encode(read))).isEqualTo(read))
                 .run();
     }
 
-    private static ByteBuffer encode(RpcCodec.Addressed read) {
-        ByteBuffer request = RpcCodec.encode(read.cluster(), read.request());
-        return read.trace() == null ? request : RpcCodec.traced(request, read.trace());
+    private static ByteBuffer encode(RequestCodec.Addressed read) {
+        ByteBuffer request = RequestCodec.encode(read.cluster(), read.request());
+        return read.trace() == null ? request : RequestCodec.traced(request, read.trace());
     }
 
     @Property(tries = 1, seed = SEED)
     void responses() throws Exception {
         List<byte[]> valid = RpcCodecTest.responses()
-                .map(response -> bytes(RpcCodec.encode(response)))
+                .map(response -> bytes(ResponseCodec.encode(response)))
                 .toList();
-        new Fuzz<>("responses", valid, bytes -> RpcCodec.decodeResponse(ByteBuffer.wrap(bytes)))
+        new Fuzz<>("responses", valid, bytes -> ResponseCodec.decode(ByteBuffer.wrap(bytes)))
                 .refusing(CorruptDataException.class)
-                .then(response -> assertThat(RpcCodec.decodeResponse(RpcCodec.encode(response)))
+                .then(response -> assertThat(ResponseCodec.decode(ResponseCodec.encode(response)))
                         .isEqualTo(response))
                 .run();
     }

@@ -11,8 +11,9 @@ import io.concordcache.raft.wire.ClusterId;
 import io.concordcache.raft.wire.CorruptDataException;
 import io.concordcache.raft.wire.Envelope;
 import io.concordcache.raft.wire.Request;
+import io.concordcache.raft.wire.RequestCodec;
 import io.concordcache.raft.wire.Response;
-import io.concordcache.raft.wire.RpcCodec;
+import io.concordcache.raft.wire.ResponseCodec;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
@@ -193,7 +194,7 @@ public final class Channels implements AutoCloseable {
                     @Override
                     public void onMessage(ByteBuffer message) {
                         try {
-                            next.accept(RpcCodec.decodeResponse(message));
+                            next.accept(ResponseCodec.decode(message));
                         } catch (CorruptDataException e) {
                             unreadable = e;
                             call.cancel("the answer cannot be read", e);
@@ -207,7 +208,7 @@ public final class Channels implements AutoCloseable {
                     }
                 },
                 headers());
-        call.sendMessage(RpcCodec.encode(cluster, request));
+        call.sendMessage(RequestCodec.encode(cluster, request));
         call.halfClose();
     }
 
@@ -269,7 +270,7 @@ public final class Channels implements AutoCloseable {
             // A position counts for one voter; any member of the cluster may answer the rest.
             Envelope envelope =
                     new Envelope(clusterId.get(), request instanceof Request.Position ? addressee.id() : "");
-            ByteBuffer encoded = RpcCodec.encode(cluster, envelope, request);
+            ByteBuffer encoded = RequestCodec.encode(cluster, envelope, request);
             int bytes = encoded.remaining();
             if (bytes > Rpc.MAX_MESSAGE_BYTES - TRACE_BYTES) {
                 throw new RequestRejectedException(
@@ -319,10 +320,10 @@ public final class Channels implements AutoCloseable {
             call.isPlain = toOlder || (call.trace == null && plain == null);
             call.hasEnvelope = !toOlder && !readsNoEnvelope;
             if (toOlder) {
-                return RpcCodec.encode(cluster, plain == null ? call.request : plain);
+                return RequestCodec.encode(cluster, plain == null ? call.request : plain);
             }
-            ByteBuffer encoded = call.hasEnvelope ? call.encoded : RpcCodec.encode(cluster, call.request);
-            return call.trace == null ? encoded : RpcCodec.traced(encoded, call.trace);
+            ByteBuffer encoded = call.hasEnvelope ? call.encoded : RequestCodec.encode(cluster, call.request);
+            return call.trace == null ? encoded : RequestCodec.traced(encoded, call.trace);
         }
 
         private void timedOut(Call call, Duration timeout) {
@@ -357,8 +358,8 @@ public final class Channels implements AutoCloseable {
                 readsNoEnvelope = false;
                 if (token != null) {
                     // What follows on the connection is taken in after it, so its answer is not waited for.
-                    var unused =
-                            made.send(Link.Kind.CALL, 0, RpcCodec.encode(cluster, new Request.Token(token.value())));
+                    var unused = made.send(
+                            Link.Kind.CALL, 0, RequestCodec.encode(cluster, new Request.Token(token.value())));
                 }
                 link = made;
                 connecting.set(false);
@@ -405,7 +406,7 @@ public final class Channels implements AutoCloseable {
                             new IllegalStateException(member + " failed: " + StandardCharsets.UTF_8.decode(body)));
                 } else if (kind == Link.Kind.ANSWER) {
                     try {
-                        answered(call, RpcCodec.decodeResponse(body));
+                        answered(call, ResponseCodec.decode(body));
                     } catch (CorruptDataException e) {
                         call.completeExceptionally(e);
                     }
@@ -416,7 +417,7 @@ public final class Channels implements AutoCloseable {
 
             private void told(ByteBuffer body) throws IOException {
                 try {
-                    listener.told(member, RpcCodec.decodeResponse(body));
+                    listener.told(member, ResponseCodec.decode(body));
                 } catch (CorruptDataException e) {
                     throw new IOException("unreadable news", e); // to go on would be to serve what is to be dropped
                 }

@@ -12,8 +12,9 @@ import io.concordcache.raft.wire.ClusterId;
 import io.concordcache.raft.wire.CorruptDataException;
 import io.concordcache.raft.wire.Envelope;
 import io.concordcache.raft.wire.Request;
+import io.concordcache.raft.wire.RequestCodec;
 import io.concordcache.raft.wire.Response;
-import io.concordcache.raft.wire.RpcCodec;
+import io.concordcache.raft.wire.ResponseCodec;
 import java.nio.ByteBuffer;
 import java.util.HexFormat;
 import java.util.Set;
@@ -100,7 +101,7 @@ public final class RpcService {
 
         public synchronized void send(Response response) {
             if (!observer.isCancelled()) {
-                observer.onNext(RpcCodec.encode(response));
+                observer.onNext(ResponseCodec.encode(response));
             }
         }
 
@@ -217,7 +218,7 @@ public final class RpcService {
             Response refused = null;
             Envelope envelope = null;
             try {
-                RpcCodec.Addressed addressed = read(cluster, bytes);
+                RequestCodec.Addressed addressed = read(cluster, bytes);
                 traced = addressed.trace();
                 envelope = addressed.envelope();
                 read = addressed.request();
@@ -279,10 +280,10 @@ public final class RpcService {
 
         /** The caller would give up the connection, and all that is under way on it, if this were too large. */
         private ByteBuffer encode(Response response) {
-            ByteBuffer answer = RpcCodec.encode(isOlderCaller ? response.older() : response);
+            ByteBuffer answer = ResponseCodec.encode(isOlderCaller ? response.older() : response);
             return answer.remaining() <= Rpc.MAX_MESSAGE_BYTES
                     ? answer
-                    : RpcCodec.encode(new RefusedException(
+                    : ResponseCodec.encode(new RefusedException(
                                     Reason.BATCH_TOO_LARGE,
                                     "the answer has " + answer.remaining() + " bytes, and " + Rpc.MAX_MESSAGE_BYTES
                                             + " go at once; ask for fewer keys at a time")
@@ -315,9 +316,9 @@ public final class RpcService {
         }
     }
 
-    private static RpcCodec.Addressed read(String cluster, ByteBuffer bytes) {
+    private static RequestCodec.Addressed read(String cluster, ByteBuffer bytes) {
         try {
-            RpcCodec.Addressed addressed = RpcCodec.decodeRequest(bytes);
+            RequestCodec.Addressed addressed = RequestCodec.decode(bytes);
             if (!addressed.cluster().equals(cluster)) {
                 throw new RefusedException(
                         Reason.NO_CLUSTER,

@@ -7,8 +7,9 @@ import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.Traces;
 import io.concordcache.raft.tls.Secret;
 import io.concordcache.raft.wire.Request;
+import io.concordcache.raft.wire.RequestCodec;
 import io.concordcache.raft.wire.Response;
-import io.concordcache.raft.wire.RpcCodec;
+import io.concordcache.raft.wire.ResponseCodec;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -61,10 +62,10 @@ class OlderMemberTest {
                 if (kind >= KINDS) {
                     return;
                 }
-                RpcCodec.Addressed call = RpcCodec.decodeRequest(ByteBuffer.wrap(body));
+                RequestCodec.Addressed call = RequestCodec.decode(ByteBuffer.wrap(body));
                 Response known = call.envelope() == null ? KNOWN.get(call.request()) : null;
                 String why = call.envelope() == null ? "unknown request tag" : "a request of protocol version 129";
-                byte[] answer = RawPeer.bytes(RpcCodec.encode(
+                byte[] answer = RawPeer.bytes(ResponseCodec.encode(
                         known != null
                                 ? known
                                 : new Response.Failed(

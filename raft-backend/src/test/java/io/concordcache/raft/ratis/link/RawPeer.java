@@ -6,8 +6,9 @@ import io.concordcache.raft.store.Member;
 import io.concordcache.raft.tls.Tls;
 import io.concordcache.raft.tls.TlsSettings;
 import io.concordcache.raft.wire.Request;
+import io.concordcache.raft.wire.RequestCodec;
 import io.concordcache.raft.wire.Response;
-import io.concordcache.raft.wire.RpcCodec;
+import io.concordcache.raft.wire.ResponseCodec;
 import java.io.Closeable;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -92,7 +93,7 @@ public final class RawPeer implements Closeable {
     }
 
     public RawPeer call(String cluster, Request request) throws IOException {
-        return frame(Link.Kind.CALL, bytes(RpcCodec.encode(cluster, request)));
+        return frame(Link.Kind.CALL, bytes(RequestCodec.encode(cluster, request)));
     }
 
     public static byte[] bytes(ByteBuffer from) {
@@ -110,7 +111,7 @@ public final class RawPeer implements Closeable {
 
         public Response response() {
             assertThat(kind).isEqualTo(Link.Kind.ANSWER);
-            return RpcCodec.decodeResponse(ByteBuffer.wrap(body));
+            return ResponseCodec.decode(ByteBuffer.wrap(body));
         }
     }
 

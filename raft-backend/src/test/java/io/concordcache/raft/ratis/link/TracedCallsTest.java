@@ -8,8 +8,9 @@ import io.concordcache.raft.store.RequestRejectedException.Reason;
 import io.concordcache.raft.store.Traces;
 import io.concordcache.raft.store.Tracing;
 import io.concordcache.raft.wire.Request;
+import io.concordcache.raft.wire.RequestCodec;
 import io.concordcache.raft.wire.Response;
-import io.concordcache.raft.wire.RpcCodec;
+import io.concordcache.raft.wire.ResponseCodec;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -159,21 +160,21 @@ class TracedCallsTest {
             /** As a member does: one that knows no traces takes their mark for a version. */
             @Override
             public void received(Link.Kind kind, long id, ByteBuffer body) throws IOException {
-                boolean isNewer = body.get(body.position()) != RpcCodec.VERSION
-                        || (RpcCodec.decodeRequest(body.duplicate()).request() instanceof Request.Append append
+                boolean isNewer = body.get(body.position()) != RequestCodec.VERSION
+                        || (RequestCodec.decode(body.duplicate()).request() instanceof Request.Append append
                                 && append.wantsTerm());
                 came.add(
                         isNewer && !knowsTraces
                                 ? "not understood"
                                 : String.valueOf(
-                                        RpcCodec.decodeRequest(body.duplicate()).trace()));
+                                        RequestCodec.decode(body.duplicate()).trace()));
                 Response answer = isNewer && !knowsTraces
                         ? new Response.Failed(
                                 Response.Failed.Kind.REJECTED,
                                 refusal.name(),
                                 "not understood: a request of protocol version 128")
                         : new Response.Done();
-                assertThat(to.send(Link.Kind.ANSWER, id, RpcCodec.encode(answer)))
+                assertThat(to.send(Link.Kind.ANSWER, id, ResponseCodec.encode(answer)))
                         .isTrue();
             }
 

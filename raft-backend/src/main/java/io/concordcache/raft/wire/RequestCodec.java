@@ -1,0 +1,281 @@
+package io.concordcache.raft.wire;
+
+import static io.concordcache.raft.wire.FieldCodec.readClusterId;
+import static io.concordcache.raft.wire.FieldCodec.readList;
+import static io.concordcache.raft.wire.FieldCodec.readMember;
+import static io.concordcache.raft.wire.FieldCodec.readOptional;
+import static io.concordcache.raft.wire.FieldCodec.writeClusterId;
+import static io.concordcache.raft.wire.FieldCodec.writeList;
+import static io.concordcache.raft.wire.FieldCodec.writeMember;
+import static io.concordcache.raft.wire.FieldCodec.writeOptional;
+
+import io.concordcache.raft.core.Bytes;
+import io.concordcache.raft.store.ReadLevel;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/** Bytes of a {@link Request}, which begin with the version of this format and the name of the cluster. */
+public final class RequestCodec {
+    /** Newest version that this program reads and writes. */
+    public static final int VERSION = 1;
+
+    /**
+     * Comes before a request with the {@link #traced} context of its caller. No version is so large: a member that does not
+     * know it refuses it as one, and has done nothing then.
+     */
+    private static final int TRACED = 0x80;
+
+    /** Precedes the version in the same way, for an {@link Envelope}. */
+    private static final int ENVELOPED = 0x81;
+
+    private static final int SMALL = 128;
+
+    private enum RequestTag {
+        PROBE,
+        APPEND,
+        READ,
+        CACHES,
+        KEYS,
+        SUBSCRIBE,
+        STATUS,
+        ADD_MEMBER,
+        REMOVE_MEMBER,
+        TRANSFER,
+        SNAPSHOT,
+        POSITION,
+        USED,
+        FENCE,
+        BACKUP,
+        FETCH,
+        TOKEN,
+        APPEND_AND_TELL_TERM,
+        LEASE,
+        READ_TO_KEEP,
+        DROPPED,
+        PROBE_WITH_CLIENTS,
+        STATUS_WITH_CLIENTS,
+        RECOVER,
+        REPLACE_VOTER
+    }
+
+    private RequestCodec() {}
+
+    /**
+     * A request as it came, with the name of the cluster that it is meant for.
+     *
+     * @param trace where in a trace the caller is, null if it does not say
+     * @param envelope null from a caller of release 0.2.0 or older
+     */
+    public record Addressed(
+            String cluster,
+            Request request,
+            @Nullable String trace,
+            @Nullable Envelope envelope) {}
+
+    /** Without an envelope, as release 0.2.0 reads it. */
+    public static ByteBuffer encode(String cluster, Request request) {
+        return encode(cluster, null, request);
+    }
+
+    public static ByteBuffer encode(String cluster, @Nullable Envelope envelope, Request request) {
+        ByteWriter out = new ByteWriter(
+                request instanceof Request.Append append ? SMALL + CommandCodec.capacity(append.entry()) : SMALL);
+        if (envelope != null) {
+            out.writeByte(ENVELOPED);
+            writeClusterId(out, envelope.clusterId());
+            out.writeString(envelope.addressee());
+        }
+        out.writeByte(VERSION);
+        out.writeString(cluster);
+        if (request instanceof Request.Probe probe) {
+            Tags.write(out, probe.wantsClients() ? RequestTag.PROBE_WITH_CLIENTS : RequestTag.PROBE);
+            writeOptional(out, probe.from(), RequestCodec::writeStarting);
+        } else if (request instanceof Request.Position position) {
+            Tags.write(out, RequestTag.POSITION);
+            out.writeString(position.from());
+        } else if (request instanceof Request.Append append) {
+            Tags.write(out, append.wantsTerm() ? RequestTag.APPEND_AND_TELL_TERM : RequestTag.APPEND);
+            out.writeString(append.from());
+            CommandCodec.writeRequest(out, append.entry());
+        } else if (request instanceof Request.Read read) {
+            Tags.write(out, RequestTag.READ);
+            writeRead(out, read);
+        } else if (request instanceof Request.ReadToKeep kept) {
+            Tags.write(out, RequestTag.READ_TO_KEEP);
+            out.writeLong(kept.lease());
+            writeRead(out, kept.read());
+        } else if (request instanceof Request.Lease lease) {
+            Tags.write(out, RequestTag.LEASE);
+            out.writeString(lease.client());
+            out.writeLong(lease.lease());
+        } else if (request instanceof Request.Dropped dropped) {
+            Tags.write(out, RequestTag.DROPPED);
+            out.writeLong(dropped.lease());
+            out.writeLong(dropped.number());
+            out.writeByte(dropped.served() ? 1 : 0);
+        } else if (request instanceof Request.Used used) {
+            Tags.write(out, RequestTag.USED);
+            writeList(out, List.copyOf(used.keys().entrySet()), (to, cache) -> {
+                to.writeLong(cache.getKey());
+                writeList(to, cache.getValue(), ByteWriter::writeBytes);
+            });
+        } else if (request instanceof Request.Fence) {
+            Tags.write(out, RequestTag.FENCE);
+        } else if (request instanceof Request.Caches) {
+            Tags.write(out, RequestTag.CACHES);
+        } else if (request instanceof Request.Keys keys) {
+            Tags.write(out, RequestTag.KEYS);
+            out.writeLong(keys.cacheId());
+            Tags.write(out, keys.level());
+            out.writeVarLong(keys.minIndex());
+        } else if (request instanceof Request.Subscribe subscribe) {
+            Tags.write(out, RequestTag.SUBSCRIBE);
+            out.writeLong(subscribe.cacheId());
+        } else if (request instanceof Request.Status status) {
+            Tags.write(out, status.wantsClients() ? RequestTag.STATUS_WITH_CLIENTS : RequestTag.STATUS);
+        } else if (request instanceof Request.AddMember add) {
+            Tags.write(out, RequestTag.ADD_MEMBER);
+            writeMember(out, add.member());
+        } else if (request instanceof Request.RemoveMember remove) {
+            Tags.write(out, RequestTag.REMOVE_MEMBER);
+            out.writeString(remove.id());
+        } else if (request instanceof Request.ReplaceVoter replace) {
+            Tags.write(out, RequestTag.REPLACE_VOTER);
+            out.writeString(replace.id());
+        } else if (request instanceof Request.Recover) {
+            Tags.write(out, RequestTag.RECOVER);
+        } else if (request instanceof Request.Transfer transfer) {
+            Tags.write(out, RequestTag.TRANSFER);
+            out.writeString(transfer.id());
+        } else if (request instanceof Request.Snapshot snapshot) {
+            Tags.write(out, RequestTag.SNAPSHOT);
+            out.writeString(snapshot.id());
+        } else if (request instanceof Request.Backup) {
+            Tags.write(out, RequestTag.BACKUP);
+        } else if (request instanceof Request.Fetch fetch) {
+            Tags.write(out, RequestTag.FETCH);
+            out.writeVarLong(fetch.from());
+            out.writeVarLong(fetch.term());
+            out.writeVarLong(fetch.index());
+            out.writeVarLong(fetch.offset());
+        } else if (request instanceof Request.Token token) {
+            Tags.write(out, RequestTag.TOKEN);
+            out.writeString(token.text());
+        } else {
+            throw new IllegalStateException("a request without a codec: " + request.getClass());
+        }
+        return out.written();
+    }
+
+    /** The same request, which says where in a trace the caller is. */
+    public static ByteBuffer traced(ByteBuffer request, String context) {
+        ByteWriter out = new ByteWriter(SMALL + request.remaining());
+        out.writeByte(TRACED);
+        out.writeString(context);
+        out.writeRest(request.duplicate());
+        return out.written();
+    }
+
+    /**
+     * Reads a request.
+     *
+     * @throws CorruptDataException if these are not the bytes of a request, or of another version
+     */
+    public static Addressed decode(ByteBuffer bytes) {
+        ByteReader in = new ByteReader(bytes);
+        int version = in.readByte();
+        String trace = null;
+        if (version == TRACED) {
+            trace = in.readString();
+            version = in.readByte();
+        }
+        Envelope envelope = null;
+        if (version == ENVELOPED) {
+            envelope = new Envelope(readClusterId(in), in.readString());
+            version = in.readByte();
+        }
+        if (version != VERSION) {
+            throw new CorruptDataException("a request of protocol version " + version + "; this member speaks version "
+                    + VERSION + ": use the same release of Concord on both sides");
+        }
+        String cluster = in.readString();
+        Request request = readRequest(in);
+        in.expectEnd();
+        return new Addressed(cluster, request, trace, envelope);
+    }
+
+    private static Request readRequest(ByteReader in) {
+        return switch (Tags.read(in, RequestTag.values(), "request")) {
+            case PROBE -> new Request.Probe(readOptional(in, RequestCodec::readStarting));
+            case PROBE_WITH_CLIENTS -> new Request.Probe(readOptional(in, RequestCodec::readStarting), true);
+            case POSITION -> new Request.Position(in.readString());
+            case APPEND -> readAppend(in, false);
+            case APPEND_AND_TELL_TERM -> readAppend(in, true);
+            case READ -> readRead(in);
+            case READ_TO_KEEP -> {
+                long lease = in.readLong();
+                yield new Request.ReadToKeep(readRead(in), lease);
+            }
+            case LEASE -> new Request.Lease(in.readString(), in.readLong());
+            case DROPPED -> new Request.Dropped(in.readLong(), in.readLong(), in.readByte() != 0);
+            case USED -> readUsed(in);
+            case FENCE -> new Request.Fence();
+            case CACHES -> new Request.Caches();
+            case KEYS ->
+                new Request.Keys(in.readLong(), Tags.read(in, ReadLevel.values(), "read level"), in.readVarLong());
+            case SUBSCRIBE -> new Request.Subscribe(in.readLong());
+            case STATUS -> new Request.Status();
+            case STATUS_WITH_CLIENTS -> new Request.Status(true);
+            case ADD_MEMBER -> new Request.AddMember(readMember(in));
+            case REMOVE_MEMBER -> new Request.RemoveMember(in.readString());
+            case REPLACE_VOTER -> new Request.ReplaceVoter(in.readString());
+            case RECOVER -> new Request.Recover();
+            case TRANSFER -> new Request.Transfer(in.readString());
+            case SNAPSHOT -> new Request.Snapshot(in.readString());
+            case BACKUP -> new Request.Backup();
+            case FETCH -> new Request.Fetch(in.readVarLong(), in.readVarLong(), in.readVarLong(), in.readVarLong());
+            case TOKEN -> new Request.Token(in.readString());
+        };
+    }
+
+    private static void writeRead(ByteWriter out, Request.Read read) {
+        out.writeLong(read.cacheId());
+        Tags.write(out, read.level());
+        out.writeVarLong(read.minIndex());
+        writeList(out, read.keys(), ByteWriter::writeBytes);
+    }
+
+    private static Request.Read readRead(ByteReader in) {
+        long cacheId = in.readLong();
+        ReadLevel level = Tags.read(in, ReadLevel.values(), "read level");
+        long minIndex = in.readVarLong();
+        return new Request.Read(cacheId, readList(in, ByteReader::readBytes), level, minIndex);
+    }
+
+    private static Request.Append readAppend(ByteReader in, boolean wantsTerm) {
+        String from = in.readString();
+        return new Request.Append(CommandCodec.readRequest(in, 0), from, wantsTerm);
+    }
+
+    private static Request.Used readUsed(ByteReader in) {
+        Map<Long, List<Bytes>> keys = new TreeMap<>();
+        for (int left = in.readCount(); left > 0; left--) {
+            long cacheId = in.readLong();
+            keys.put(cacheId, readList(in, ByteReader::readBytes));
+        }
+        return new Request.Used(keys);
+    }
+
+    private static void writeStarting(ByteWriter out, Request.Starting starting) {
+        writeMember(out, starting.self());
+        out.writeLong(starting.incarnation());
+        writeList(out, starting.members(), FieldCodec::writeMember);
+    }
+
+    private static Request.Starting readStarting(ByteReader in) {
+        return new Request.Starting(readMember(in), in.readLong(), readList(in, FieldCodec::readMember));
+    }
+}

@@ -1,0 +1,394 @@
+package io.concordcache.raft.wire;
+
+import static io.concordcache.raft.wire.FieldCodec.readClusterId;
+import static io.concordcache.raft.wire.FieldCodec.readList;
+import static io.concordcache.raft.wire.FieldCodec.readMember;
+import static io.concordcache.raft.wire.FieldCodec.readOptional;
+import static io.concordcache.raft.wire.FieldCodec.writeClusterId;
+import static io.concordcache.raft.wire.FieldCodec.writeList;
+import static io.concordcache.raft.wire.FieldCodec.writeMember;
+import static io.concordcache.raft.wire.FieldCodec.writeOptional;
+
+import io.concordcache.raft.core.Applied;
+import io.concordcache.raft.core.CacheInfo;
+import io.concordcache.raft.core.Change;
+import io.concordcache.raft.core.Entry;
+import io.concordcache.raft.core.Slot;
+import io.concordcache.raft.store.ClusterStatus;
+import io.concordcache.raft.store.ClusterStatus.MemberStatus;
+import io.concordcache.raft.store.ClusterStatus.Role;
+import io.concordcache.raft.store.StoreMetrics.LeasedClients;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** Bytes of a {@link Response}. */
+public final class ResponseCodec {
+    private static final int SMALL = 128;
+
+    private enum ResponseTag {
+        DONE,
+        NOT_LEADER,
+        FAILED,
+        HERE,
+        APPENDED,
+        ENTRIES,
+        CACHE_LIST,
+        KEYS,
+        CHANGES,
+        STATUS,
+        POSITION,
+        CHUNK,
+        PIECE,
+        APPENDED_IN_TERM,
+        GRANTED,
+        KEPT,
+        DROP,
+        HERE_WITH_CLIENTS,
+        STATUS_WITH_CLIENTS,
+        HERE_WITH_REPLICAS,
+        HERE_WITH_DETAILS,
+        STATUS_WITH_ID
+    }
+
+    private ResponseCodec() {}
+
+    public static ByteBuffer encode(Response response) {
+        ByteWriter out = new ByteWriter(SMALL);
+        if (response instanceof Response.Done) {
+            Tags.write(out, ResponseTag.DONE);
+        } else if (response instanceof Response.NotLeader not) {
+            Tags.write(out, ResponseTag.NOT_LEADER);
+            writeOptional(out, not.leader(), FieldCodec::writeMember);
+        } else if (response instanceof Response.Failed failed) {
+            Tags.write(out, ResponseTag.FAILED);
+            Tags.write(out, failed.kind());
+            out.writeString(failed.reason());
+            out.writeString(failed.message());
+        } else if (response instanceof Response.Here here) {
+            Response.Details details = here.details();
+            if (details != null) {
+                Tags.write(out, ResponseTag.HERE_WITH_DETAILS);
+                writeClusterId(out, details.clusterId());
+                out.writeVarLong(details.lastTerm());
+            }
+            boolean hasReplicas = !here.replicas().isEmpty();
+            boolean tells = hasReplicas || here.status().clients() != null;
+            Tags.write(
+                    out,
+                    hasReplicas
+                            ? ResponseTag.HERE_WITH_REPLICAS
+                            : tells ? ResponseTag.HERE_WITH_CLIENTS : ResponseTag.HERE);
+            writeHere(out, here, tells ? ResponseCodec::writeStatusWithClients : ResponseCodec::writeStatus);
+            if (hasReplicas) {
+                writeList(out, here.replicas(), FieldCodec::writeMember);
+            }
+        } else if (response instanceof Response.Position position) {
+            Tags.write(out, ResponseTag.POSITION);
+            out.writeVarLong(position.lastIndex());
+            out.writeVarLong(position.configurationIndex());
+        } else if (response instanceof Response.Appended appended) {
+            Tags.write(out, appended.term() == 0 ? ResponseTag.APPENDED : ResponseTag.APPENDED_IN_TERM);
+            Tags.write(out, appended.applied().result());
+            writeList(out, appended.applied().outcomes(), (to, each) -> writeList(to, each, OutcomeCodec::write));
+            out.writeVarLong(appended.index());
+            if (appended.term() != 0) {
+                out.writeVarLong(appended.term());
+            }
+        } else if (response instanceof Response.Entries entries) {
+            Tags.write(out, ResponseTag.ENTRIES);
+            writeEntries(out, entries);
+        } else if (response instanceof Response.Kept kept) {
+            Tags.write(out, ResponseTag.KEPT);
+            writeList(out, kept.kept(), (to, each) -> to.writeByte(each ? 1 : 0));
+            writeEntries(out, kept.entries());
+        } else if (response instanceof Response.Granted granted) {
+            Tags.write(out, ResponseTag.GRANTED);
+            out.writeLong(granted.lease());
+            out.writeVarLong(granted.nanos());
+            writeOptional(out, granted.surplus(), ResponseCodec::writeDrop);
+        } else if (response instanceof Response.Drop drop) {
+            Tags.write(out, ResponseTag.DROP);
+            writeDrop(out, drop);
+        } else if (response instanceof Response.CacheList list) {
+            Tags.write(out, ResponseTag.CACHE_LIST);
+            writeList(out, list.caches(), (to, cache) -> {
+                to.writeLong(cache.info().id());
+                CommandCodec.writeDefinition(to, cache.info().definition());
+                to.writeVarLong(cache.size());
+            });
+            out.writeVarLong(list.index());
+            out.writeLong(list.nowMillis());
+        } else if (response instanceof Response.Keys keys) {
+            Tags.write(out, ResponseTag.KEYS);
+            writeList(out, keys.keys(), ByteWriter::writeBytes);
+        } else if (response instanceof Response.Changes changes) {
+            Tags.write(out, ResponseTag.CHANGES);
+            out.writeByte(changes.missed() ? 1 : 0);
+            writeList(out, changes.changes(), ResponseCodec::writeChange);
+            out.writeVarLong(changes.index());
+            out.writeLong(changes.nowMillis());
+        } else if (response instanceof Response.Status status) {
+            String id = status.status().id();
+            if (id != null) {
+                Tags.write(out, ResponseTag.STATUS_WITH_ID);
+                out.writeString(id);
+            }
+            boolean tells = status.status().members().stream().anyMatch(member -> member.clients() != null);
+            Tags.write(out, tells ? ResponseTag.STATUS_WITH_CLIENTS : ResponseTag.STATUS);
+            out.writeString(status.status().cluster());
+            writeOptional(out, status.status().leader(), ByteWriter::writeString);
+            out.writeVarLong(status.status().term());
+            writeList(
+                    out,
+                    status.status().members(),
+                    tells ? ResponseCodec::writeStatusWithClients : ResponseCodec::writeStatus);
+        } else if (response instanceof Response.Chunk chunk) {
+            Tags.write(out, ResponseTag.CHUNK);
+            out.writeBytes(chunk.bytes());
+        } else if (response instanceof Response.Piece piece) {
+            Tags.write(out, ResponseTag.PIECE);
+            out.writeVarLong(piece.term());
+            out.writeVarLong(piece.index());
+            out.writeVarLong(piece.length());
+            out.writeBytes(piece.members());
+            out.writeBytes(piece.content());
+        } else {
+            throw new IllegalStateException("a response without a codec: " + response.getClass());
+        }
+        return out.written();
+    }
+
+    /**
+     * Reads a response.
+     *
+     * @throws CorruptDataException if these are not the bytes of a response
+     */
+    public static Response decode(ByteBuffer bytes) {
+        ByteReader in = new ByteReader(bytes);
+        Response response = readResponse(in);
+        in.expectEnd();
+        return response;
+    }
+
+    private static Response readResponse(ByteReader in) {
+        ResponseTag tag = Tags.read(in, ResponseTag.values(), "response");
+        return switch (tag) {
+            case DONE -> new Response.Done();
+            case NOT_LEADER -> new Response.NotLeader(readOptional(in, FieldCodec::readMember));
+            case FAILED ->
+                new Response.Failed(
+                        Tags.read(in, Response.Failed.Kind.values(), "failure"), in.readString(), in.readString());
+            case HERE, HERE_WITH_CLIENTS, HERE_WITH_REPLICAS -> readHere(in, tag, null);
+            case HERE_WITH_DETAILS -> {
+                Response.Details details = new Response.Details(readClusterId(in), in.readVarLong());
+                yield readHere(in, Tags.read(in, ResponseTag.values(), "response"), details);
+            }
+            case POSITION -> new Response.Position(in.readVarLong(), in.readVarLong());
+            case APPENDED -> new Response.Appended(readApplied(in), in.readVarLong(), 0);
+            case APPENDED_IN_TERM -> new Response.Appended(readApplied(in), in.readVarLong(), in.readVarLong());
+            case ENTRIES -> readEntries(in);
+            case KEPT -> {
+                List<Boolean> kept = readList(in, from -> from.readByte() != 0);
+                yield new Response.Kept(readEntries(in), kept);
+            }
+            case GRANTED ->
+                new Response.Granted(in.readLong(), in.readVarLong(), readOptional(in, ResponseCodec::readDrop));
+            case DROP -> readDrop(in);
+            case CACHE_LIST ->
+                new Response.CacheList(
+                        readList(
+                                in,
+                                from -> new Response.SizedCache(
+                                        new CacheInfo(from.readLong(), CommandCodec.readDefinition(from)),
+                                        from.readVarLong())),
+                        in.readVarLong(),
+                        in.readLong());
+            case KEYS -> new Response.Keys(readList(in, ByteReader::readBytes));
+            case CHANGES ->
+                new Response.Changes(
+                        in.readByte() != 0, readList(in, ResponseCodec::readChange), in.readVarLong(), in.readLong());
+            case PIECE ->
+                new Response.Piece(
+                        in.readVarLong(), in.readVarLong(), in.readVarLong(), in.readBytes(), in.readBytes());
+            case STATUS, STATUS_WITH_CLIENTS -> readCluster(in, tag, null);
+            case STATUS_WITH_ID -> {
+                String id = in.readString();
+                yield readCluster(in, Tags.read(in, ResponseTag.values(), "response"), id);
+            }
+            case CHUNK -> new Response.Chunk(in.readBytes());
+        };
+    }
+
+    private static void writeEntries(ByteWriter out, Response.Entries entries) {
+        writeList(out, entries.entries(), (to, entry) -> writeOptional(to, entry, ResponseCodec::writeEntry));
+        out.writeVarLong(entries.index());
+        out.writeVarLong(entries.upTo());
+        out.writeLong(entries.nowMillis());
+    }
+
+    private static Response.Entries readEntries(ByteReader in) {
+        return new Response.Entries(
+                readNullables(in, from -> readOptional(from, ResponseCodec::readEntry)),
+                in.readVarLong(),
+                in.readVarLong(),
+                in.readLong());
+    }
+
+    private static void writeDrop(ByteWriter out, Response.Drop drop) {
+        out.writeLong(drop.lease());
+        out.writeLong(drop.number());
+        writeList(out, drop.keys(), (to, slot) -> {
+            to.writeLong(slot.cacheId());
+            to.writeBytes(slot.key());
+        });
+        writeList(out, drop.caches(), ByteWriter::writeLong);
+        out.writeByte(drop.everything() ? 1 : 0);
+    }
+
+    private static Response.Drop readDrop(ByteReader in) {
+        return new Response.Drop(
+                in.readLong(),
+                in.readLong(),
+                readList(in, from -> new Slot(from.readLong(), from.readBytes())),
+                readList(in, ByteReader::readLong),
+                in.readByte() != 0);
+    }
+
+    private static Applied readApplied(ByteReader in) {
+        Applied.Result result = Tags.read(in, Applied.Result.values(), "result");
+        return new Applied(result, readList(in, from -> readList(from, OutcomeCodec::read)), List.of());
+    }
+
+    private static Response.Status readCluster(ByteReader in, ResponseTag tag, @Nullable String id) {
+        if (tag != ResponseTag.STATUS && tag != ResponseTag.STATUS_WITH_CLIENTS) {
+            throw new CorruptDataException("a cluster id precedes a response of kind " + tag);
+        }
+        return new Response.Status(new ClusterStatus(
+                in.readString(),
+                readOptional(in, ByteReader::readString),
+                in.readVarLong(),
+                readList(
+                        in,
+                        tag == ResponseTag.STATUS ? ResponseCodec::readStatus : ResponseCodec::readStatusWithClients),
+                id));
+    }
+
+    private static void writeHere(ByteWriter out, Response.Here here, BiConsumer<ByteWriter, MemberStatus> writer) {
+        writer.accept(out, here.status());
+        out.writeLong(here.incarnation());
+        out.writeLong(here.knows());
+        out.writeByte(here.hasGroup() ? 1 : 0);
+        out.writeVarLong(here.configurationIndex());
+        writeList(out, here.members(), FieldCodec::writeMember);
+        writeOptional(out, here.leader(), ByteWriter::writeString);
+        writeList(out, here.list(), FieldCodec::writeMember);
+    }
+
+    private static Response.Here readHere(ByteReader in, ResponseTag tag, Response.@Nullable Details details) {
+        boolean hasReplicas = tag == ResponseTag.HERE_WITH_REPLICAS;
+        if (!hasReplicas && tag != ResponseTag.HERE && tag != ResponseTag.HERE_WITH_CLIENTS) {
+            throw new CorruptDataException("member details precede a response of kind " + tag);
+        }
+        return new Response.Here(
+                tag == ResponseTag.HERE ? readStatus(in) : readStatusWithClients(in),
+                in.readLong(),
+                in.readLong(),
+                in.readByte() != 0,
+                in.readVarLong(),
+                readList(in, FieldCodec::readMember),
+                readOptional(in, ByteReader::readString),
+                readList(in, FieldCodec::readMember),
+                hasReplicas ? readList(in, FieldCodec::readMember) : List.of(),
+                details);
+    }
+
+    private static void writeStatus(ByteWriter out, MemberStatus status) {
+        writeStatus(
+                out, status, status.role() == Role.REPLICA ? Role.FOLLOWER : status.role()); // as older ones know it
+    }
+
+    private static void writeStatus(ByteWriter out, MemberStatus status, Role role) {
+        writeMember(out, status.member());
+        Tags.write(out, role);
+        out.writeVarLong(status.term());
+        out.writeVarLong(status.lastIndex());
+        out.writeVarLong(status.appliedIndex());
+        out.writeVarLong(status.snapshotIndex());
+        out.writeVarLong(status.caches());
+        out.writeVarLong(status.entries());
+        writeOptional(out, status.problem(), ByteWriter::writeString);
+    }
+
+    private static MemberStatus readStatus(ByteReader in) {
+        return new MemberStatus(
+                readMember(in),
+                Tags.read(in, Role.values(), "role"),
+                in.readVarLong(),
+                in.readVarLong(),
+                in.readVarLong(),
+                in.readVarLong(),
+                (int) in.readVarLong(),
+                in.readVarLong(),
+                readOptional(in, ByteReader::readString));
+    }
+
+    private static void writeStatusWithClients(ByteWriter out, MemberStatus status) {
+        writeStatus(out, status, status.role());
+        writeOptional(out, status.clients(), (to, clients) -> {
+            to.writeVarLong(clients.leases());
+            to.writeVarLong(clients.copies());
+            to.writeVarLong(clients.drops());
+            to.writeVarLong(clients.waiting());
+        });
+    }
+
+    private static MemberStatus readStatusWithClients(ByteReader in) {
+        return readStatus(in)
+                .withClients(readOptional(
+                        in,
+                        from -> new LeasedClients(
+                                from.readVarLong(), from.readVarLong(), from.readVarLong(), from.readVarLong())));
+    }
+
+    private static void writeEntry(ByteWriter out, Entry entry) {
+        out.writeBytes(entry.value());
+        out.writeLong(entry.version());
+        out.writeVarLong(entry.expiresAtMillis());
+    }
+
+    private static Entry readEntry(ByteReader in) {
+        return Entry.of(in.readBytes(), in.readLong(), in.readVarLong());
+    }
+
+    private static void writeChange(ByteWriter out, Change change) {
+        Tags.write(out, change.kind());
+        out.writeLong(change.cacheId());
+        out.writeBytes(change.key());
+        writeOptional(out, change.before(), ResponseCodec::writeEntry);
+        writeOptional(out, change.after(), ResponseCodec::writeEntry);
+        out.writeLong(change.stamp());
+    }
+
+    private static Change readChange(ByteReader in) {
+        return new Change(
+                Tags.read(in, Change.Kind.values(), "change"),
+                in.readLong(),
+                in.readBytes(),
+                readOptional(in, ResponseCodec::readEntry),
+                readOptional(in, ResponseCodec::readEntry),
+                in.readLong());
+    }
+
+    private static List<@Nullable Entry> readNullables(ByteReader in, Function<ByteReader, @Nullable Entry> reader) {
+        int count = in.readCount();
+        List<@Nullable Entry> list = new ArrayList<>(count);
+        for (int i = 0; i < count; i++) {
+            list.add(reader.apply(in));
+        }
+        return list;
+    }
+}
