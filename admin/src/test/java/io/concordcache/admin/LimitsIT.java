@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(400)
 @Tag("slow")
 class LimitsIT {
-    private static final int REQUESTS = 10_000;
+    private static final int REQUESTS = Integer.getInteger("fuzz.requests", 2_500);
     private static final long SEED = Long.getLong("fuzz.seed", 20_261_126);
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 

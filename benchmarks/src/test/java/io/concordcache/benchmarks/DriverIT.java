@@ -52,6 +52,7 @@ class DriverIT {
     }
 
     @Test
+    @Tag("long")
     void findsTheLongestPutOfEachDurability() throws Exception {
         List<Sheet.Figure> figures = new Stalls(new Launcher(Path.of("none"), Cores.SHARED), 0.1, said::add).run();
         assertThat(figures.stream().map(Sheet.Figure::row).distinct())
@@ -61,6 +62,7 @@ class DriverIT {
     }
 
     @Test
+    @Tag("long")
     void asksServersThatHaveJustStarted(@TempDir Path root) throws Exception {
         List<Sheet.Figure> figures = new Fresh(withServer(root), List.of(Candidate.CONCORD), 1.5, said::add).run(true);
         assertThat(figures)
@@ -70,6 +72,7 @@ class DriverIT {
     }
 
     @Test
+    @Tag("long")
     void measuresWhatClientsHoldAndWhatWritesWaitFor(@TempDir Path root) throws Exception {
         List<Sheet.Figure> figures = new Clients(withServer(root), List.of(Candidate.CONCORD), 0.1, said::add).run();
         assertThat(figures)
