@@ -24,7 +24,7 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** How {@code bin/concord} finds its jars and makes its CDS archive, with a JVM that only records how it is called. */
-@DisabledOnOs(OS.WINDOWS)
+@DisabledOnOs(value = OS.WINDOWS, disabledReason = "runs a POSIX shell script")
 @Timeout(60)
 class StartScriptTest {
     private static final Path SCRIPT = Path.of("src", "main", "dist", "bin", "concord");

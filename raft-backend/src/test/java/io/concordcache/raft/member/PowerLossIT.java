@@ -38,7 +38,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** With durability {@code fsync}, all that was acknowledged survives on a disk that keeps only what was fsynced. */
 @Timeout(120)
-@DisabledOnOs(OS.WINDOWS)
+@DisabledOnOs(value = OS.WINDOWS, disabledReason = "tracks inodes and the fsync of directories")
 class PowerLossIT extends FilesFixture {
     private Path disk;
     private PowerLossFiles layer;

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.condition.OS;
 
 /** A cleaner deletes the temporary files of running members with durability {@code memory}. */
 @Timeout(180)
-@DisabledOnOs(OS.WINDOWS)
+@DisabledOnOs(value = OS.WINDOWS, disabledReason = "members do not retain deleted files on Windows")
 class TemporaryFilesIT extends FilesFixture {
     private static MemberSettings inMemory(MemberSettings settings) {
         Map<String, Object> changes = new HashMap<>();

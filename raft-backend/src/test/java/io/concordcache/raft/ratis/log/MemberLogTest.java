@@ -358,7 +358,7 @@ class MemberLogTest {
 
     /** Appends, rollovers, truncations and votes, with a power loss after each acknowledgement. */
     @Test
-    @DisabledOnOs(OS.WINDOWS)
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "tracks inodes and the fsync of directories")
     void whatIsAcknowledgedSurvivesAPowerLoss(@TempDir Path after) throws Exception {
         Random random = new Random(1);
         List<LogEntryProto> model = new ArrayList<>();
@@ -385,7 +385,7 @@ class MemberLogTest {
 
     /** A killed process leaves entries in the page cache, which the next one acknowledges without writing them again. */
     @Test
-    @DisabledOnOs(OS.WINDOWS)
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "tracks inodes and the fsync of directories")
     void whatItFindsAtItsStartIsMadeDurable(@TempDir Path after) throws Exception {
         try (MemberLog log = open(Durability.DISK, -1)) {
             join(log.append(entries(1, 0, 3)));
