@@ -31,7 +31,7 @@ class FollowerLogIT {
     /** From now on each write to the file of the log of this member fails, as on a broken disk. */
     private static void breakFile(MemberStore member) throws ReflectiveOperationException, IOException {
         RaftLog log = ((RaftServer.Division) in(member.current(), "division")).getRaftLog();
-        ((Closeable) in(log, "file")).close();
+        ((Closeable) in(in(log, "files"), "file")).close();
     }
 
     /** Whether the files of the log in this directory have these bytes now. */

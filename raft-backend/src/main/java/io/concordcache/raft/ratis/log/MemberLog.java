@@ -4,18 +4,13 @@ import io.concordcache.raft.log.Log;
 import io.concordcache.raft.settings.Durability;
 import java.io.FileNotFoundException;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.List;
-import java.util.Map;
-import java.util.NavigableMap;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
@@ -49,12 +44,6 @@ public final class MemberLog implements RaftLog {
     public static final String VOTE_FILE = "raft-meta";
 
     private static final Logger LOG = Log.of(MemberLog.class);
-    private static final int SEGMENT_BYTES = 4 << 20;
-    /** Where nothing is kept the log is dropped sooner. */
-    private static final int MEMORY_SEGMENT_BYTES = 1 << 18;
-    /** Of the files that are closed so many are in memory, too. */
-    private static final int MOST_LOADED = 2;
-
     private static final long NONE = RaftLog.INVALID_LOG_INDEX;
     private static final long CLOSE_SECONDS = 3;
 
@@ -98,22 +87,11 @@ public final class MemberLog implements RaftLog {
     /** Old files go in their order, so that a crash leaves no gap. Taken under {@link #writing}. */
     private final ReentrantLock deleting = new ReentrantLock();
 
-    private final NavigableMap<Long, Segment> segments = new ConcurrentSkipListMap<>();
-    private final Deque<Segment> loaded = new ArrayDeque<>();
+    private final SegmentFiles files;
     private final Commits commits = new Commits(this::getTermIndex);
 
     private final Queue<Waiter> waiters = new ArrayDeque<>();
-    /** Full segments that keep their open name until they are fsynced: a closed name promises all its entries. */
-    private final List<Segment> unsealed = new ArrayList<>();
-    /** Those of them that the running fsync covers. */
-    private final List<Segment> sealable = new ArrayList<>();
-    /** Counts the files created, so that the fsync thread knows when the directory needs an fsync. */
-    private long createdFiles;
 
-    /** The one that is written to, null before the first entry. */
-    private volatile @Nullable Segment newest;
-
-    private volatile @Nullable LogFile file;
     private volatile @Nullable TermIndex last;
     private volatile long flushed = NONE;
     /** Up to where a snapshot of a leader goes that took the place of the log. */
@@ -149,6 +127,7 @@ public final class MemberLog implements RaftLog {
                 : storage.getStorageDir().getCurrentDir().toPath();
         this.forcing = directory == null ? null : new Forcing(new Forced(), isForced);
         this.syncedIndex = directory == null ? null : new SyncedIndexFile(directory);
+        this.files = new SegmentFiles(directory, isForced, forcing, retained);
     }
 
     // Start and end
@@ -159,10 +138,14 @@ public final class MemberLog implements RaftLog {
         commits.begin(snapshotIndex);
         if (directory != null) {
             retained.retain(directory.resolve(VOTE_FILE));
-            for (LogFiles.Segment found : LogFiles.segments(directory)) {
-                read(found, configurations);
-            }
         }
+        files.open(entry -> {
+            commits.added(entry);
+            if (!entry.hasStateMachineLogEntry()) {
+                configurations.accept(entry);
+            }
+            last = TermIndex.valueOf(entry);
+        });
         TermIndex end = last;
         flushed = Math.max(snapshotIndex, end == null ? NONE : end.getIndex());
         if (syncedIndex != null) {
@@ -173,39 +156,6 @@ public final class MemberLog implements RaftLog {
         }
         replaced = snapshotIndex;
         opened = true;
-    }
-
-    private void read(LogFiles.Segment found, Consumer<LogEntryProto> configurations) throws IOException {
-        byte[] bytes = Files.readAllBytes(found.path());
-        Segment segment = new Segment(found.first(), found.path(), bytes);
-        int at = LogFormat.HEADER_BYTES;
-        while (segment.last() < found.last() && at < bytes.length && bytes[at] != 0) {
-            int end = LogFormat.end(bytes, at);
-            if (end < 0) {
-                LOG.warn("{} ends within entry {}, which is dropped", found.path(), segment.last() + 1);
-                break;
-            }
-            LogEntryProto entry = LogFormat.decode(bytes, at, end);
-            segment.added(entry.getTerm(), end - at);
-            commits.added(entry);
-            if (!entry.hasStateMachineLogEntry()) {
-                configurations.accept(entry);
-            }
-            last = TermIndex.valueOf(entry);
-            at = end;
-        }
-        if (segment.isEmpty()) {
-            Files.delete(found.path());
-            return;
-        }
-        retained.retain(found.path());
-        segments.put(segment.first(), segment);
-        if (found.isOpen()) {
-            file = LogFile.open(found.path(), segment.bytes(), isForced);
-            newest = segment;
-        } else {
-            keepLoaded(segment);
-        }
     }
 
     @Override
@@ -220,7 +170,7 @@ public final class MemberLog implements RaftLog {
         try {
             if (writing.tryLock(CLOSE_SECONDS, TimeUnit.SECONDS)) {
                 try {
-                    endFile(true);
+                    files.close();
                 } finally {
                     writing.unlock();
                 }
@@ -252,15 +202,7 @@ public final class MemberLog implements RaftLog {
 
     /** Null for what a snapshot replaces: a file that goes on behind it may have other entries there than were committed. */
     private @Nullable Segment segment(long index) {
-        if (index <= replaced) {
-            return null;
-        }
-        Segment likely = newest;
-        if (likely != null && index >= likely.first()) {
-            return likely;
-        }
-        Map.Entry<Long, Segment> found = segments.floorEntry(index);
-        return found == null ? null : found.getValue();
+        return index <= replaced ? null : files.floor(index);
     }
 
     @Override
@@ -276,25 +218,9 @@ public final class MemberLog implements RaftLog {
             return null;
         }
         try {
-            boolean wasLoaded = in.isLoaded();
-            LogEntryProto entry = in.get(index);
-            if (!wasLoaded) {
-                keepLoaded(in);
-            }
-            return entry;
+            return files.get(in, index);
         } catch (IOException e) {
             throw new RaftLogIOException("entry " + index + " cannot be read from " + in.path(), e);
-        }
-    }
-
-    /** It takes the place of the one that was read longest ago. */
-    private void keepLoaded(Segment segment) {
-        synchronized (loaded) {
-            loaded.add(segment);
-            Segment oldest = loaded.size() > MOST_LOADED ? loaded.poll() : null;
-            if (oldest != null && !loaded.contains(oldest) && !oldest.equals(newest)) {
-                oldest.unload();
-            }
         }
     }
 
@@ -336,8 +262,8 @@ public final class MemberLog implements RaftLog {
 
     @Override
     public long getStartIndex() {
-        Map.Entry<Long, Segment> first = segments.firstEntry();
-        return first == null ? NONE : Math.max(first.getKey(), replaced + 1);
+        Segment oldest = files.oldest();
+        return oldest == null ? NONE : Math.max(oldest.first(), replaced + 1);
     }
 
     @Override
@@ -426,10 +352,8 @@ public final class MemberLog implements RaftLog {
     /** Ratis has followed up to there what was applied. */
     public void followed(long index) {
         commits.followed(index);
-        Map.Entry<Long, Segment> first = directory == null ? segments.firstEntry() : null;
-        if (first != null
-                && first.getValue().last() <= index
-                && !first.getValue().equals(newest)) {
+        Segment oldest = directory == null ? files.oldest() : null;
+        if (oldest != null && oldest.last() <= index && !oldest.equals(files.newest())) {
             var unused = purge(index);
         }
     }
@@ -441,7 +365,7 @@ public final class MemberLog implements RaftLog {
 
     /** Whether Ratis has so much to follow that it should begin. */
     public boolean isFarAhead() {
-        Segment now = newest;
+        Segment now = files.newest();
         return commits.isFarAhead() || (now != null && commits.followed() + 1 < now.first());
     }
 
@@ -566,64 +490,12 @@ public final class MemberLog implements RaftLog {
     }
 
     private void writeNext(LogEntryProto entry, int size) throws IOException {
-        Segment to = room(entry, size);
-        to.write(entry, size, file);
+        Segment to = files.write(entry, size, last);
         commits.added(entry);
         to.added(entry.getTerm(), size);
         last = TermIndex.valueOf(entry);
         if (!isForced) {
             flushed = entry.getIndex();
-        }
-    }
-
-    /** The segment that takes this entry. All entries of one are of one term. */
-    private Segment room(LogEntryProto entry, int size) throws IOException {
-        Segment now = newest;
-        int most = directory == null ? MEMORY_SEGMENT_BYTES : SEGMENT_BYTES;
-        TermIndex end = last;
-        if (now != null && end != null && end.getTerm() == entry.getTerm() && now.bytes() + size <= most) {
-            return now;
-        }
-        endFile(false);
-        long first = entry.getIndex();
-        Path path = directory == null ? null : directory.resolve("log_inprogress_" + first);
-        Segment next = new Segment(first, path);
-        if (path != null) {
-            file = LogFile.create(path, isForced);
-            createdFiles++;
-        }
-        segments.put(first, next);
-        newest = next;
-        if (path != null) {
-            retained.retain(path);
-        }
-        return next;
-    }
-
-    /** Hands the current file to the fsync thread, which closes it, and seals it if another follows. */
-    private void endFile(boolean isLast) throws IOException {
-        LogFile ended = file;
-        Segment full = newest;
-        if (full == null) {
-            return;
-        }
-        if (ended != null && forcing != null) {
-            ended.trim();
-            file = null;
-            forcing.ended(ended);
-            if (!isLast) {
-                unsealed.add(full);
-            }
-        }
-        keepLoaded(full);
-    }
-
-    /** Gives the segments that are fsynced their closed names. Called under the lock. */
-    private void seal(Path in) throws IOException {
-        for (Segment full : sealable) {
-            if (full.equals(segments.get(full.first()))) { // else it was purged or truncated away
-                full.moveTo(in.resolve("log_" + full.first() + "-" + full.last()), retained);
-            }
         }
     }
 
@@ -665,10 +537,7 @@ public final class MemberLog implements RaftLog {
         }
     }
 
-    /**
-     * Removes this entry and those behind it. What is left of a file is written to again. The last file goes first, and each
-     * step is fsynced, so that a power loss leaves neither a gap nor old entries behind new ones.
-     */
+    /** Removes this entry and those behind it. */
     private void cutOff(long index) throws IOException {
         if (index <= commits.index()) {
             throw new IllegalStateException("entry " + index + " is committed, and another comes in its place");
@@ -678,33 +547,12 @@ public final class MemberLog implements RaftLog {
             checkOpen();
             // Their leader must not count this member: what it sent is not here any more.
             endWaiters(index, new IOException("the entry was replaced by that of a newer leader"));
-            LogFile open = file;
-            file = null;
-            if (open != null && forcing != null) {
-                forcing.ended(open);
-            }
+            files.releaseFile();
             covered = Math.min(covered, index - 1);
             if (syncedIndex != null) {
                 syncedIndex.lowerTo(index - 1);
             }
-            for (Segment later :
-                    List.copyOf(segments.tailMap(index, true).descendingMap().values())) {
-                segments.remove(later.first());
-                later.delete(retained);
-                if (directory != null) {
-                    DurableFiles.syncDirectory(directory);
-                }
-            }
-            Map.Entry<Long, Segment> entry = segments.lastEntry();
-            newest = null;
-            if (entry == null) {
-                last = null;
-            } else {
-                Segment kept = entry.getValue();
-                newest = kept;
-                reopen(kept, Math.min(index, kept.last() + 1));
-                last = kept.termIndex(kept.last());
-            }
+            last = files.truncate(index);
             commits.removedFrom(index);
             flushed = Math.min(flushed, index - 1);
         } catch (IOException e) {
@@ -713,22 +561,6 @@ public final class MemberLog implements RaftLog {
         } finally {
             writing.unlock();
         }
-    }
-
-    private void reopen(Segment kept, long end) throws IOException {
-        unsealed.remove(kept);
-        sealable.remove(kept);
-        kept.truncate(end);
-        Path path = kept.path();
-        if (path == null || directory == null) {
-            return;
-        }
-        Path open = directory.resolve("log_inprogress_" + kept.first());
-        if (!open.equals(path)) {
-            kept.moveTo(open, retained);
-            DurableFiles.syncDirectory(directory);
-        }
-        file = LogFile.open(open, kept.bytes(), isForced);
     }
 
     /**
@@ -759,14 +591,9 @@ public final class MemberLog implements RaftLog {
     }
 
     private List<Segment> forgetUpTo(long index) {
-        List<Segment> old = segments.headMap(index, true).values().stream()
-                .takeWhile(segment -> segment.last() <= index && !segment.equals(newest))
-                .toList();
-        for (Segment segment : old) {
-            segments.remove(segment.first());
-            commits.removedUpTo(segment.last());
-        }
-        if (segments.isEmpty()) {
+        List<Segment> old = files.forgetUpTo(index);
+        old.forEach(segment -> commits.removedUpTo(segment.last()));
+        if (files.oldest() == null) {
             last = null;
         }
         return old;
@@ -783,11 +610,7 @@ public final class MemberLog implements RaftLog {
         writing.lock();
         try {
             listener.snapshotInstalled();
-            Segment now = newest;
-            if (now != null && now.last() <= index) {
-                endFile(false);
-                newest = null;
-            }
+            files.endUpTo(index);
             flushed = Math.max(flushed, index);
             installed = index; // before it counts as committed
             replaced = index;
@@ -804,8 +627,6 @@ public final class MemberLog implements RaftLog {
     /** What is forced: all that was written when the force began, but for what was cut off meanwhile. */
     private final class Forced implements Forcing.Target {
         private Timekeeper.@Nullable Context timed;
-        private long coveredFiles;
-        private long syncedFiles;
 
         @Override
         public @Nullable LogFile begins() {
@@ -813,28 +634,20 @@ public final class MemberLog implements RaftLog {
             writing.lock();
             try {
                 covered = getNextIndex() - 1;
-                coveredFiles = createdFiles;
-                sealable.addAll(unsealed);
-                unsealed.clear();
-                return file;
+                return files.beginSync();
             } finally {
                 writing.unlock();
             }
         }
 
-        /** Makes the names of new files durable. Only a rollover pays for this. */
         private void syncNames(Path in) throws IOException {
             writing.lock();
             try {
-                seal(in);
+                files.seal(in);
             } finally {
-                sealable.clear();
                 writing.unlock();
             }
-            if (syncedFiles != coveredFiles) {
-                DurableFiles.syncDirectory(in);
-                syncedFiles = coveredFiles;
-            }
+            files.syncNames(in);
         }
 
         @Override

@@ -420,7 +420,7 @@ class MemberLogTest {
     void whatCannotBeWrittenIsNeverSaidToBe(Durability durability) throws Exception {
         try (MemberLog log = open(durability, -1)) {
             join(log.append(entries(1, 0, 3)));
-            ((Closeable) field(log, "file")).close();
+            ((Closeable) field(field(log, "files"), "file")).close();
             for (int attempt = 0; attempt < 2; attempt++) { // a leader sends it again
                 assertThat(log.append(entries(1, 4, 5)))
                         .allSatisfy(written -> await().until(written::isCompletedExceptionally));
