@@ -255,6 +255,15 @@ public final class HookedRpcType implements RpcType {
         return division.getRaftConf().getPeer(follower.getId(), RaftPeerRole.LISTENER) != null;
     }
 
+    /** The commit index for a request: no higher than the index up to which its acceptance proves that the logs match. */
+    static long leaderCommit(long committed, List<LogEntryProto> entries, @Nullable TermIndex previous) {
+        // A heartbeat without a previous entry proves no match, not even of the first entry.
+        long matched = !entries.isEmpty()
+                ? entries.get(entries.size() - 1).getIndex()
+                : previous == null ? RaftLog.INVALID_LOG_INDEX : previous.getIndex();
+        return Math.min(committed, matched);
+    }
+
     /** A leader's state, of one term, that says what followers may be told. */
     private record Told(
             LeaderState state,
@@ -275,10 +284,6 @@ public final class HookedRpcType implements RpcType {
             if (division.getInfo().getCurrentTerm() != term) {
                 throw new IllegalStateException("this member does not lead any more");
             }
-            // A heartbeat without a previous entry proves no match, not even of the first entry.
-            long matched = !entries.isEmpty()
-                    ? entries.get(entries.size() - 1).getIndex()
-                    : previous == null ? RaftLog.INVALID_LOG_INDEX : previous.getIndex();
             long committed = Math.min(division.getRaftLog().getLastCommittedIndex(), hooks.stable());
             AppendEntriesRequestProto.Builder request = AppendEntriesRequestProto.newBuilder()
                     .setServerRequest(ClusterStamp.stamp(
@@ -286,7 +291,7 @@ public final class HookedRpcType implements RpcType {
                                     .setCallId(callId),
                             guard.clusterId()))
                     .setLeaderTerm(term)
-                    .setLeaderCommit(Math.min(committed, matched))
+                    .setLeaderCommit(leaderCommit(committed, entries, previous))
                     .setInitializing(state.isFollowerBootstrapping(follower))
                     .addAllEntries(entries);
             if (previous != null) {
