@@ -1,0 +1,104 @@
+package io.concordcache.raft.member;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.concordcache.raft.ratis.link.Link;
+import io.concordcache.raft.ratis.link.RawPeer;
+import io.concordcache.raft.settings.ClusterSettings;
+import io.concordcache.raft.settings.MemberSettings;
+import io.concordcache.raft.store.Member;
+import io.concordcache.raft.tls.Authority;
+import io.concordcache.raft.tls.Security;
+import io.concordcache.raft.tls.TlsSettings;
+import io.concordcache.raft.wire.ClusterId;
+import io.concordcache.raft.wire.Envelope;
+import io.concordcache.raft.wire.Request;
+import io.concordcache.raft.wire.Response;
+import io.concordcache.raft.wire.RpcCodec;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.SocketTimeoutException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Under TLS, members learn of others that neither their seed list nor their log names. */
+@Timeout(60)
+class DiscoveryIT {
+    private static final Authority AUTHORITY = new Authority("authority");
+    private static final String HOST = "127.0.0.1";
+
+    @TempDir
+    private Path directory;
+
+    private TlsSettings issuedTo(String subject, String... hosts) throws IOException {
+        return AUTHORITY.write(directory.resolve(subject), AUTHORITY.issue(subject, hosts));
+    }
+
+    private static MemberSettings dynamic(Member self, List<Member> seeds, boolean joining) {
+        return MemberSettings.memory().with(new ClusterSettings(self, seeds, joining, 3, ClusterSettings.DEFAULT_AWAY));
+    }
+
+    /** Probes a member with this subject's certificate, as a member of its cluster that listens on this socket. */
+    private void introduce(Member to, ClusterId cluster, String subject, ServerSocket at) throws IOException {
+        Member caller = new Member(subject, HOST, at.getLocalPort());
+        Request probe = new Request.Probe(new Request.Starting(caller, 1, List.of(to, caller)));
+        try (RawPeer peer = RawPeer.greeted(to, issuedTo(subject))) {
+            peer.frame(Link.Kind.CALL, RawPeer.bytes(RpcCodec.encode("concord", new Envelope(cluster, ""), probe)));
+            assertThat(peer.read().response()).isInstanceOf(Response.Here.class);
+        }
+    }
+
+    /** A member believes what its contacts answer, such as that it was removed. */
+    @Test
+    void onlyACallerThatMayAddMembersBecomesAContact() throws Exception {
+        Member self = LocalCluster.freeMember("m1", HOST);
+        Path access = Files.write(
+                directory.resolve("access"), List.of("certificate app read,write *", "certificate operator admin *"));
+        MemberSettings settings = MemberSettings.memory()
+                .with(new ClusterSettings(self, List.of(self), false))
+                .with(Security.of(issuedTo("m1", HOST)).withAccess(access));
+        try (ServerSocket app = new ServerSocket(0, 10, InetAddress.getByName(HOST));
+                ServerSocket operator = new ServerSocket(0, 10, InetAddress.getByName(HOST));
+                MemberStore store = MemberStore.start(settings)) {
+            ClusterId cluster = store.parts().monitor.guard().clusterId();
+            introduce(self, cluster, "app", app);
+            introduce(self, cluster, "operator", operator);
+
+            operator.setSoTimeout(20_000);
+            operator.accept().close();
+            operator.accept().close(); // a later round, so the first has reached all contacts
+            app.setSoTimeout(1);
+            assertThatThrownBy(() -> app.accept().close()).isInstanceOf(SocketTimeoutException.class);
+        }
+    }
+
+    /** The seed hears of the leader only from the leader's probes, and must accept its log. */
+    @Test
+    @Tag("slow")
+    void aSeedRejoinsAClusterThatItsListDoesNotName() throws Exception {
+        List<Member> both = LocalCluster.freeMembers("seed", "other");
+        Member seed = both.get(0);
+        Security ofSeed = Security.of(issuedTo("seed", HOST));
+        Security ofOther = Security.of(issuedTo("other", HOST));
+        MemberStore first =
+                MemberStore.start(dynamic(seed, List.of(seed), false).with(ofSeed));
+        try (MemberStore other =
+                MemberStore.start(dynamic(both.get(1), both, true).with(ofOther))) {
+            Texts.fill(other, 3);
+            first.close();
+            try (MemberStore again =
+                    MemberStore.start(dynamic(seed, List.of(seed), true).with(ofSeed))) {
+                Texts.assertFilled(again, 3);
+            }
+        } finally {
+            first.close();
+        }
+    }
+}
