@@ -302,7 +302,9 @@ final class Replica {
         }
     }
 
-    private void startServer() {
+    /** Returns whether the server has started with the configuration of a recovery. */
+    private boolean startServer() {
+        boolean recovers = prepareRecovery();
         RatisMember started;
         try {
             started = starter.start(stateMachine);
@@ -311,9 +313,22 @@ final class Replica {
                 throw e;
             }
             stateMachine = newStateMachine();
+            recovers = prepareRecovery(); // the repair may have outlasted the deadline
             started = starter.start(stateMachine);
         }
         member = started;
+        return recovers;
+    }
+
+    /** Gives the state machine the pending recovery, unless that has expired. Returns whether there is one. */
+    private boolean prepareRecovery() {
+        if (recovery != null && System.nanoTime() - recoveryDeadline > 0) {
+            LOG.warn("The recovery of the member in {} could not start in time and was abandoned", directory);
+            recovery = null;
+        }
+        Membership pending = recovery;
+        stateMachine.recover(pending);
+        return pending != null;
     }
 
     /** Starts the server again when its log could not be written, or Ratis gave it up, and there is reason to hope. */
@@ -405,14 +420,7 @@ final class Replica {
                 LOG.warn("starting the member in {} again: {}", directory, why);
             }
             stateMachine = newStateMachine();
-            if (recovery != null && System.nanoTime() - recoveryDeadline > 0) {
-                LOG.warn("The recovery of the member in {} could not start in time and was abandoned", directory);
-                recovery = null;
-            }
-            Membership recovered = recovery;
-            stateMachine.recover(recovered);
-            startServer();
-            if (recovered != null) {
+            if (startServer()) {
                 starter.recovered();
                 recovery = null;
             }

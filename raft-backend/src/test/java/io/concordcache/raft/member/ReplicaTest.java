@@ -9,30 +9,43 @@ import io.concordcache.raft.core.Applied;
 import io.concordcache.raft.core.CacheState;
 import io.concordcache.raft.core.Change;
 import io.concordcache.raft.core.LogEntry;
+import io.concordcache.raft.membership.Membership;
 import io.concordcache.raft.ratis.RatisMember;
 import io.concordcache.raft.ratis.RatisStateMachine;
+import io.concordcache.raft.ratis.link.MemberNames;
 import io.concordcache.raft.settings.Durability;
 import io.concordcache.raft.settings.MemberSettings;
+import io.concordcache.raft.store.Member;
+import io.concordcache.raft.store.StartException;
 import io.concordcache.raft.store.StoreUnavailableException;
+import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.util.LifeCycle;
+import org.assertj.core.api.ThrowingConsumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(60)
 class ReplicaTest {
+    /** A recovery writes its configuration in a term that is this much higher. */
+    private static final long RECOVERY_TERMS = 100;
+
     @TempDir
     private Path directory;
 
     private final List<RatisStateMachine> started = new CopyOnWriteArrayList<>();
     private final CountDownLatch applying = new CountDownLatch(1);
     private final CountDownLatch applied = new CountDownLatch(1);
+    private final AtomicBoolean isDamaged = new AtomicBoolean();
+    private final AtomicInteger recoveries = new AtomicInteger();
 
     private final class Starter implements Replica.Starter {
         private final MemberSettings settings;
@@ -43,17 +56,22 @@ class ReplicaTest {
 
         @Override
         public RatisMember start(RatisStateMachine machine) {
+            if (isDamaged.get()) {
+                throw new StartException("the snapshot is damaged");
+            }
             started.add(machine);
             return RatisMember.startAlone(settings, directory, machine);
         }
 
         @Override
         public boolean mend() {
-            return false;
+            return isDamaged.getAndSet(false);
         }
 
         @Override
-        public void recovered() {}
+        public void recovered() {
+            recoveries.incrementAndGet();
+        }
     }
 
     /** Holds up the thread that applies the log, and with it a server that closes. */
@@ -93,10 +111,8 @@ class ReplicaTest {
         public void failed(StoreUnavailableException why) {}
     }
 
-    @Test
-    void nothingIsReadFromTheMomentADivergenceIsDetected() throws Exception {
-        MemberSettings settings = MemberSettings.durable(Durability.DISK, directory);
-        Replica replica = new Replica(
+    private Replica replica(MemberSettings settings) {
+        return new Replica(
                 settings,
                 directory,
                 new LeaderClock(System::currentTimeMillis, System::nanoTime),
@@ -104,6 +120,58 @@ class ReplicaTest {
                 Runnable::run,
                 new Starter(settings),
                 new Slow());
+    }
+
+    /** Starts a replica, asks it to recover, and returns the term in which it serves after the restart. */
+    private long termAfterRecovery(ThrowingConsumer<Replica> beforeRestart) {
+        applied.countDown();
+        Replica replica = replica(MemberSettings.durable(Durability.DISK, directory));
+        replica.start();
+        try {
+            replica.awaitLead();
+            replica.recover(
+                    new Membership(List.of(new Member(MemberNames.ALONE.toString(), "127.0.0.1", 1)), List.of()));
+            beforeRestart.accept(replica);
+            await().until(() -> {
+                replica.superviseStart();
+                return replica.problem() == null;
+            });
+            return replica.member().term();
+        } finally {
+            replica.close();
+            replica.awaitStart().close();
+            replica.awaitEnd();
+        }
+    }
+
+    @Test
+    void aRecoveryWritesItsConfigurationAndIsCounted() {
+        assertThat(termAfterRecovery(replica -> {})).isGreaterThan(RECOVERY_TERMS);
+        assertThat(recoveries).hasValue(1);
+    }
+
+    /** The operator has been told that there is no leader, and may have started the lost members since. */
+    @Test
+    void aRecoveryThatCannotStartInTimeIsAbandoned() {
+        long term = termAfterRecovery(replica -> {
+            Field deadline = Replica.class.getDeclaredField("recoveryDeadline");
+            deadline.setAccessible(true);
+            deadline.setLong(replica, deadline.getLong(replica) - Recovery.TIMEOUT.toNanos());
+        });
+        assertThat(term).isLessThan(RECOVERY_TERMS);
+        assertThat(recoveries).hasValue(0);
+    }
+
+    @Test
+    void aRecoveryContinuesAfterASnapshotRepair() {
+        assertThat(termAfterRecovery(replica -> isDamaged.set(true))).isGreaterThan(RECOVERY_TERMS);
+        assertThat(recoveries).hasValue(1);
+    }
+
+    @Test
+    void nothingIsReadFromTheMomentADivergenceIsDetected() throws Exception {
+        MemberSettings settings = MemberSettings.durable(Durability.DISK, directory);
+        Replica replica = replica(settings);
         Method diverged = RatisStateMachine.class.getDeclaredMethod("diverged", String.class);
         diverged.setAccessible(true);
         diverged.invoke(replica.stateMachine(), "its log has diverged");
@@ -116,14 +184,7 @@ class ReplicaTest {
     @Test
     void nothingIsStartedWhileTheServerBeforeMayStillWrite() throws Exception {
         MemberSettings settings = MemberSettings.durable(Durability.DISK, directory);
-        Replica replica = new Replica(
-                settings,
-                directory,
-                new LeaderClock(System::currentTimeMillis, System::nanoTime),
-                new RatisStateMachine.LogWatch() {},
-                Runnable::run,
-                new Starter(settings),
-                new Slow());
+        Replica replica = replica(settings);
         replica.start();
         replica.awaitLead();
         RaftServer.Division server =
