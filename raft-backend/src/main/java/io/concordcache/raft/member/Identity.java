@@ -1,6 +1,7 @@
 package io.concordcache.raft.member;
 
 import io.concordcache.raft.membership.Decision;
+import io.concordcache.raft.membership.LogPosition;
 import io.concordcache.raft.membership.Membership;
 import io.concordcache.raft.ratis.log.DurableFiles;
 import io.concordcache.raft.settings.ClusterSettings;
@@ -35,6 +36,10 @@ final class Identity {
     private static final String EPOCH = "cluster.epoch";
     private static final String INITIAL_VOTERS = "initial.voters";
     private static final String INITIAL_REPLICAS = "initial.replicas";
+
+    private static final String RECOVERY_AFTER = "recovery.after";
+    private static final String RETIRED_TERM = "retired.term";
+    private static final String RETIRED_INDEX = "retired.index";
 
     private final Path file;
     private final long incarnation;
@@ -158,6 +163,38 @@ final class Identity {
         if (!next.equals(clusterId)) {
             save(properties(next));
         }
+    }
+
+    /** Records, before its configuration is written, a recovery from the configuration at this index. */
+    void recovering(long configurationIndex) throws IOException {
+        save(Map.of(RECOVERY_AFTER, Long.toString(configurationIndex)));
+    }
+
+    /**
+     * After each start: begins a new epoch if a recorded recovery has reached the log, even if the process died right after that.
+     *
+     * @param configurationIndex of the newest configuration in the log
+     */
+    synchronized void settleRecovery(long configurationIndex) throws IOException {
+        String after = content.getProperty(RECOVERY_AFTER, "");
+        if (!after.isEmpty()) {
+            Map<String, String> changes = new HashMap<>(
+                    properties(configurationIndex > Long.parseLong(after) ? clusterId.recovered() : clusterId));
+            changes.put(RECOVERY_AFTER, "");
+            save(changes);
+        }
+    }
+
+    /** Records where the log ends, before the data is retired. */
+    void retiring(LogPosition position) throws IOException {
+        save(Map.of(RETIRED_TERM, Long.toString(position.term()), RETIRED_INDEX, Long.toString(position.index())));
+    }
+
+    /** Where the log ended when the data was last retired. */
+    LogPosition retiredAt() {
+        return new LogPosition(
+                Long.parseLong(content.getProperty(RETIRED_TERM, "0")),
+                Long.parseLong(content.getProperty(RETIRED_INDEX, "-1")));
     }
 
     /** The cluster id after any {@link #update} that has begun. */

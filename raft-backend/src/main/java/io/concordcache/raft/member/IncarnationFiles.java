@@ -2,6 +2,7 @@ package io.concordcache.raft.member;
 
 import io.concordcache.raft.log.Log;
 import io.concordcache.raft.membership.Incarnations;
+import io.concordcache.raft.membership.LogPosition;
 import io.concordcache.raft.ratis.Directories;
 import io.concordcache.raft.ratis.RatisMember;
 import io.concordcache.raft.ratis.StartChecks;
@@ -12,6 +13,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
@@ -64,7 +66,7 @@ final class IncarnationFiles {
         return discardAndRestore(cluster, Incarnations.forEmptyDirectory(cluster, new SecureRandom()::nextLong));
     }
 
-    /** Deletes an incarnation without log entries. Returns the retired one if that is restored, else {@code next}. */
+    /** As {@link #discard}. Returns the retired one if that is restored, else {@code next}. */
     Member discardAndRestore(ClusterSettings cluster, Member next) throws IOException {
         discard();
         if (!Files.exists(retiredIdentity) || !Incarnations.restoresRetired(cluster)) {
@@ -76,7 +78,7 @@ final class IncarnationFiles {
         return resume(cluster);
     }
 
-    /** Deletes an incarnation without log entries. */
+    /** Deletes an incarnation that has no log entries, or fewer than the retired one. */
     void discard() throws IOException {
         delete(group);
         if (Files.deleteIfExists(identity)) {
@@ -84,22 +86,32 @@ final class IncarnationFiles {
         }
     }
 
-    /** Sets the data aside. If there is retired data already, that stays the copy to restore: this one never caught up. */
-    void retire() throws IOException {
-        if (!StartChecks.hasEntries(group)) {
+    /** Where the log of the retired data ends; null if there is none that would be restored. */
+    @Nullable
+    LogPosition restorable(ClusterSettings cluster) {
+        return Incarnations.restoresRetired(cluster) ? retiredAt() : null;
+    }
+
+    private @Nullable LogPosition retiredAt() {
+        Identity stored = Identity.read(retired);
+        return stored == null ? null : stored.retiredAt();
+    }
+
+    /** Sets aside the data, whose log ends there. If there is retired data already, the newer of the two stays. */
+    void retire(LogPosition position) throws IOException {
+        LogPosition earlier = retiredAt();
+        Identity own = Identity.read(directory);
+        if (own == null || !StartChecks.hasEntries(group) || (earlier != null && position.isBefore(earlier))) {
             discard();
-        } else if (Files.exists(retiredIdentity)) {
-            Path partial = retired.resolve("partial");
-            delete(partial);
-            DurableFiles.move(group, partial);
-            discard();
-        } else {
-            Files.createDirectories(retired);
-            DurableFiles.syncDirectory(directory);
-            DurableFiles.move(group, retiredGroup);
-            DurableFiles.move(identity, retiredIdentity);
-            DurableFiles.syncDirectory(directory);
+            return;
         }
+        own.retiring(position);
+        deleteRetired();
+        Files.createDirectories(retired);
+        DurableFiles.syncDirectory(directory);
+        DurableFiles.move(group, retiredGroup);
+        DurableFiles.move(identity, retiredIdentity);
+        DurableFiles.syncDirectory(directory);
     }
 
     /** Called once the member holds the current state of its cluster. */

@@ -75,7 +75,7 @@ final class MemberLauncher {
         Member self;
         try {
             if (decision instanceof Decision.Retire retire) {
-                files.retire();
+                files.retire(retire.position());
                 self = retire.next();
                 predecessor = retire.predecessor();
             } else if (decision instanceof Decision.Discard discard) {

@@ -10,6 +10,7 @@ import io.concordcache.raft.commit.Writes;
 import io.concordcache.raft.core.Applied;
 import io.concordcache.raft.core.CacheState;
 import io.concordcache.raft.core.Change;
+import io.concordcache.raft.membership.LogPosition;
 import io.concordcache.raft.membership.MemberContext;
 import io.concordcache.raft.membership.Predecessor;
 import io.concordcache.raft.ratis.ClientLeases;
@@ -19,6 +20,7 @@ import io.concordcache.raft.ratis.LogWriter;
 import io.concordcache.raft.ratis.RatisMember;
 import io.concordcache.raft.ratis.RatisStateMachine;
 import io.concordcache.raft.ratis.SnapshotRepair;
+import io.concordcache.raft.ratis.StartChecks;
 import io.concordcache.raft.ratis.link.LinkCompression;
 import io.concordcache.raft.ratis.link.MemberCheck;
 import io.concordcache.raft.settings.ClusterSettings;
@@ -31,7 +33,6 @@ import io.concordcache.raft.store.Subscriptions;
 import io.concordcache.raft.store.Traces;
 import io.concordcache.raft.tls.Tls;
 import io.concordcache.raft.tls.TlsSettings;
-import io.concordcache.raft.wire.ClusterId;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -176,8 +177,9 @@ final class MemberParts {
         identity = Identity.of(directory.path(), cluster.self());
         seats = new VoterReconciler(cluster, replica);
         boolean hasDisk = settings.durability() != Durability.MEMORY;
-        MemberContext context =
-                new MemberContext(cluster, hasDisk, settings.readLease(), predecessor, new SecureRandom()::nextLong);
+        LogPosition retired = new IncarnationFiles(directory.path(), settings.clusterName()).restorable(cluster);
+        MemberContext context = new MemberContext(
+                cluster, hasDisk, settings.readLease(), predecessor, retired, new SecureRandom()::nextLong);
         monitor = new MembershipMonitor(context, identity, replica, standing, forwarding.channels());
         admin = new MemberAdmin(settings, replica, seats, monitor, forwarding.channels(), snapshots, clients);
         departure = new GracefulShutdown(cluster, admin, monitor.prober(), hasDisk);
@@ -246,7 +248,7 @@ final class MemberParts {
             if (cluster == null) {
                 return RatisMember.startAlone(settings, directory.path(), machine);
             }
-            return RatisMember.startInCluster(
+            RatisMember started = RatisMember.startInCluster(
                     settings,
                     cluster,
                     directory.path(),
@@ -258,6 +260,13 @@ final class MemberParts {
                     memberCheck,
                     Objects.requireNonNull(monitor).guard(),
                     Objects.requireNonNull(identity).initialMembership());
+            try {
+                identity.settleRecovery(started.position().configurationIndex());
+                return started;
+            } catch (IOException e) {
+                started.close();
+                throw StartChecks.startException(settings, directory.path(), e);
+            }
         }
 
         /** A damaged snapshot is taken from another member. */
@@ -269,8 +278,12 @@ final class MemberParts {
         }
 
         @Override
-        public void recovered() throws IOException {
-            Objects.requireNonNull(identity).update(ClusterId::recovered);
+        public void recovering(long configurationIndex) {
+            try {
+                Objects.requireNonNull(identity).recovering(configurationIndex);
+            } catch (IOException e) {
+                throw StartChecks.startException(settings, directory.path(), e);
+            }
         }
     }
 

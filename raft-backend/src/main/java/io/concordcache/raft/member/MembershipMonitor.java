@@ -10,6 +10,7 @@ import io.concordcache.raft.membership.MemberPolicy;
 import io.concordcache.raft.membership.Membership;
 import io.concordcache.raft.membership.Peers;
 import io.concordcache.raft.membership.Predecessor;
+import io.concordcache.raft.membership.RecoveryPolicy;
 import io.concordcache.raft.ratis.RatisMember;
 import io.concordcache.raft.ratis.link.Channels;
 import io.concordcache.raft.ratis.link.Replies;
@@ -170,9 +171,9 @@ final class MembershipMonitor implements AutoCloseable {
         }
     }
 
-    boolean isElectionStalled() {
+    RecoveryPolicy.Outcome decideRecovery(Peers peers) {
         synchronized (policy) {
-            return policy.isElectionStalled(System.nanoTime());
+            return policy.recover(peers, System.nanoTime());
         }
     }
 

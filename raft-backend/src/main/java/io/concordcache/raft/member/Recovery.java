@@ -45,7 +45,7 @@ final class Recovery {
     /** Blocks until the survivors have a leader. */
     void recover() {
         Peers peers = settledPeers();
-        RecoveryPolicy.Outcome outcome = RecoveryPolicy.decide(peers, monitor.isElectionStalled());
+        RecoveryPolicy.Outcome outcome = monitor.decideRecovery(peers);
         if (outcome instanceof RecoveryPolicy.Refused refused) {
             throw new RequestRejectedException(Reason.NO_CLUSTER, refused.why());
         }

@@ -57,8 +57,12 @@ final class Replica {
         /** Mends what kept a server from starting; false if there is nothing that can be mended. */
         boolean mend();
 
-        /** The server has started with the configuration of a recovery. */
-        void recovered() throws IOException;
+        /**
+         * The next start writes the configuration of a recovery after the one at this index.
+         *
+         * @throws StartException if that cannot be recorded
+         */
+        void recovering(long configurationIndex);
     }
 
     /** Hears what the log brings, but for what a server says that has ended; called on threads that must not be blocked. */
@@ -110,6 +114,9 @@ final class Replica {
     private volatile boolean hasDiverged;
     /** The configuration that the next start writes; null unless a recovery is pending. */
     private volatile @Nullable Membership recovery;
+
+    /** Index of the configuration that the pending recovery replaces. */
+    private volatile long recoveryAfter;
 
     /** A recovery that cannot start must not happen much later, when the lost members may be back. */
     private volatile long recoveryDeadline;
@@ -327,6 +334,9 @@ final class Replica {
             recovery = null;
         }
         Membership pending = recovery;
+        if (pending != null) {
+            starter.recovering(recoveryAfter);
+        }
         stateMachine.recover(pending);
         return pending != null;
     }
@@ -377,6 +387,7 @@ final class Replica {
     /** Has the supervisor restart the server with this configuration. Does not wait. */
     void recover(Membership membership) {
         recoveryDeadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(END_TIMEOUT_SECONDS);
+        recoveryAfter = member().position().configurationIndex();
         recovery = membership;
         problem = "a recovery is in progress";
     }
@@ -421,7 +432,6 @@ final class Replica {
             }
             stateMachine = newStateMachine();
             if (startServer()) {
-                starter.recovered();
                 recovery = null;
             }
             events.serve();

@@ -39,7 +39,7 @@ public sealed interface Decision {
     record Recover(Membership membership) implements Decision {}
 
     /**
-     * Give up an incarnation that has no log entry. Retired data is restored; without any, start as {@code next}.
+     * Give up an incarnation that has no log entry, or fewer than the retired data. Retired data is restored; without any, start as {@code next}.
      *
      * @param isExpected whether this is the ordinary way of a newcomer, which deserves no warning
      */
@@ -48,9 +48,14 @@ public sealed interface Decision {
     /**
      * Set the data aside and rejoin as a new incarnation.
      *
+     * @param position where the log of the data ends
      * @param predecessor what the next incarnation is bound to; null if it may bootstrap another cluster
      */
-    record Retire(String why, Member next, @Nullable Predecessor predecessor) implements Decision {}
+    record Retire(
+            String why,
+            Member next,
+            LogPosition position,
+            @Nullable Predecessor predecessor) implements Decision {}
 
     /** Stop serving, and leave the directory as it is. */
     record Stop(String why) implements Decision {}

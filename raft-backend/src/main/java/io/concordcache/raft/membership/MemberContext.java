@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param hasDisk whether its data outlives the process
  * @param readLease how long a read lease lasts
  * @param predecessor null unless an earlier incarnation in this process held data
+ * @param retired where the log of the retired data ends; null if the directory has none to restore
  * @param random for cluster ids and incarnations
  */
 public record MemberContext(
@@ -21,6 +22,7 @@ public record MemberContext(
         boolean hasDisk,
         Duration readLease,
         @Nullable Predecessor predecessor,
+        @Nullable LogPosition retired,
         LongSupplier random) {
     Member self() {
         return cluster.self();

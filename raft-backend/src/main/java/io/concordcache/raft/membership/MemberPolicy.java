@@ -26,6 +26,9 @@ public final class MemberPolicy {
     /** For how long a condition must last before it is taken as final. */
     static final Duration SETTLE_TIMEOUT = Duration.ofSeconds(10);
 
+    private static final String RESTORES_RETIRED_DATA = "the cluster lost its quorum while this member was catching up;"
+            + " it restores its retired data within " + SETTLE_TIMEOUT.toSeconds() + " s";
+
     private final MemberContext context;
     private final Introductions introductions;
     private final JoinPolicy join;
@@ -106,6 +109,23 @@ public final class MemberPolicy {
                                 .noneMatch(here -> here.member().name().equals(seen.getKey())));
     }
 
+    /** Whether this incarnation has received only a part of the log, which ends before that of the retired data. */
+    private boolean isBehindRetiredData(Here own) {
+        LogPosition retired = context.retired();
+        return retired != null
+                && !wasMember
+                && own.status().lastIndex() >= 0
+                && LogPosition.of(own).isBefore(retired);
+    }
+
+    /** Decides a request to recover. */
+    public RecoveryPolicy.Outcome recover(Peers peers, long nowNanos) {
+        RecoveryPolicy.Outcome outcome = RecoveryPolicy.decide(peers, isElectionStalled(nowNanos));
+        return outcome instanceof RecoveryPolicy.Proceed && isBehindRetiredData(peers.own())
+                ? new RecoveryPolicy.Refused(RESTORES_RETIRED_DATA + "; try again then")
+                : outcome;
+    }
+
     /**
      * The next step.
      *
@@ -170,8 +190,12 @@ public final class MemberPolicy {
         Here running = peers.running(own.clusterId());
         if (running == null) {
             notRefusedAt = nowNanos;
-            if (own.status().lastIndex() < 0 && hasPassed(SETTLE_TIMEOUT, quorumSeenAt, nowNanos)) {
+            boolean isPartial = isBehindRetiredData(own);
+            if ((own.status().lastIndex() < 0 || isPartial) && hasPassed(SETTLE_TIMEOUT, quorumSeenAt, nowNanos)) {
                 return discard("the cluster that " + context.self().name() + " was to join has no quorum");
+            }
+            if (isPartial) {
+                return new Decision.Wait(RESTORES_RETIRED_DATA);
             }
             return context.cluster().startsEmpty() && peers.isLost(own)
                     ? RemovalPolicy.retire(context, "the cluster has lost its quorum", own, List.of())

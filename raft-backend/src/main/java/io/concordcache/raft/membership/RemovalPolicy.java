@@ -16,6 +16,11 @@ final class RemovalPolicy {
     /** What the member does because it was removed or replaced; null if it may still be a member. */
     static @Nullable Decision decide(MemberContext context, Peers peers) {
         Here own = peers.own();
+        Here original = originalOfCopy(peers);
+        if (original != null) {
+            return new Decision.Stop("its directory is a copy of that of " + original.member() + ", which is running."
+                    + " Start this member with an empty directory and a name of its own");
+        }
         Here newest = evidence(peers);
         if (newest == null || Membership.of(newest).find(own.member().id()) != null) {
             return null;
@@ -38,6 +43,18 @@ final class RemovalPolicy {
                 + (successor != null || isRecovered
                         ? ""
                         : " with join, then run: concord members add " + Incarnations.first(self)));
+    }
+
+    /** The member that runs at the configured address with the same directory number as this one; null for none. */
+    private static @Nullable Here originalOfCopy(Peers peers) {
+        Here own = peers.own();
+        Member configured = Membership.of(own).find(own.member().id());
+        Here there = configured == null ? null : peers.at(configured);
+        return there != null
+                        && there.incarnation() == own.incarnation()
+                        && !there.member().equals(own.member())
+                ? there
+                : null;
     }
 
     /**
@@ -80,6 +97,7 @@ final class RemovalPolicy {
         return new Decision.Retire(
                 why,
                 context.nextIncarnation(),
+                LogPosition.of(own),
                 context.cluster().startsEmpty() ? null : new Predecessor(own.clusterId(), contacts));
     }
 }

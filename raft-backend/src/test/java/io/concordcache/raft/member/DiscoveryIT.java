@@ -14,8 +14,8 @@ import io.concordcache.raft.tls.TlsSettings;
 import io.concordcache.raft.wire.ClusterId;
 import io.concordcache.raft.wire.Envelope;
 import io.concordcache.raft.wire.Request;
+import io.concordcache.raft.wire.RequestCodec;
 import io.concordcache.raft.wire.Response;
-import io.concordcache.raft.wire.RpcCodec;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -50,7 +50,7 @@ class DiscoveryIT {
         Member caller = new Member(subject, HOST, at.getLocalPort());
         Request probe = new Request.Probe(new Request.Starting(caller, 1, List.of(to, caller)));
         try (RawPeer peer = RawPeer.greeted(to, issuedTo(subject))) {
-            peer.frame(Link.Kind.CALL, RawPeer.bytes(RpcCodec.encode("concord", new Envelope(cluster, ""), probe)));
+            peer.frame(Link.Kind.CALL, RawPeer.bytes(RequestCodec.encode("concord", new Envelope(cluster, ""), probe)));
             assertThat(peer.read().response()).isInstanceOf(Response.Here.class);
         }
     }

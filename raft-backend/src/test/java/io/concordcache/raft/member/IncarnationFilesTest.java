@@ -3,6 +3,7 @@ package io.concordcache.raft.member;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordcache.raft.membership.Decision;
+import io.concordcache.raft.membership.LogPosition;
 import io.concordcache.raft.membership.Membership;
 import io.concordcache.raft.ratis.RatisMember;
 import io.concordcache.raft.settings.ClusterSettings;
@@ -43,11 +44,11 @@ class IncarnationFilesTest {
     @Test
     void retiredDataComesBackIfTheNextIncarnationGotNone() throws IOException {
         Path log = store(SELF, "old");
-        files.retire();
+        files.retire(new LogPosition(1, 5));
         assertThat(log).doesNotExist();
         var unused = Identity.of(directory, NEXT);
         Files.createDirectories(group);
-        files.retire(); // a second attempt must not replace the data by nothing
+        files.retire(new LogPosition(1, 5)); // a second attempt must not replace the data by nothing
 
         assertThat(files.resume(CLUSTER)).isEqualTo(SELF);
         assertThat(log).hasContent("old");
@@ -56,7 +57,7 @@ class IncarnationFilesTest {
     @Test
     void retiredDataStaysWhileTheNextIncarnationCatchesUp() throws IOException {
         store(SELF, "old");
-        files.retire();
+        files.retire(new LogPosition(1, 5));
         Path log = store(NEXT, "new");
 
         assertThat(files.resume(CLUSTER)).isEqualTo(NEXT);
@@ -71,12 +72,44 @@ class IncarnationFilesTest {
     @Test
     void aPartialCopyDoesNotReplaceTheRetiredOne() throws IOException {
         Path log = store(SELF, "complete");
-        files.retire();
+        files.retire(new LogPosition(1, 5));
         store(NEXT, "partial");
-        files.retire();
+        files.retire(new LogPosition(1, 4));
 
         assertThat(files.resume(CLUSTER)).isEqualTo(SELF);
         assertThat(log).hasContent("complete");
+    }
+
+    @Test
+    void aNewerCopyReplacesTheRetiredOne() throws IOException {
+        Path log = store(SELF, "stale");
+        files.retire(new LogPosition(1, 5));
+        store(NEXT, "newer");
+        files.retire(new LogPosition(2, 3));
+
+        assertThat(files.restorable(CLUSTER)).isEqualTo(new LogPosition(2, 3));
+        assertThat(files.resume(CLUSTER)).isEqualTo(NEXT);
+        assertThat(log).hasContent("newer");
+    }
+
+    @Test
+    void aRecoveryThatReachedTheLogBeforeACrashCountsOnce() throws IOException {
+        Identity.of(directory, SELF).recovering(4);
+
+        Identity.read(directory).settleRecovery(9);
+        Identity.read(directory).settleRecovery(12);
+
+        assertThat(Identity.read(directory).clusterId().epoch()).isEqualTo(1);
+    }
+
+    @Test
+    void aRecoveryThatDidNotReachTheLogNeverCounts() throws IOException {
+        Identity.of(directory, SELF).recovering(4);
+
+        Identity.read(directory).settleRecovery(4);
+        Identity.read(directory).settleRecovery(12);
+
+        assertThat(Identity.read(directory).clusterId().epoch()).isZero();
     }
 
     @Test

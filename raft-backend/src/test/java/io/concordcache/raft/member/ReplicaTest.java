@@ -25,7 +25,6 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.util.LifeCycle;
 import org.assertj.core.api.ThrowingConsumer;
@@ -45,7 +44,7 @@ class ReplicaTest {
     private final CountDownLatch applying = new CountDownLatch(1);
     private final CountDownLatch applied = new CountDownLatch(1);
     private final AtomicBoolean isDamaged = new AtomicBoolean();
-    private final AtomicInteger recoveries = new AtomicInteger();
+    private final AtomicBoolean isRecorded = new AtomicBoolean();
 
     private final class Starter implements Replica.Starter {
         private final MemberSettings settings;
@@ -69,8 +68,8 @@ class ReplicaTest {
         }
 
         @Override
-        public void recovered() {
-            recoveries.incrementAndGet();
+        public void recovering(long configurationIndex) {
+            isRecorded.set(true);
         }
     }
 
@@ -147,7 +146,7 @@ class ReplicaTest {
     @Test
     void aRecoveryWritesItsConfigurationAndIsCounted() {
         assertThat(termAfterRecovery(replica -> {})).isGreaterThan(RECOVERY_TERMS);
-        assertThat(recoveries).hasValue(1);
+        assertThat(isRecorded).isTrue();
     }
 
     /** The operator has been told that there is no leader, and may have started the lost members since. */
@@ -159,13 +158,13 @@ class ReplicaTest {
             deadline.setLong(replica, deadline.getLong(replica) - Recovery.TIMEOUT.toNanos());
         });
         assertThat(term).isLessThan(RECOVERY_TERMS);
-        assertThat(recoveries).hasValue(0);
+        assertThat(isRecorded).isFalse();
     }
 
     @Test
     void aRecoveryContinuesAfterASnapshotRepair() {
         assertThat(termAfterRecovery(replica -> isDamaged.set(true))).isGreaterThan(RECOVERY_TERMS);
-        assertThat(recoveries).hasValue(1);
+        assertThat(isRecorded).isTrue();
     }
 
     @Test

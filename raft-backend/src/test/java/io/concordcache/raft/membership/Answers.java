@@ -31,12 +31,14 @@ final class Answers {
     private long lastIndex = -1;
     private long term = 3;
     private long knows;
+    private long directory;
     private Role role = Role.CANDIDATE;
     private String leader;
     private ClusterId clusterId = ClusterId.NONE;
 
     private Answers(Member member) {
         this.member = member;
+        this.directory = directoryOf(member);
     }
 
     /** An empty member. */
@@ -84,10 +86,16 @@ final class Answers {
         return member.id().hashCode();
     }
 
+    /** Runs on a copy of that member's directory. */
+    Answers copyOf(Member original) {
+        directory = directoryOf(original);
+        return this;
+    }
+
     Here build() {
         return new Here(
                 new MemberStatus(member, role, term, lastIndex, lastIndex, -1, 0, 0, null),
-                directoryOf(member),
+                directory,
                 knows,
                 !voters.isEmpty(),
                 configurationIndex,
@@ -110,6 +118,7 @@ final class Answers {
     static MemberContext context(Member self, int voters, LostMajority lostMajority) {
         ClusterSettings cluster = new ClusterSettings(
                 Incarnations.first(self), THREE, false, voters, Duration.ofSeconds(2), lostMajority);
-        return new MemberContext(cluster.withSelf(self), true, Duration.ofMillis(500), null, new Random(1)::nextLong);
+        return new MemberContext(
+                cluster.withSelf(self), true, Duration.ofMillis(500), null, null, new Random(1)::nextLong);
     }
 }

@@ -56,11 +56,39 @@ class MemberPolicyTest {
         assertThat(policy.awaitsSurvivor(alone, 10 * SECOND)).isFalse();
     }
 
+    private static MemberPolicy rejoining(Member self, LogPosition retired) {
+        return policy(new MemberContext(
+                context(self, 3, LostMajority.WAIT).cluster(), true, Duration.ZERO, null, retired, () -> 1));
+    }
+
+    @Test
+    void aPartialCopyGivesWayToTheRetiredDataWhenTheQuorumIsLost() {
+        Member next = C.nextLife(1);
+        MemberPolicy policy = rejoining(next, new LogPosition(1, 50));
+        Peers alone = peers(answer(next).in(0, THREE).log(1, 20));
+
+        assertThat(((Decision.Wait) policy.decide(alone, true, SECOND)).problem())
+                .doesNotContain("members recover");
+        assertThat(policy.recover(alone, SECOND)).isInstanceOf(RecoveryPolicy.Refused.class);
+        assertThat(policy.decide(alone, true, 10 * SECOND)).isInstanceOf(Decision.Discard.class);
+    }
+
+    @Test
+    void aCopyThatHasPassedTheRetiredDataStays() {
+        Member next = C.nextLife(1);
+        MemberPolicy policy = rejoining(next, new LogPosition(1, 50));
+        Peers alone = peers(answer(next).in(0, THREE).log(1, 60));
+
+        assertThat(((Decision.Wait) policy.decide(alone, true, 10 * SECOND)).problem())
+                .contains("members recover");
+        assertThat(policy.recover(alone, 10 * SECOND)).isInstanceOf(RecoveryPolicy.Proceed.class);
+    }
+
     @Test
     void aMemberThatIsAddedAgainIgnoresItsEarlierRemovalInTheLog() {
         List<Member> two = List.of(A, B);
-        MemberPolicy policy =
-                policy(new MemberContext(new ClusterSettings(C, THREE, true), true, Duration.ZERO, null, () -> 1));
+        MemberPolicy policy = policy(
+                new MemberContext(new ClusterSettings(C, THREE, true), true, Duration.ZERO, null, null, () -> 1));
         Answers a = answer(A).in(9, two).ledBy(A);
         Answers b = answer(B).in(9, two).ledBy(A);
 

@@ -94,7 +94,7 @@ class MembershipSimulationTest {
                             MemberPolicy policy, MemberContext context, Peers peers, boolean hasGroup, long now) {
                         Decision decision = super.decide(policy, context, peers, hasGroup, now);
                         return decision instanceof Decision.Retire retire
-                                ? new Decision.Retire(retire.why(), retire.next(), null)
+                                ? new Decision.Retire(retire.why(), retire.next(), retire.position(), null)
                                 : decision;
                     }
                 }),

@@ -62,6 +62,16 @@ class RemovalPolicyTest {
     }
 
     @Test
+    void aCopyOfADirectoryStopsBesideItsOriginal() {
+        Member copy = new Member("a", "d", 1);
+        Decision decision = RemovalPolicy.decide(
+                context(A, 3, LostMajority.WAIT),
+                peers(answer(copy).copyOf(A).in(5, THREE), answer(A).in(5, THREE)));
+
+        assertThat(why(decision)).contains("a copy of that of a=a:1", "empty directory");
+    }
+
+    @Test
     void anotherClusterDoesNotCount() {
         ClusterId other = new ClusterId(8, 0);
         assertThat(decide(

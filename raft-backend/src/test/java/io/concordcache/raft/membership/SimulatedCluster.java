@@ -92,6 +92,7 @@ final class SimulatedCluster {
                 hasDisks,
                 Duration.ofMillis(500),
                 predecessor,
+                null,
                 random::nextLong);
         host.directory = directory;
         host.running = new SimulatedMember(host, directory, context, network.now);
