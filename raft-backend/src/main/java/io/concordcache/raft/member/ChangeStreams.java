@@ -26,6 +26,9 @@ final class ChangeStreams {
     /** The same, in bytes: they leave as one message, and all clients of a member share its heap. */
     private static final long MAX_WAITING_BYTES =
             Math.min(Rpc.MAX_MESSAGE_BYTES - (8L << 20), Runtime.getRuntime().maxMemory() / 32);
+    private static final int BATCH_ENTRIES = 64;
+    private static final int BATCH_BYTES = 16 << 10;
+
     /** About what surrounds keys and values. */
     private static final int CHANGE_BYTES = 100;
 
@@ -44,8 +47,12 @@ final class ChangeStreams {
 
     /** Called on the thread that applies the log, after the changes of the entry were published. */
     void applied(long index, LeaderClock clock) {
+        if (feeds.isEmpty()) {
+            return;
+        }
+        long committed = replica.stateMachine().committedIndex();
         for (ChangeStream feed : feeds) {
-            feed.applied(index, clock);
+            feed.applied(index, committed, clock);
         }
     }
 
@@ -153,7 +160,8 @@ final class ChangeStreams {
             waitingBytes = 0;
         }
 
-        synchronized void applied(long at, LeaderClock clock) {
+        /** A member that is behind sends many entries in one message, or many streams could keep it from catching up. */
+        synchronized void applied(long at, long committed, LeaderClock clock) {
             if (isTooMuch(waiting.size() + coming.size(), waitingBytes + comingBytes)) {
                 missed();
             }
@@ -165,7 +173,9 @@ final class ChangeStreams {
             comingBytes = 0;
             index = at;
             nowMillis = clock.estimate();
-            flush();
+            if (at >= committed || at - sentIndex >= BATCH_ENTRIES || waitingBytes >= BATCH_BYTES) {
+                flush();
+            }
         }
 
         synchronized void flush() {

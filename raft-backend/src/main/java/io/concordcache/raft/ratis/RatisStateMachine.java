@@ -427,6 +427,12 @@ public final class RatisStateMachine extends BaseStateMachine {
         return Math.max(newest, applied.get());
     }
 
+    /** Up to where the log is known here to be committed; -1 for nowhere. */
+    public long committedIndex() {
+        Engine now = engine;
+        return now == null ? -1 : now.log.getLastCommittedIndex();
+    }
+
     /** Up to where the log is applied. */
     public AppliedIndex applied() {
         return applied;

@@ -81,7 +81,7 @@ class ChangeStreamsTest {
         for (int i = 0; i < count; i++) {
             feed.changed(new Change(Change.Kind.UPDATED, 1, Bytes.EMPTY, entry, entry, index));
         }
-        feed.applied(index, clock);
+        feed.applied(index, index, clock);
     }
 
     private Response.Changes last() {
@@ -107,6 +107,19 @@ class ChangeStreamsTest {
         assertThat(last().missed()).isTrue();
         assertThat(last().changes()).hasSize(20);
         assertThat(last().index()).isEqualTo(4);
+    }
+
+    @Test
+    void aMemberThatIsBehindSendsManyEntriesInOneMessage() {
+        feed.begin(0, 0);
+        for (long index = 1; index <= 1_000; index++) {
+            feed.changed(new Change(Change.Kind.REMOVED, 1, Bytes.EMPTY, null, null, index));
+            feed.applied(index, 1_000, clock);
+        }
+
+        assertThat(connection.messages).hasSizeLessThan(20).noneMatch(Response.Changes::missed);
+        assertThat(connection.messages).flatMap(Response.Changes::changes).hasSize(1_000);
+        assertThat(last().index()).isEqualTo(1_000);
     }
 
     /** As when many entries end at once. */
