@@ -131,6 +131,7 @@
     <lz4.version>1.14.0</lz4.version>
     <micrometer.version>1.17.2</micrometer.version>
     <microprofile-health.version>4.0.1</microprofile-health.version>
+    <jakarta-transaction.version>2.0.1</jakarta-transaction.version>
     <narayana.version>7.3.3.Final</narayana.version>
     <nullaway.version>0.14.3</nullaway.version>
     <openfeature.version>1.22.0</openfeature.version>
@@ -303,6 +304,11 @@
         <groupId>org.hibernate.orm</groupId>
         <artifactId>hibernate-core</artifactId>
         <version>${hibernate.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>jakarta.transaction</groupId>
+        <artifactId>jakarta.transaction-api</artifactId>
+        <version>${jakarta-transaction.version}</version>
       </dependency>
       <dependency>
         <groupId>org.jboss.narayana.jta</groupId>

@@ -1,6 +1,7 @@
 package io.concordcache.admin;
 
 import com.google.gson.JsonObject;
+import io.concordcache.raft.core.FeatureLevel;
 import io.concordcache.raft.core.Role;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.ClusterStatus;
@@ -40,7 +41,8 @@ final class ClusterRoutes {
                 Route.cluster("POST", "/v1/members", this::add),
                 Route.cluster("DELETE", "/v1/members/{member}", this::remove),
                 Route.cluster("POST", "/v1/leader", this::transfer),
-                Route.cluster("POST", "/v1/recover", this::recover));
+                Route.cluster("POST", "/v1/recover", this::recover),
+                Route.cluster("POST", "/v1/upgrade/finalize", this::finalizeUpgrade));
     }
 
     private synchronized Health health() {
@@ -114,12 +116,22 @@ final class ClusterRoutes {
                     "problem", member.problem()));
         }
         return Answer.json(Json.object(
-                "cluster", status.cluster(),
-                "clusterId", status.id(),
-                "self", own == null ? null : own.id(),
-                "leader", status.leaderName(),
-                "term", status.term(),
-                "members", members));
+                "cluster",
+                status.cluster(),
+                "clusterId",
+                status.id(),
+                "featureLevel",
+                status.featureLevel(),
+                "featuresOff",
+                FeatureLevel.disabledAt(status.featureLevel()),
+                "self",
+                own == null ? null : own.id(),
+                "leader",
+                status.leaderName(),
+                "term",
+                status.term(),
+                "members",
+                members));
     }
 
     private static @Nullable Object known(long index) {
@@ -166,6 +178,12 @@ final class ClusterRoutes {
         var unused = Json.object(request.jsonBody(), Set.of());
         store.admin().recover();
         return Answer.json(Json.object("leader", store.admin().status().leaderName()));
+    }
+
+    private Answer finalizeUpgrade(HttpRequest request) throws IOException {
+        var unused = Json.object(request.jsonBody(), Set.of());
+        store.admin().finalizeUpgrade();
+        return Answer.json(Json.object("featureLevel", FeatureLevel.LATEST));
     }
 
     private String member(String id) {

@@ -1,5 +1,6 @@
 package io.concordcache.annotations;
 
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
@@ -14,13 +15,18 @@ import java.util.stream.Collectors;
  *     create-caches}, {@code generated}, {@code all} or {@code none}; default {@code generated}
  * @param statistics whether calls are counted for each method, by MXBeans in the domain {@code io.concordcache.annotations}:
  *     property {@code statistics}, {@code true} or {@code false}; default {@code false}
+ * @param snapshotAge how old the database snapshot of a transaction may be, for isolation levels above read committed. A result
+ *     that is computed in a transaction is not cached if its key was written within that time: property {@code
+ *     snapshot-age-millis}, 0 or more; default 0
  */
-public record AnnotationSettings(CreateCaches createCaches, boolean statistics) {
+public record AnnotationSettings(CreateCaches createCaches, boolean statistics, Duration snapshotAge) {
     /** What the names of system properties begin with. */
     public static final String PREFIX = "jcache.annotations.";
 
     private static final String CREATE_CACHES = PREFIX + "create-caches";
     private static final String STATISTICS = PREFIX + "statistics";
+
+    private static final String SNAPSHOT_AGE = PREFIX + "snapshot-age-millis";
 
     /** Without any property. */
     public static final AnnotationSettings DEFAULTS = new AnnotationSettings(CreateCaches.GENERATED, false);
@@ -35,9 +41,17 @@ public record AnnotationSettings(CreateCaches createCaches, boolean statistics) 
         ALL
     }
 
-    /** Checks that there is a choice. */
+    /** Checks that there is a choice, and that the age is not negative. */
     public AnnotationSettings {
         Objects.requireNonNull(createCaches, "createCaches is null");
+        if (snapshotAge.isNegative()) {
+            throw new IllegalArgumentException("snapshotAge must not be negative: " + snapshotAge);
+        }
+    }
+
+    /** Settings for transactions that read committed data. */
+    public AnnotationSettings(CreateCaches createCaches, boolean statistics) {
+        this(createCaches, statistics, Duration.ZERO);
     }
 
     /**
@@ -47,7 +61,7 @@ public record AnnotationSettings(CreateCaches createCaches, boolean statistics) 
      *     says what is
      */
     public static AnnotationSettings from(Properties properties) {
-        List<String> known = List.of(CREATE_CACHES, STATISTICS);
+        List<String> known = List.of(CREATE_CACHES, STATISTICS, SNAPSHOT_AGE);
         for (String name : properties.stringPropertyNames()) {
             if (name.startsWith(PREFIX) && !known.contains(name)) {
                 throw new IllegalArgumentException(
@@ -56,7 +70,16 @@ public record AnnotationSettings(CreateCaches createCaches, boolean statistics) 
         }
         return new AnnotationSettings(
                 createCaches(properties.getProperty(CREATE_CACHES, "generated")),
-                statistics(properties.getProperty(STATISTICS, "false")));
+                statistics(properties.getProperty(STATISTICS, "false")),
+                snapshotAge(properties.getProperty(SNAPSHOT_AGE, "0")));
+    }
+
+    private static Duration snapshotAge(String text) {
+        if (!text.matches("[0-9]{1,12}")) {
+            throw new IllegalArgumentException(
+                    SNAPSHOT_AGE + " is '" + text + "'; it must be a number of milliseconds, such as 30000");
+        }
+        return Duration.ofMillis(Long.parseLong(text));
     }
 
     private static CreateCaches createCaches(String text) {

@@ -4,12 +4,15 @@ import java.io.NotSerializableException;
 import java.io.Serializable;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Method;
+import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import javax.cache.Cache;
 import javax.cache.CacheException;
 import javax.cache.annotation.CacheKeyGenerator;
@@ -32,6 +35,8 @@ public final class CacheMethods implements AutoCloseable {
     private final NamedCaches namedCaches;
     private final Completions completions = new Completions();
     private final Flights flights = new Flights();
+    private final TransactionScopes transactions;
+    private final Duration snapshotAge;
     private final Map<Class<?>, Map<Method, Prepared<?>>> prepared = new ConcurrentHashMap<>();
 
     /**
@@ -40,6 +45,8 @@ public final class CacheMethods implements AutoCloseable {
      */
     public CacheMethods(Components components, AnnotationSettings settings, @Nullable MethodMeters meters) {
         this.components = components;
+        this.transactions = new TransactionScopes(components);
+        this.snapshotAge = settings.snapshotAge();
         this.namedCaches = new NamedCaches(components::cacheManager, settings.createCaches());
         this.counters = meters == null && settings.statistics() ? new MethodCounters() : null;
         this.meters = meters != null ? meters : counters != null ? counters : method -> MethodMeter.NONE;
@@ -195,8 +202,9 @@ public final class CacheMethods implements AutoCloseable {
             Cache<GeneratedCacheKey, Object> cache = cache(with.resolver, call);
             Cache<GeneratedCacheKey, Throwable> exceptions =
                     with.exceptionResolver == null ? null : cache(with.exceptionResolver, call);
+            TransactionScope.Change own = transactions.change(cache, key);
             if (!method.skipGet()) {
-                Object cached = cached(with, cache, key);
+                Object cached = own == null ? cached(with, cache, key) : own.value();
                 if (cached != null) {
                     with.meter.hit();
                     return method.isAsynchronous() ? CompletableFuture.completedFuture(cached) : cached;
@@ -208,29 +216,14 @@ public final class CacheMethods implements AutoCloseable {
                 }
             }
             with.meter.miss();
+            Computation computation = new Computation(with, cache, exceptions, key, invocation);
             ComputeOnce once = method.once();
-            if (once == null) {
-                return compute(with, cache, exceptions, key, invocation);
+            if (once == null || own != null) { // what a transaction has changed is its own
+                return computation.compute();
             }
-            Flights.Search search = new Flights.Search() {
-                @Override
-                public @Nullable Object look() throws Exception {
-                    Object cached = cached(with, cache, key);
-                    Throwable exception = cached != null || exceptions == null ? null : cached(with, exceptions, key);
-                    if (exception != null) {
-                        throw Flights.asException(exception);
-                    }
-                    return cached;
-                }
-
-                @Override
-                public @Nullable Object compute() throws Exception {
-                    return Prepared.this.compute(with, cache, exceptions, key, invocation);
-                }
-            };
             return method.isAsynchronous()
-                    ? flights.runStage(cache, key, once, search)
-                    : flights.run(cache, key, once, search);
+                    ? flights.runStage(cache, key, once, computation)
+                    : flights.run(cache, key, once, computation);
         }
 
         private <V> @Nullable V cached(Parts with, Cache<GeneratedCacheKey, V> cache, GeneratedCacheKey key) {
@@ -242,35 +235,103 @@ public final class CacheMethods implements AutoCloseable {
             }
         }
 
-        private @Nullable Object compute(
-                Parts with,
-                Cache<GeneratedCacheKey, Object> cache,
-                @Nullable Cache<GeneratedCacheKey, Throwable> exceptions,
-                GeneratedCacheKey key,
-                Invocation invocation)
-                throws Exception {
-            Object result;
-            try {
-                result = invocation.proceed();
-            } catch (Throwable e) {
-                if (exceptions != null && method.filter().accepts(e)) {
-                    keepException(with, exceptions, key, e);
+        /** One call that has missed. */
+        private final class Computation implements Flights.Search {
+            private final Parts with;
+            private final Cache<GeneratedCacheKey, Object> cache;
+            private final @Nullable Cache<GeneratedCacheKey, Throwable> exceptions;
+            private final GeneratedCacheKey key;
+            private final Invocation invocation;
+
+            /** Null until the method runs. */
+            private volatile CacheAccess.@Nullable Load load;
+
+            Computation(
+                    Parts with,
+                    Cache<GeneratedCacheKey, Object> cache,
+                    @Nullable Cache<GeneratedCacheKey, Throwable> exceptions,
+                    GeneratedCacheKey key,
+                    Invocation invocation) {
+                this.with = with;
+                this.cache = cache;
+                this.exceptions = exceptions;
+                this.key = key;
+                this.invocation = invocation;
+            }
+
+            @Override
+            public @Nullable Object look() throws Exception {
+                Object cached = cached(with, cache, key);
+                Throwable exception = cached != null || exceptions == null ? null : cached(with, exceptions, key);
+                if (exception != null) {
+                    throw Flights.asException(exception);
                 }
-                throw e;
+                return cached;
             }
-            if (result != null && method.isAsynchronous()) {
-                return completions.then(result, method.getMethod().getReturnType(), (value, failure) -> {
-                    if (failure == null) {
-                        keepResult(with, cache, key, value);
+
+            @Override
+            public boolean isCurrent() {
+                CacheAccess.Load begun = load;
+                return begun != null && begun.isCurrent().getAsBoolean();
+            }
+
+            @Override
+            public @Nullable Object compute() throws Exception {
+                TransactionScope transaction = transactions.join();
+                CacheAccess.Load ofResult = begin(cache, transaction);
+                CacheAccess.Load ofException = exceptions == null ? null : begin(exceptions, transaction);
+                load = ofResult;
+                Object result;
+                try {
+                    result = invocation.proceed();
+                } catch (Throwable e) {
+                    if (exceptions != null
+                            && ofException != null
+                            && method.filter().accepts(e)) {
+                        keepException(with, exceptions, ofException, e);
                     }
-                });
+                    throw e;
+                }
+                if (result != null && method.isAsynchronous()) {
+                    return completions.then(result, method.getMethod().getReturnType(), (value, failure) -> {
+                        if (failure == null) {
+                            keepResult(with, cache, ofResult, value);
+                        }
+                    });
+                }
+                keepResult(with, cache, ofResult, result);
+                return result;
             }
-            keepResult(with, cache, key, result);
-            return result;
+
+            private CacheAccess.Load begin(Cache<GeneratedCacheKey, ?> into, @Nullable TransactionScope transaction) {
+                CacheAccess access = CacheAccess.of(into);
+                Duration age = transaction == null ? Duration.ZERO : snapshotAge;
+                CacheAccess.Load begun = method.skipGet() ? reload(access, age) : access.beginLoad(key, age);
+                return transaction == null
+                        ? begun
+                        : new CacheAccess.Load(
+                                value -> transaction.store(
+                                        into, key, () -> begun.store().test(value)),
+                                begun.isCurrent());
+            }
+
+            /** Such a method may itself change the source, so what got into the cache beside it may be the older value. */
+            private CacheAccess.Load reload(CacheAccess access, Duration age) {
+                CacheAccess.Load begun = access.beginReload(key, age);
+                return new CacheAccess.Load(
+                        value -> {
+                            boolean isStored = begun.store().test(value);
+                            if (!isStored) {
+                                access.invalidate(key);
+                            }
+                            return isStored;
+                        },
+                        begun.isCurrent());
+            }
         }
 
         private void keepResult(
-                Parts with, Cache<GeneratedCacheKey, Object> cache, GeneratedCacheKey key, @Nullable Object result) {
+                Parts with, Cache<GeneratedCacheKey, Object> cache, CacheAccess.Load load, @Nullable Object result) {
             if (result == null) {
                 with.meter.nullResult();
                 if (saidNull.compareAndSet(false, true)) {
@@ -287,13 +348,14 @@ public final class CacheMethods implements AutoCloseable {
                                 + ", which cannot be cached; declare CompletionStage, CompletableFuture or Future, and the value"
                                 + " is cached when it is there");
             }
-            putValue(with, cache, key, result, "its result");
+            var unused = putValue(with, cache, load.store(), result, "its result");
         }
 
-        private void putValue(
-                Parts with, Cache<GeneratedCacheKey, Object> cache, GeneratedCacheKey key, Object value, String what) {
+        /** @param store returns whether it has stored the value, as this does */
+        private boolean putValue(Parts with, Cache<?, ?> cache, Predicate<Object> store, Object value, String what) {
+            boolean isStored;
             try {
-                cache.put(key, value);
+                isStored = store.test(value);
             } catch (RuntimeException e) {
                 with.meter.error();
                 if (isOfTheValue(e, value)) {
@@ -308,7 +370,10 @@ public final class CacheMethods implements AutoCloseable {
                 }
                 throw e;
             }
-            with.meter.put();
+            if (isStored) {
+                with.meter.put();
+            }
+            return isStored;
         }
 
         /** Whether the value is to blame, and not the store. */
@@ -326,10 +391,11 @@ public final class CacheMethods implements AutoCloseable {
 
         /** The caller gets the method's exception in any case. */
         private void keepException(
-                Parts with, Cache<GeneratedCacheKey, Throwable> cache, GeneratedCacheKey key, Throwable exception) {
+                Parts with, Cache<GeneratedCacheKey, Throwable> cache, CacheAccess.Load load, Throwable exception) {
             try {
-                cache.put(key, exception);
-                with.meter.put();
+                if (load.store().test(exception)) {
+                    with.meter.put();
+                }
             } catch (RuntimeException e) {
                 with.meter.error();
                 exception.addSuppressed(new CacheException(
@@ -356,19 +422,67 @@ public final class CacheMethods implements AutoCloseable {
                             + ": the parameter marked @CacheValue is null, which a cache of JSR-107 cannot hold; "
                             + (method.afterInvocation() ? "the method has run" : "the method was not called"));
                 }
-                putValue(with, cache, key, value, "its @CacheValue");
+                TransactionScope transaction = transactions.join();
+                if (transaction == null) {
+                    putNow(with, cache, key, value);
+                } else {
+                    transaction.changed(
+                            cache,
+                            key,
+                            new TransactionScope.Change(value, putLater(with, cache, key, value, transaction)));
+                }
             });
+        }
+
+        private void putNow(Parts with, Cache<GeneratedCacheKey, Object> cache, GeneratedCacheKey key, Object value) {
+            var unused = putValue(with, cache, CacheAccess.plainPut(cache, key), value, "its @CacheValue");
+        }
+
+        /** Removes the old value now, and returns what stores the new one after the commit. */
+        private BooleanSupplier putLater(
+                Parts with,
+                Cache<GeneratedCacheKey, Object> cache,
+                GeneratedCacheKey key,
+                Object value,
+                TransactionScope transaction) {
+            transaction.changed(cache, key, TransactionScope.Change.REMOVAL); // in case the cache fails here
+            CacheAccess access = CacheAccess.of(cache);
+            if (CacheAccess.writesThrough(cache)) {
+                putNow(with, cache, key, value); // the writer takes part in the transaction, and must not run again
+                access.invalidate(key);
+                return () -> false;
+            }
+            try {
+                access.invalidate(key);
+                CacheAccess.Load load = access.beginReload(key, Duration.ZERO);
+                return () -> putValue(with, cache, load.store(), value, "its @CacheValue");
+            } catch (RuntimeException e) {
+                with.meter.error();
+                throw e;
+            }
         }
 
         private @Nullable Object remove(Parts with, Call<A> call, Invocation invocation) throws Exception {
             GeneratedCacheKey key = key(with, call);
             Cache<GeneratedCacheKey, Object> cache = cache(with.resolver, call);
-            return around(invocation, () -> counted(with, () -> cache.remove(key)));
+            return around(invocation, () -> {
+                TransactionScope transaction = transactions.join();
+                if (transaction != null) {
+                    transaction.changed(cache, key, TransactionScope.Change.REMOVAL);
+                }
+                counted(with, () -> cache.remove(key));
+            });
         }
 
         private @Nullable Object removeAll(Parts with, Call<A> call, Invocation invocation) throws Exception {
             Cache<GeneratedCacheKey, Object> cache = cache(with.resolver, call);
-            return around(invocation, () -> counted(with, cache::removeAll));
+            return around(invocation, () -> {
+                TransactionScope transaction = transactions.join();
+                if (transaction != null) {
+                    transaction.emptied(cache);
+                }
+                counted(with, cache::removeAll);
+            });
         }
 
         private void counted(Parts with, Runnable removal) {

@@ -35,7 +35,8 @@ final class Completions implements AutoCloseable {
     @SuppressWarnings("FutureReturnValueIgnored") // it is returned
     Object then(Object result, Class<?> declared, Action action) {
         if (result instanceof CompletionStage<?> stage) {
-            CompletionStage<?> after = stage.whenComplete((value, failure) -> action.accept(value, unwrapped(failure)));
+            CompletionStage<?> after = stage.whenComplete((value, failure) -> action.accept(value, unwrapped(failure)))
+                    .thenApply(value -> value); // cancelling the stage of an action would skip the action
             return declared.isInstance(after) ? after : after.toCompletableFuture();
         }
         Watched<?> watched = new Watched<>((Future<?>) result, action);

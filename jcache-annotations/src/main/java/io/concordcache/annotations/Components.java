@@ -13,4 +13,9 @@ public interface Components {
 
     /** The manager of the caches that are found by name; asked once a name is needed. Does not belong to the caller. */
     CacheManager cacheManager();
+
+    /** The transactions of the application; asked once, at the first miss or change. */
+    default Transactions transactions() {
+        return Transactions.NONE;
+    }
 }

@@ -1,7 +1,11 @@
 package io.concordcache.annotations;
 
+import java.io.InterruptedIOException;
+import java.nio.channels.ClosedByInterruptException;
 import java.util.Map;
+import java.util.Objects;
 import java.util.UUID;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -9,6 +13,8 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import javax.cache.Cache;
 import javax.cache.CacheException;
 import javax.cache.CacheManager;
@@ -24,11 +30,33 @@ final class Flights {
     private static final long FIRST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
     private static final long LAST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
+    /** Causes may form a cycle. */
+    private static final int MAX_CAUSES = 32;
+
     private final Map<Place, Flight> flights = new ConcurrentHashMap<>();
 
     private record Place(Cache<GeneratedCacheKey, Object> cache, GeneratedCacheKey key) {}
 
-    private record Flight(Thread owner, CompletableFuture<@Nullable Object> result) {}
+    private static final class Flight {
+        final Search search;
+        final CompletableFuture<@Nullable Object> result = new CompletableFuture<>();
+
+        /** The thread that runs the method; null once an asynchronous one has returned. */
+        volatile @Nullable Thread owner = Thread.currentThread();
+
+        Flight(Search search) {
+            this.search = search;
+        }
+
+        boolean isMine() {
+            return Thread.currentThread().equals(owner);
+        }
+    }
+
+    /** In place of a failure that an interrupt of the computing thread may have caused: those that wait try for themselves. */
+    private static final class AbandonedException extends Exception {
+        private static final long serialVersionUID = 1;
+    }
 
     /** What a call wants to know, and how it finds out. */
     interface Search {
@@ -39,115 +67,144 @@ final class Flights {
         /** Runs the method and caches its result. */
         @Nullable
         Object compute() throws Exception;
+
+        /** Whether what {@link #compute} returned, and the cache does not have, is still current. May block. */
+        boolean isCurrent();
     }
 
-    /** One computation at a time; those that come meanwhile wait for it, for the deadline at most. */
+    /**
+     * One computation at a time; those that come meanwhile wait for it, for the deadline at most. One that was under way when a call
+     * came may have read data from before a removal, so its result is taken only from the cache, or after a check.
+     */
     @Nullable
     Object run(Cache<GeneratedCacheKey, Object> cache, GeneratedCacheKey key, ComputeOnce once, Search search)
             throws Exception {
         Place place = new Place(cache, key);
-        Flight mine = new Flight(Thread.currentThread(), new CompletableFuture<>());
-        Flight other = flights.putIfAbsent(place, mine);
-        if (other == null) {
-            return lead(place, mine, once, search);
-        }
-        if (other.owner == mine.owner) {
-            return search.compute(); // the method has called itself
-        }
-        try {
-            Object computed = other.result.get(once.deadlineMillis(), TimeUnit.MILLISECONDS);
-            // The cache's own copy, as a caller that comes later would get it.
-            Object cached = search.look();
-            return cached == null ? computed : cached;
-        } catch (TimeoutException e) {
-            return search.compute();
-        } catch (ExecutionException e) {
-            throw asException(e.getCause() == null ? e : e.getCause());
-        } catch (InterruptedException e) {
-            throw interrupted(e);
+        long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(once.deadlineMillis());
+        for (boolean beganLater = false; ; beganLater = true) {
+            Flight mine = new Flight(search);
+            Flight other = flights.putIfAbsent(place, mine);
+            if (other == null) {
+                return lead(place, mine, once);
+            }
+            if (other.isMine()) {
+                return search.compute(); // the method has called itself
+            }
+            try {
+                Object computed = other.result.get(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
+                // The cache's own copy, as a caller that comes later would get it.
+                Object cached = search.look();
+                if (cached != null || beganLater || other.search.isCurrent()) {
+                    return cached == null ? computed : cached;
+                }
+            } catch (TimeoutException e) {
+                return search.compute();
+            } catch (ExecutionException e) {
+                if (!(e.getCause() instanceof AbandonedException)) {
+                    throw asException(e.getCause() == null ? e : e.getCause());
+                }
+            } catch (InterruptedException e) {
+                throw interrupted(e);
+            }
         }
     }
 
-    private @Nullable Object lead(Place place, Flight mine, ComputeOnce once, Search search) throws Exception {
+    private @Nullable Object lead(Place place, Flight mine, ComputeOnce once) throws Exception {
         try {
             // One that ended between this call's miss and now has left its result.
-            Object found = search.look();
+            Object found = mine.search.look();
             if (found == null) {
-                found = once.scope() == ComputeOnce.Scope.CLUSTER ? locked(place, once, search) : search.compute();
+                found = once.scope() == ComputeOnce.Scope.CLUSTER
+                        ? locked(place, once, mine.search)
+                        : mine.search.compute();
             }
-            mine.result.complete(found);
+            land(place, mine, found, null);
             return found;
         } catch (Throwable e) {
-            mine.result.completeExceptionally(e);
+            land(place, mine, null, isOfInterrupt(e) ? new AbandonedException() : e);
             throw e;
-        } finally {
-            flights.remove(place, mine);
         }
+    }
+
+    /** Removes the flight first, so that any flight which a waiter finds next has begun after that waiter came. */
+    private void land(Place place, Flight flight, @Nullable Object result, @Nullable Throwable failure) {
+        flights.remove(place, flight);
+        if (failure == null) {
+            flight.result.complete(result);
+        } else {
+            flight.result.completeExceptionally(failure);
+        }
+    }
+
+    private static boolean isOfInterrupt(Throwable failure) {
+        return Thread.currentThread().isInterrupted()
+                || Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
+                        .limit(MAX_CAUSES)
+                        .anyMatch(cause -> cause instanceof InterruptedException
+                                || cause instanceof ClosedByInterruptException
+                                || cause.getClass() == InterruptedIOException.class); // its subclasses are timeouts
     }
 
     /** As {@link #run} for results that come later; nobody is blocked. {@code compute} caches before it completes. */
-    @SuppressWarnings("FutureReturnValueIgnored") // it is returned
     CompletionStage<?> runStage(
             Cache<GeneratedCacheKey, Object> cache, GeneratedCacheKey key, ComputeOnce once, Search search)
             throws Exception {
-        Place place = new Place(cache, key);
-        Flight mine = new Flight(Thread.currentThread(), new CompletableFuture<>());
+        return runStage(new Place(cache, key), once, search, other -> other.search.isCurrent());
+    }
+
+    /** @param isCurrent whether the result of a flight that this call finds may be taken although the cache does not have it */
+    private CompletionStage<?> runStage(Place place, ComputeOnce once, Search search, Predicate<Flight> isCurrent)
+            throws Exception {
+        Flight mine = new Flight(search);
         Flight other = flights.putIfAbsent(place, mine);
         if (other != null) {
-            return follow(other.result, once, search);
+            return other.isMine() ? stage(search::compute) : follow(place, other, once, search, isCurrent);
         }
         CompletionStage<?> stage;
         try {
             Object found = search.look();
             stage = found == null ? (CompletionStage<?>) search.compute() : CompletableFuture.completedFuture(found);
         } catch (Throwable e) {
-            flights.remove(place, mine);
-            mine.result.completeExceptionally(e);
+            land(place, mine, null, isOfInterrupt(e) ? new AbandonedException() : e);
             throw e;
+        } finally {
+            mine.owner = null;
         }
-        if (stage == null) {
-            flights.remove(place, mine);
-            mine.result.complete(null);
-            return CompletableFuture.completedFuture(null);
-        }
-        return stage.whenComplete((value, failure) -> {
-            flights.remove(place, mine);
-            if (failure == null) {
-                mine.result.complete(value);
-            } else {
-                mine.result.completeExceptionally(failure);
-            }
-        });
+        return Objects.<CompletionStage<?>>requireNonNullElse(stage, CompletableFuture.completedFuture(null))
+                .whenComplete((value, failure) -> land(place, mine, value, failure))
+                .thenApply(value -> value); // a caller that cancels must not keep the flight from landing
     }
 
-    private static CompletionStage<@Nullable Object> follow(
-            CompletableFuture<@Nullable Object> leader, ComputeOnce once, Search search) {
-        return leader.copy()
+    private CompletionStage<@Nullable Object> follow(
+            Place place, Flight leader, ComputeOnce once, Search search, Predicate<Flight> isCurrent) {
+        Callable<@Nullable Object> again = () -> runStage(place, once, search, later -> true);
+        return leader.result
+                .copy()
                 .orTimeout(once.deadlineMillis(), TimeUnit.MILLISECONDS)
                 // Not on the one thread of the JDK that looks after timeouts.
-                .handleAsync((computed, failure) -> {
-                    if (failure != null && leader.isDone()) {
-                        return CompletableFuture.<@Nullable Object>failedFuture(failure);
+                .handleAsync((computed, failure) -> stage(() -> {
+                    if (failure == null) {
+                        Object cached = search.look();
+                        return cached != null || isCurrent.test(leader)
+                                ? CompletableFuture.<@Nullable Object>completedFuture(
+                                        cached == null ? computed : cached)
+                                : again.call();
                     }
-                    return failure == null ? cachedOr(computed, search) : computed(search);
-                })
+                    if (Completions.unwrapped(failure) instanceof AbandonedException) {
+                        return again.call();
+                    }
+                    return leader.result.isCompletedExceptionally()
+                            ? CompletableFuture.failedFuture(failure)
+                            : search.compute();
+                }))
                 .thenCompose(stage -> stage);
     }
 
-    /** The cache's own copy, as a caller that comes later would get it. */
-    private static CompletionStage<@Nullable Object> cachedOr(@Nullable Object computed, Search search) {
-        try {
-            Object cached = search.look();
-            return CompletableFuture.completedFuture(cached == null ? computed : cached);
-        } catch (Exception e) {
-            return CompletableFuture.failedFuture(e);
-        }
-    }
-
+    /** The stage that a call returns; one with its exception if it throws, or with null for null. */
     @SuppressWarnings("unchecked") // values are objects
-    private static CompletionStage<@Nullable Object> computed(Search search) {
+    private static CompletionStage<@Nullable Object> stage(Callable<@Nullable Object> call) {
         try {
-            Object stage = search.compute();
+            Object stage = call.call();
             return stage == null ? CompletableFuture.completedFuture(null) : (CompletionStage<@Nullable Object>) stage;
         } catch (Exception e) {
             return CompletableFuture.failedFuture(e);

@@ -21,12 +21,15 @@ class ArchitectureTest {
 
     @ArchTest
     static final ArchRule NO_PROVIDER_AND_NO_CONTAINER_BUT_THEIR_STANDARDS = classes()
+            .that()
+            .doNotHaveSimpleName("ConcordAccess")
             .should()
             .onlyDependOnClassesThat()
             .resideInAnyPackage(
                     "java..",
                     "javax.cache..",
                     "javax.management..",
+                    "javax.naming..",
                     "jakarta..",
                     "org.jspecify..",
                     "io.concordcache.annotations..");

@@ -4,6 +4,7 @@ import io.concordcache.jcache.event.EventDispatcher;
 import io.concordcache.jcache.management.CacheStatistics;
 import io.concordcache.jcache.operation.Binding;
 import io.concordcache.jcache.operation.Failures;
+import io.concordcache.jcache.operation.LoadCounters;
 import io.concordcache.jcache.operation.ProcessorPath;
 import io.concordcache.jcache.operation.ReadPath;
 import io.concordcache.jcache.operation.WritePath;
@@ -26,6 +27,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import javax.cache.Cache;
 import javax.cache.CacheManager;
@@ -49,7 +52,8 @@ import org.slf4j.Logger;
  * asynchronous calls.
  *
  * <p>With read-through, one thread of this JVM loads a key; those that miss it meanwhile wait as long as that takes, and get
- * what it got.
+ * what it got. A loaded value is neither stored nor shared if its key was written, removed or cleared, on any node, after the load
+ * began. That needs feature level 2, at which new stores start.
  *
  * <p>Failures: {@link CacheUnavailableException} (not applied), {@link CacheOutcomeUnknownException}, {@link
  * CacheRejectedException}; {@code IllegalStateException} once the cache is closed or destroyed.
@@ -113,10 +117,10 @@ public sealed class ConcordCache<K, V> implements Cache<K, V> permits TracedCach
     V read(K key, @Nullable ReadLevel level) {
         checkOpen();
         long started = statistics.start();
-        V value = reads.find(key, level);
+        V value = reads.find(key, level, open.refreshByLoader);
         counted(value == null ? 0 : 1, value == null ? 1 : 0, started);
         return value == null && reads.mayLoad()
-                ? events.<@Nullable V>awaitingListeners(key, () -> reads.load(key))
+                ? events.<@Nullable V>awaitingListeners(key, () -> open.loads.readThrough(key))
                 : value;
     }
 
@@ -125,7 +129,7 @@ public sealed class ConcordCache<K, V> implements Cache<K, V> permits TracedCach
     V readNear(K key, @Nullable ReadLevel level) {
         checkOpen();
         long started = statistics.start();
-        V value = reads.near(key, level);
+        V value = reads.near(key, level, open.refreshByLoader);
         if (value != null) {
             statistics.read(1, 0, started);
         }
@@ -137,10 +141,10 @@ public sealed class ConcordCache<K, V> implements Cache<K, V> permits TracedCach
         checkOpen();
         Objects.requireNonNull(keys, "the set of keys is null");
         long started = statistics.start();
-        ReadPath.FoundAll<K, V> found = reads.getAll(keys);
+        ReadPath.FoundAll<K, V> found = reads.getAll(keys, open.refreshByLoader);
         counted(found.values().size(), found.missing().size(), started);
         if (reads.mayLoad() && !found.missing().isEmpty()) {
-            found.values().putAll(events.awaitingListeners(null, () -> reads.loadMissing(found.missing())));
+            found.values().putAll(events.awaitingListeners(null, () -> open.loads.loadMissing(found.missing())));
         }
         return found.values();
     }
@@ -192,7 +196,11 @@ public sealed class ConcordCache<K, V> implements Cache<K, V> permits TracedCach
 
     void load(Set<K> keys, boolean replaceExistingValues) {
         events.awaitingListeners(null, () -> {
-            reads.loadAll(keys, replaceExistingValues);
+            if (replaceExistingValues) {
+                open.loads.reload(keys);
+            } else {
+                open.loads.loadAbsent(keys);
+            }
             return true;
         });
     }
@@ -336,6 +344,7 @@ public sealed class ConcordCache<K, V> implements Cache<K, V> permits TracedCach
     @Override
     public void removeAll() {
         checkOpen();
+        writes.fenceLoads();
         writes.forChunksOfKeys(this::removeAll);
     }
 
@@ -349,7 +358,7 @@ public sealed class ConcordCache<K, V> implements Cache<K, V> permits TracedCach
 
     /**
      * Runs the processor here, in this thread, and writes what it did if nobody has changed the entry meanwhile; else it
-     * runs again. So it may run more than once, but its effect on the entry counts once. In this JVM one runs at a time for
+     * runs again. So it may run more than once, but its effect on the entry counts once; with write-through it runs exactly once. In this JVM one runs at a time for
      * a key: a call waits for the others as long as they take, but not for one that waits for this thread, nor longer than
      * twelve operation timeouts.
      */
@@ -426,6 +435,90 @@ public sealed class ConcordCache<K, V> implements Cache<K, V> permits TracedCach
     }
 
     // Beyond the standard
+
+    /**
+     * The value of a key; on a miss, what the loader returns, which is stored as with read-through. The loader runs in this thread,
+     * and its time does not count against the operation timeout. With refresh-ahead it also runs in the background, after a hit.
+     *
+     * @param loader returns null if there is no value; may use this cache
+     * @return null if there is no value
+     * @throws CacheLoaderException with what the loader threw as its cause, also for threads that waited for the same load
+     */
+    public @Nullable V get(K key, Function<? super K, ? extends @Nullable V> loader) {
+        checkOpen();
+        Objects.requireNonNull(loader, "the loader is null");
+        long started = statistics.start();
+        V value = reads.find(key, null, open.refresher == null ? null : open.refresher.with(loader));
+        counted(value == null ? 0 : 1, value == null ? 1 : 0, started);
+        return value != null ? value : events.<@Nullable V>awaitingListeners(key, () -> open.loads.load(key, loader));
+    }
+
+    /** Begins a load that replaces no entry. Call it after a miss and before the source is read. Does not block. */
+    public Load<V> beginLoad(K key) {
+        return beginLoad(key, Duration.ZERO);
+    }
+
+    /**
+     * As {@link #beginLoad(Object)} for a source that may show the past, such as a database snapshot or a replica.
+     *
+     * @param sourceAge how far behind the source may be; the value is also refused if the key was written within that time
+     * @throws IllegalArgumentException if it is negative
+     */
+    public Load<V> beginLoad(K key, Duration sourceAge) {
+        checkOpen();
+        Bytes bytes = binding.key(key);
+        long stamp = open.client.backdated(open.client.loadStamp(), sourceAge);
+        return load(key, bytes, stamp, value -> open.loads.store(bytes, value, stamp));
+    }
+
+    /**
+     * Begins a load that also replaces the present entry. Call it before the source is read. Blocks for a linearizable read.
+     *
+     * @param sourceAge as for {@link #beginLoad(Object, Duration)}; zero for a source that is current
+     */
+    public Load<V> beginReload(K key, Duration sourceAge) {
+        checkOpen();
+        Bytes bytes = binding.key(key);
+        long stamp = open.client.backdated(open.client.currentLoadStamp(bytes), sourceAge);
+        return load(key, bytes, stamp, value -> open.loads.replace(Map.of(bytes, value), stamp) > 0);
+    }
+
+    private Load<V> load(K key, Bytes bytes, long stamp, Predicate<V> withoutWriter) {
+        return new Load<>(
+                value -> {
+                    binding.checkValue(value);
+                    return storeLoaded(
+                            key,
+                            () -> writes.writesThrough()
+                                    ? writes.writeLoaded(key, value, stamp)
+                                    : withoutWriter.test(value));
+                },
+                () -> open.client.isAbsentSince(bytes, stamp));
+    }
+
+    /** Counts as a put. */
+    boolean storeLoaded(K key, Supplier<Boolean> store) {
+        checkOpen();
+        long started = statistics.start();
+        boolean isStored = events.awaitingListeners(key, store);
+        statistics.put(isStored ? 1 : 0, started);
+        return isStored;
+    }
+
+    /** As {@link #remove(Object)}, without calling the writer: for a value whose source has changed by other means. */
+    public boolean invalidate(K key) {
+        checkOpen();
+        long started = statistics.start();
+        boolean existed = events.awaitingListeners(key, () -> writes.invalidate(key));
+        statistics.removed(existed ? 1 : 0, started);
+        return existed;
+    }
+
+    /** What became of the loads through this object. Does not block. */
+    public LoadStatistics loadStatistics() {
+        LoadCounters loads = open.client.loads();
+        return new LoadStatistics(loads.refused(), loads.refreshes(), loads.refreshFailures());
+    }
 
     /**
      * Stores a value that lives for this time, whatever the expiry policy says.

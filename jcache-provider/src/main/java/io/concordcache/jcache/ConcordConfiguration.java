@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import javax.cache.configuration.CacheEntryListenerConfiguration;
@@ -37,6 +38,7 @@ public final class ConcordConfiguration<K, V> implements CompleteConfiguration<K
     private final @Nullable Long maxEntries;
     private final @Nullable Long maxBytes;
     private final @Nullable Long nearEntries;
+    private final @Nullable Duration refreshAfter;
     private final transient @Nullable Marshaller keyMarshaller;
     private final transient @Nullable Marshaller valueMarshaller;
     private final List<Class<?>> allowed;
@@ -46,6 +48,7 @@ public final class ConcordConfiguration<K, V> implements CompleteConfiguration<K
             @Nullable Long maxEntries,
             @Nullable Long maxBytes,
             @Nullable Long nearEntries,
+            @Nullable Duration refreshAfter,
             @Nullable Marshaller keyMarshaller,
             @Nullable Marshaller valueMarshaller,
             List<Class<?>> allowed) {
@@ -53,6 +56,7 @@ public final class ConcordConfiguration<K, V> implements CompleteConfiguration<K
         this.maxEntries = maxEntries;
         this.maxBytes = maxBytes;
         this.nearEntries = nearEntries;
+        this.refreshAfter = refreshAfter;
         this.keyMarshaller = keyMarshaller;
         this.valueMarshaller = valueMarshaller;
         this.allowed = List.copyOf(allowed);
@@ -73,7 +77,7 @@ public final class ConcordConfiguration<K, V> implements CompleteConfiguration<K
                 : new MutableConfiguration<K, V>()
                         .setTypes(configuration.getKeyType(), configuration.getValueType())
                         .setStoreByValue(configuration.isStoreByValue());
-        return new ConcordConfiguration<>(standard, null, null, null, null, null, typeArguments(configuration));
+        return new ConcordConfiguration<>(standard, null, null, null, null, null, null, typeArguments(configuration));
     }
 
     /**
@@ -100,7 +104,7 @@ public final class ConcordConfiguration<K, V> implements CompleteConfiguration<K
         }
         listeners.forEach(changed::addCacheEntryListenerConfiguration);
         return new ConcordConfiguration<>(
-                changed, maxEntries, maxBytes, nearEntries, keyMarshaller, valueMarshaller, allowed);
+                changed, maxEntries, maxBytes, nearEntries, refreshAfter, keyMarshaller, valueMarshaller, allowed);
     }
 
     /** The same with another expiry policy. */
@@ -110,6 +114,7 @@ public final class ConcordConfiguration<K, V> implements CompleteConfiguration<K
                 maxEntries,
                 maxBytes,
                 nearEntries,
+                refreshAfter,
                 keyMarshaller,
                 valueMarshaller,
                 allowed);
@@ -138,6 +143,11 @@ public final class ConcordConfiguration<K, V> implements CompleteConfiguration<K
     /** How many decoded values are kept near this caller, 0 for none; empty if the settings decide. */
     public OptionalLong nearEntries() {
         return nearEntries == null ? OptionalLong.empty() : OptionalLong.of(nearEntries);
+    }
+
+    /** The age from which a hit starts a reload in the background, zero for never; empty if the settings decide. */
+    public Optional<Duration> refreshAfter() {
+        return Optional.ofNullable(refreshAfter);
     }
 
     @Nullable
@@ -216,6 +226,7 @@ public final class ConcordConfiguration<K, V> implements CompleteConfiguration<K
                 && Objects.equals(maxEntries, that.maxEntries)
                 && Objects.equals(maxBytes, that.maxBytes)
                 && Objects.equals(nearEntries, that.nearEntries)
+                && Objects.equals(refreshAfter, that.refreshAfter)
                 && Objects.equals(keyMarshaller, that.keyMarshaller)
                 && Objects.equals(valueMarshaller, that.valueMarshaller)
                 && allowed.equals(that.allowed);
@@ -235,6 +246,7 @@ public final class ConcordConfiguration<K, V> implements CompleteConfiguration<K
         private @Nullable Long maxEntries;
         private @Nullable Long maxBytes;
         private @Nullable Long nearEntries;
+        private @Nullable Duration refreshAfter;
         private @Nullable Marshaller keyMarshaller;
         private @Nullable Marshaller valueMarshaller;
 
@@ -267,6 +279,21 @@ public final class ConcordConfiguration<K, V> implements CompleteConfiguration<K
         /** Values come from the loader for {@code loadAll} only. */
         public Builder<K, V> loader(Factory<? extends CacheLoader<K, V>> loader) {
             standard.setCacheLoaderFactory(loader);
+            return this;
+        }
+
+        /**
+         * From this age of an entry on, a hit returns at once and one node reloads the value in the background. Applies to
+         * read-through and to {@code get(key, loader)} in this JVM.
+         *
+         * @param age a millisecond or more; zero turns refresh-ahead off
+         */
+        public Builder<K, V> refreshAfter(Duration age) {
+            if (!age.isZero() && (age.compareTo(Duration.ofMillis(1)) < 0 || age.compareTo(LONGEST) > 0)) {
+                throw new IllegalArgumentException(
+                        "refreshAfter must be zero, or from 1 to " + LONGEST.toMillis() + " ms: " + age);
+            }
+            refreshAfter = age;
             return this;
         }
 
@@ -357,7 +384,7 @@ public final class ConcordConfiguration<K, V> implements CompleteConfiguration<K
 
         public ConcordConfiguration<K, V> build() {
             return new ConcordConfiguration<>(
-                    standard, maxEntries, maxBytes, nearEntries, keyMarshaller, valueMarshaller, allowed);
+                    standard, maxEntries, maxBytes, nearEntries, refreshAfter, keyMarshaller, valueMarshaller, allowed);
         }
     }
 }

@@ -9,10 +9,12 @@ import io.concordcache.jcache.operation.CacheClient;
 import io.concordcache.jcache.operation.ExpiryDecisions;
 import io.concordcache.jcache.operation.Failures;
 import io.concordcache.jcache.operation.KeyLocks;
+import io.concordcache.jcache.operation.LoadPath;
 import io.concordcache.jcache.operation.LoaderAndWriter;
 import io.concordcache.jcache.operation.NearCache;
 import io.concordcache.jcache.operation.ProcessorPath;
 import io.concordcache.jcache.operation.ReadPath;
+import io.concordcache.jcache.operation.Refresher;
 import io.concordcache.jcache.operation.UserObject;
 import io.concordcache.jcache.operation.WritePath;
 import io.concordcache.raft.config.CacheSettings;
@@ -27,6 +29,7 @@ import io.concordcache.raft.store.ReadLevel;
 import io.concordcache.raft.store.RequestRejectedException;
 import io.concordcache.raft.store.StoreException;
 import io.concordcache.raft.store.StoreObserver;
+import java.time.Duration;
 import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.RejectedExecutionException;
@@ -46,6 +49,14 @@ final class OpenCache<K, V> {
     final CacheClient client;
     final Binding<K, V> binding;
     final ReadPath<K, V> reads;
+    final LoadPath<K, V> loads;
+
+    /** Null without refresh-ahead. */
+    final @Nullable Refresher<K, V> refresher;
+
+    /** Null without refresh-ahead, or without read-through. */
+    final ReadPath.@Nullable HitListener<K> refreshByLoader;
+
     final WritePath<K, V> writes;
     final ProcessorPath<K, V> processors;
     final EventDispatcher<K, V> events;
@@ -96,6 +107,12 @@ final class OpenCache<K, V> {
         near = nearEntries == 0 ? null : new NearCache<>(binding, statistics, nearEntries);
         KeyLocks locks = manager.node().shared(KeyLocks.class, () -> new KeyLocks(store.operationTimeout()));
         reads = new ReadPath<>(client, binding, expiry, loaderAndWriter, locks, near);
+        loads = new LoadPath<>(client, binding, expiry, loaderAndWriter, locks, reads);
+        Duration refreshAfter = configuration.refreshAfter().orElse(settings.refreshAfter());
+        refresher = refreshAfter.isZero()
+                ? null
+                : new Refresher<>(client, binding, expiry, refreshAfter, manager.executor());
+        refreshByLoader = refresher == null || !reads.mayLoad() ? null : refresher.with(loaderAndWriter);
         writes = new WritePath<>(client, binding, expiry, loaderAndWriter, locks, reads);
         processors = new ProcessorPath<>(binding, expiry, loaderAndWriter, reads, writes);
         events = new EventDispatcher<>(facade, store, cacheId, binding, manager.executor());
@@ -158,7 +175,12 @@ final class OpenCache<K, V> {
     }
 
     private CacheUse use() {
-        return new CacheUse(statistics.hits(), statistics.misses(), statistics.nearHits(), client.copyHits());
+        return new CacheUse(
+                statistics.hits(),
+                statistics.misses(),
+                statistics.nearHits(),
+                client.copyHits(),
+                client.loads().refused());
     }
 
     NearCacheStatistics nearCacheStatistics() {

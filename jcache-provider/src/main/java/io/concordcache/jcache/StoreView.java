@@ -163,6 +163,8 @@ final class StoreView implements CacheStore {
             return renamed(batch, now);
         } else if (command instanceof Command.Clear) {
             return new Command.Clear(now);
+        } else if (command instanceof Command.FenceLoads) {
+            return new Command.FenceLoads(now);
         } else if (command instanceof Command.LockKey lock) {
             return new Command.LockKey(now, lock.key(), lock.ttlMillis());
         } else if (command instanceof Command.UnlockKey unlock) {
@@ -436,6 +438,11 @@ final class StoreView implements CacheStore {
     @Override
     public long lastStamp() {
         return store.lastStamp();
+    }
+
+    @Override
+    public long loadStamp() {
+        return store.loadStamp();
     }
 
     @Override

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executor;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import javax.cache.processor.EntryProcessor;
 import javax.cache.processor.EntryProcessorResult;
@@ -76,6 +77,21 @@ final class TracedCache<K, V> extends ConcordCache<K, V> {
     V read(K key, @Nullable ReadLevel level) {
         V near = readNear(key, level);
         return near != null ? near : this.<@Nullable V>traced("get", () -> super.read(key, level));
+    }
+
+    @Override
+    public @Nullable V get(K key, Function<? super K, ? extends @Nullable V> loader) {
+        return this.<@Nullable V>traced("get", () -> super.get(key, loader));
+    }
+
+    @Override
+    boolean storeLoaded(K key, Supplier<Boolean> store) {
+        return traced("put", () -> super.storeLoaded(key, store));
+    }
+
+    @Override
+    public boolean invalidate(K key) {
+        return traced("remove", () -> super.invalidate(key));
     }
 
     @Override

@@ -435,6 +435,11 @@ public final class ConcordMetrics implements MeterBinder, AutoCloseable {
                     near,
                     with.and("by", "copy"),
                     () -> used(name, of -> of.use().copyHits())));
+            meters.add(counter(
+                    "concord.cache.loads.refused",
+                    "Loaded values that were not stored because their key was written, removed or cleared meanwhile",
+                    with,
+                    () -> used(name, of -> of.use().refusedLoads())));
             return meters;
         }
 

@@ -2,6 +2,7 @@ package io.concordcache.server;
 
 import io.concordcache.raft.client.AdminClient;
 import io.concordcache.raft.client.ClientStore;
+import io.concordcache.raft.core.FeatureLevel;
 import io.concordcache.raft.store.ClusterAdmin;
 import io.concordcache.raft.store.ClusterStatus;
 import io.concordcache.raft.store.ClusterStatus.MemberStatus;
@@ -74,6 +75,10 @@ final class ClusterCommands {
                             Output.row(
                                     "cluster-id",
                                     status.id(),
+                                    "feature-level",
+                                    status.featureLevel(),
+                                    "features-off",
+                                    featuresOff(status),
                                     "reported-by",
                                     server.member().name()));
             if (status.leader() == null) {
@@ -180,6 +185,45 @@ final class ClusterCommands {
         int run(AdminClient server) {
             server.admin().recover();
             print("leader", server.admin().status().leaderName());
+            return 0;
+        }
+    }
+
+    /** Null if none are. */
+    private static @Nullable String featuresOff(ClusterStatus status) {
+        List<String> off = FeatureLevel.disabledAt(status.featureLevel());
+        return off.isEmpty() ? null : String.join(", ", off) + " (run: concord upgrade finalize)";
+    }
+
+    @Command(
+            name = "upgrade",
+            description = "Completes a rolling upgrade.",
+            footerHeading = "%nExamples:%n",
+            footer = "  concord upgrade finalize --yes")
+    static final class Upgrade extends Group {}
+
+    @Command(
+            name = "finalize",
+            description = {
+                "Raises the feature level to the newest, which turns on the features that older members could not replicate.",
+                "All members must be running the new release. They cannot be rolled back afterwards; older clients keep working."
+            },
+            footerHeading = "%nExamples:%n",
+            footer = "  concord upgrade finalize --yes")
+    static final class UpgradeFinalize extends StoreCommand {
+        @Mixin
+        private Confirmation confirmation;
+
+        @Override
+        public Integer call() {
+            confirmation.ask("raise the feature level; no member can be rolled back to an older release afterwards");
+            return super.call();
+        }
+
+        @Override
+        int run(ClientStore store) {
+            store.admin().finalizeUpgrade();
+            print("feature-level", FeatureLevel.LATEST);
             return 0;
         }
     }

@@ -77,6 +77,8 @@ public final class Main extends ClusterCommands.Group {
                         .addSubcommand(new ClusterCommands.MembersRecover()))
                 .addSubcommand(new CommandLine(new ClusterCommands.Leader())
                         .addSubcommand(new ClusterCommands.LeaderTransfer()))
+                .addSubcommand(new CommandLine(new ClusterCommands.Upgrade())
+                        .addSubcommand(new ClusterCommands.UpgradeFinalize()))
                 .addSubcommand(new ClusterCommands.TakeSnapshot())
                 .addSubcommand(new CommandLine(new CacheCommands.Caches())
                         .addSubcommand(new CacheCommands.CacheList())

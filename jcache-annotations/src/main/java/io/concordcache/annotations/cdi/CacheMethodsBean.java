@@ -5,6 +5,7 @@ import io.concordcache.annotations.CacheMethods;
 import io.concordcache.annotations.Components;
 import io.concordcache.annotations.MethodMeters;
 import io.concordcache.annotations.MethodStatisticsMXBean;
+import io.concordcache.annotations.Transactions;
 import jakarta.annotation.PreDestroy;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.inject.Any;
@@ -21,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The annotated methods of this application. Takes from the container, if there are beans of these types, {@link
  * CacheManager} (else {@code Caching.getCachingProvider().getCacheManager()}), {@link AnnotationSettings} (else system
- * properties) and {@link MethodMeters}; and the generators and resolver factories that annotations name, if they are beans
+ * properties), {@link Transactions} (else those of JTA, if any) and {@link MethodMeters}; and the generators and resolver factories that annotations name, if they are beans
  * (else by their constructors without parameters).
  */
 @ApplicationScoped
@@ -97,6 +98,20 @@ public class CacheMethodsBean {
                                 + " with a public constructor without parameters, or a bean",
                         e);
             }
+        }
+
+        @Override
+        public Transactions transactions() {
+            Instance<Transactions> own = beans.select(Transactions.class);
+            if (!own.isUnsatisfied()) {
+                return own.get();
+            }
+            try {
+                Class.forName("jakarta.transaction.Status", false, CacheMethodsBean.class.getClassLoader());
+            } catch (ClassNotFoundException e) {
+                return Transactions.NONE;
+            }
+            return JtaTransactions.find(beans);
         }
 
         @Override

@@ -5,8 +5,10 @@ import io.concordcache.raft.core.CacheInfo;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Condition;
 import io.concordcache.raft.core.Entry;
+import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.core.Mutation;
 import io.concordcache.raft.core.Outcome;
+import io.concordcache.raft.core.Stamp;
 import io.concordcache.raft.marshal.DecodedValue;
 import io.concordcache.raft.marshal.KeyMarshaller;
 import io.concordcache.raft.store.Answers;
@@ -18,6 +20,7 @@ import io.concordcache.raft.store.RequestRejectedException;
 import io.concordcache.raft.store.StoreException;
 import io.concordcache.raft.store.StoreUnavailableException;
 import io.concordcache.raft.store.Succession;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Iterator;
@@ -40,12 +43,18 @@ public final class CacheClient {
     private static final long FIRST_PAUSE_NANOS = TimeUnit.MICROSECONDS.toNanos(50);
     private static final long LONGEST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
+    /** User code that takes longer does not count against the time of a call, so many times; then a call that keeps losing ends. */
+    private static final long SLOW_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+
+    private static final int MAX_SLOW_STEPS = 32;
+
     private final CacheStore store;
     private final long cacheId;
     private final String cacheName;
     private final ReadLevel level;
     private final EntryReader reader;
     private final Runnable gone;
+    private final LoadCounters loads = new LoadCounters();
     private volatile @Nullable KeyNames names;
 
     /**
@@ -77,11 +86,95 @@ public final class CacheClient {
         return store;
     }
 
+    String cacheName() {
+        return cacheName;
+    }
+
+    public LoadCounters loads() {
+        return loads;
+    }
+
+    /** As {@link CacheStore#loadStamp}. */
+    public long loadStamp() {
+        return store.loadStamp();
+    }
+
+    /** The same for the holder of a lock, whose token is a stamp too; 0 for no lock. */
+    long loadStamp(long token) {
+        long stamp = loadStamp();
+        return stamp == Stamp.ZERO ? Stamp.ZERO : Math.max(stamp, token);
+    }
+
+    /** A load stamp that is not behind any acknowledged write of this key. Costs a linearizable read. */
+    public long currentLoadStamp(Bytes key) {
+        var unused = this.<@Nullable Entry>call(() -> store.get(cacheId, key, ReadLevel.LINEARIZABLE));
+        return loadStamp();
+    }
+
+    /** The load stamp of a load that began so long before now, and no later than this stamp. */
+    public long backdated(long stamp, Duration age) {
+        if (age.isNegative()) {
+            throw new IllegalArgumentException("the age of a source must not be negative: " + age);
+        }
+        if (age.isZero() || stamp == Stamp.ZERO) {
+            return stamp;
+        }
+        long now = nowMillis();
+        long began = age.compareTo(Duration.ofMillis(now)) < 0 ? now - age.toMillis() - 1 : 0;
+        return Math.min(stamp, Stamp.next(Stamp.ZERO, began));
+    }
+
+    /** The condition of a load that began at this {@link #loadStamp}. */
+    static Condition absentSince(long stamp) {
+        return stamp == Stamp.ZERO ? Condition.ABSENT : new Condition.AbsentSince(stamp);
+    }
+
+    /** A write that changes nothing and needs no role to write; held if a load that began at the stamp would be stored. */
+    Command.Write absenceCheck(Bytes key, long stamp) {
+        return new Command.Write(
+                cacheId,
+                key,
+                absentSince(stamp),
+                new Mutation.Touch(Expiry.BY_RULE),
+                Command.Returning.VALUE_BEFORE,
+                0);
+    }
+
+    /** Whether a load of the key that began at the stamp would be stored now. */
+    public boolean isAbsentSince(Bytes key, long stamp) {
+        return tryWrites(List.of(absenceCheck(key, stamp))).get(0).held();
+    }
+
+    /** Runs a bounded step whose result others depend on, even if the thread was interrupted before; the flag stays set. */
+    static <T> T uninterruptibly(Supplier<T> step) {
+        boolean wasInterrupted = Thread.interrupted();
+        try {
+            return step.get();
+        } finally {
+            if (wasInterrupted) {
+                Thread.currentThread().interrupt();
+            }
+        }
+    }
+
     /** A time to wait at most, with growing and random pauses between attempts. */
     final class Patience {
-        private final long deadline =
-                System.nanoTime() + store.operationTimeout().toNanos();
+        private int slowSteps;
+        private long deadline = System.nanoTime() + store.operationTimeout().toNanos();
         private long pause = FIRST_PAUSE_NANOS;
+
+        /** Runs user code, or waits for that of another thread, without counting its time. */
+        <T> T excluding(Supplier<T> userCode) {
+            long began = System.nanoTime();
+            try {
+                return userCode.get();
+            } finally {
+                long nanos = System.nanoTime() - began;
+                if (nanos >= SLOW_NANOS && slowSteps++ < MAX_SLOW_STEPS) {
+                    deadline += nanos;
+                }
+            }
+        }
 
         /** Throws if there is no time left. */
         void check(String what) {
@@ -107,7 +200,7 @@ public final class CacheClient {
         return Failures.translate(failure, cacheName);
     }
 
-    private <T> T call(Supplier<T> call) {
+    private <T extends @Nullable Object> T call(Supplier<T> call) {
         try {
             return call.get();
         } catch (StoreException e) {
@@ -257,6 +350,30 @@ public final class CacheClient {
         return call(() -> store.submit(write, succession));
     }
 
+    /** Sends a command without waiting for it. */
+    CompletableFuture<List<Outcome>> submit(Command command) {
+        return call(() -> store.submit(command));
+    }
+
+    /** Writes loaded values of distinct keys; those that are locked are left out. */
+    List<Outcome> tryWrites(List<Command.Write> writes) {
+        if (writes.isEmpty()) {
+            return List.of();
+        }
+        return uninterruptibly(() -> {
+            if (writes.size() == 1) {
+                return List.of(existing(execute(writes.get(0))));
+            }
+            List<Outcome> outcomes = call(() -> store.executeAll(new Command.Batch(cacheId, writes)));
+            if (existing(outcomes.get(0)).status() != Outcome.Status.LOCKED) {
+                return outcomes;
+            }
+            List<CompletableFuture<List<Outcome>>> singly =
+                    writes.stream().map(this::submit).toList();
+            return singly.stream().map(this::await).toList();
+        });
+    }
+
     /** Waits for the outcome of a write that was sent. */
     Outcome await(CompletableFuture<List<Outcome>> outcomes) {
         return call(() -> Answers.await(outcomes, store.operationTimeout())).get(0);
@@ -302,7 +419,7 @@ public final class CacheClient {
 
     /** Takes the lock of a key; the outcome has the token and the value. */
     Outcome lock(Bytes key) {
-        long millis = 2 * store.operationTimeout().toMillis();
+        long millis = lockMillis();
         Patience patience = new Patience();
         Outcome outcome = tryLock(key, millis);
         while (outcome.status() == Outcome.Status.LOCKED) {
@@ -310,6 +427,11 @@ public final class CacheClient {
             outcome = tryLock(key, millis);
         }
         return outcome;
+    }
+
+    /** After how long a lock ends by itself. */
+    long lockMillis() {
+        return 2 * store.operationTimeout().toMillis();
     }
 
     /** As {@link #lock}, for so long at most, and without waiting for who has it. */

@@ -45,6 +45,11 @@ final class ClusterTurns {
         void close();
     }
 
+    /** The name of a lock that stands for a key and holds up no write of it. */
+    static Bytes lockName(String purpose, Bytes key) {
+        return Bytes.wrap((purpose + " " + UUID.nameUUIDFromBytes(key.unwrap())).getBytes(StandardCharsets.UTF_8));
+    }
+
     /** A computation has ended that took so long. */
     void took(long nanos) {
         if (nanos >= LONG_NANOS) {
@@ -59,13 +64,13 @@ final class ClusterTurns {
 
     /**
      * Waits until nobody else computes the key, or there is an entry: so look whether there is one, then compute. Who goes on
-     * without the turn of this JVM does not wait for that of the cluster, which a thread of this JVM may have.
+     * without the turn of this JVM does not wait for that of the cluster, which a thread of this JVM may have; nor does a thread that computes the key already.
      */
     Pass enter(Bytes key) {
-        if (!areLong() || !locks.isMine(client.cacheId(), key)) {
+        if (!areLong() || !locks.isHeldOnce(client.cacheId(), key)) {
             return () -> {};
         }
-        Bytes name = Bytes.wrap(("turn " + UUID.nameUUIDFromBytes(key.unwrap())).getBytes(StandardCharsets.UTF_8));
+        Bytes name = lockName("turn", key);
         Command.LockKey lock = new Command.LockKey(client.cacheId(), name, lasts.toMillis());
         long came = System.nanoTime();
         long pause = FIRST_PAUSE_NANOS;

@@ -6,7 +6,9 @@ import io.concordcache.raft.core.Condition;
 import io.concordcache.raft.core.Entry;
 import io.concordcache.raft.core.Mutation;
 import io.concordcache.raft.core.Outcome;
+import io.concordcache.raft.core.Stamp;
 import java.util.function.Function;
+import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,8 +22,13 @@ final class Decider {
      * What the caller makes of an entry.
      *
      * @param mutation null to leave the entry as it is
+     * @param isLoad whether the mutation only caches what was read from elsewhere, so that the result stands without it
      */
-    record Decision<R>(@Nullable Mutation mutation, R result) {
+    record Decision<R>(@Nullable Mutation mutation, R result, boolean isLoad) {
+        Decision(@Nullable Mutation mutation, R result) {
+            this(mutation, result, false);
+        }
+
         static <R> Decision<R> leave(R result) {
             return new Decision<>(null, result);
         }
@@ -77,15 +84,10 @@ final class Decider {
 
     /** Decides without a lock first. The decision may be asked several times, the last one counts. */
     <R> Decided<R> decide(Bytes key, Function<@Nullable Seen, Decision<R>> decision) {
-        return locks.briefly(client.cacheId(), key, () -> decideFreely(key, decision));
+        return locks.briefly(client.cacheId(), key, () -> decideFreely(key, token -> Stamp.ZERO, decision));
     }
 
-    /** Decides under the lock of the key, for decisions with an effect outside of the cache. */
-    <R> Decided<R> decideExclusively(Bytes key, Function<@Nullable Seen, Decision<R>> decision) {
-        return locks.briefly(client.cacheId(), key, () -> decideLocked(key, decision));
-    }
-
-    /** As {@link #decide} for what may take long: one after the other, as {@link KeyLocks} and {@link ClusterTurns} say. */
+    /** As {@link #decide} for what may take long: one after the other, as {@link KeyLocks} and {@link ClusterTurns} say. A value for a key without an entry is guarded as a load is. */
     <R> Decided<R> compute(Bytes key, Function<@Nullable Seen, Decision<R>> decision) {
         Function<@Nullable Seen, Decision<R>> timed = seen -> {
             long started = System.nanoTime();
@@ -100,38 +102,32 @@ final class Decider {
                     ? decided
                     : visit.answered(() -> {
                         try (ClusterTurns.Pass turn = turns.enter(key)) {
-                            return decideFreely(key, timed);
+                            return decideFreely(key, client::loadStamp, timed);
                         }
                     });
         }
     }
 
-    /** As {@link #decideExclusively} for what may take long: in this JVM one after the other. */
-    <R> Decided<R> computeExclusively(Bytes key, Function<@Nullable Seen, Decision<R>> decision) {
-        return locks.inTurn(client.cacheId(), key, () -> decideLocked(key, decision));
-    }
-
-    private <R> Decided<R> decideFreely(Bytes key, Function<@Nullable Seen, Decision<R>> decision) {
+    /** @param stamps the load stamp for the token of a lock, or for 0; itself 0 for no guard */
+    private <R> Decided<R> decideFreely(
+            Bytes key, LongUnaryOperator stamps, Function<@Nullable Seen, Decision<R>> decision) {
         Seen seen = Seen.of(client.getFromReplica(key));
         CacheClient.Patience patience = client.patience();
         for (int round = 0; round < OPTIMISTIC_ROUNDS; round++) {
-            Decision<R> made = decision.apply(seen);
-            if (made.mutation() == null) {
-                return Decided.left(made.result(), seen);
+            Round<R> played = play(key, seen, 0, stamps, patience, decision);
+            if (played.decided != null) {
+                return played.decided;
             }
-            Outcome outcome = client.write(key, unchanged(seen), made.mutation());
-            if (outcome.held()) {
-                return Decided.written(made.result(), outcome);
-            }
-            seen = Seen.of(outcome);
+            seen = played.seen;
             if (round > 0) {
                 patience.pause("other clients keep changing the key");
             }
         }
-        return decideLocked(key, decision);
+        return decideLocked(key, stamps, decision);
     }
 
-    private <R> Decided<R> decideLocked(Bytes key, Function<@Nullable Seen, Decision<R>> decision) {
+    private <R> Decided<R> decideLocked(
+            Bytes key, LongUnaryOperator stamps, Function<@Nullable Seen, Decision<R>> decision) {
         Outcome lock = client.lock(key);
         long token = lock.afterVersion();
         boolean given = false;
@@ -139,19 +135,13 @@ final class Decider {
             Seen seen = Seen.of(lock);
             CacheClient.Patience patience = client.patience();
             while (true) {
-                Decision<R> made = decision.apply(seen);
-                Mutation mutation = made.mutation();
-                if (mutation == null) {
-                    return Decided.left(made.result(), seen);
-                }
-                Outcome outcome = client.write(new Command.Write(
-                        client.cacheId(), key, unchanged(seen), mutation, Command.Returning.VALUE_BEFORE, token));
-                if (outcome.held()) {
-                    given = true;
-                    return Decided.written(made.result(), outcome);
+                Round<R> played = play(key, seen, token, stamps, patience, decision);
+                if (played.decided != null) {
+                    given = played.decided.wrote();
+                    return played.decided;
                 }
                 // Expiry and clear pass a lock, and it ends by itself after a while.
-                seen = Seen.of(outcome);
+                seen = played.seen;
                 patience.pause("the key keeps changing under its lock");
             }
         } finally {
@@ -161,7 +151,45 @@ final class Decider {
         }
     }
 
-    static Condition unchanged(@Nullable Seen seen) {
-        return seen == null ? Condition.ABSENT : new Condition.VersionIs(seen.version());
+    /** The end of a round: what was decided, or else the entry for the next one. */
+    private record Round<R>(
+            @Nullable Decided<R> decided, @Nullable Seen seen) {}
+
+    private <R> Round<R> play(
+            Bytes key,
+            @Nullable Seen seen,
+            long token,
+            LongUnaryOperator stamps,
+            CacheClient.Patience patience,
+            Function<@Nullable Seen, Decision<R>> decision) {
+        Condition when = unchanged(seen, stamps.applyAsLong(token));
+        Decision<R> made = patience.excluding(() -> decision.apply(seen));
+        Mutation mutation = made.mutation();
+        if (mutation == null) {
+            return new Round<>(Decided.left(made.result(), seen), null);
+        }
+        Outcome outcome = client.write(
+                new Command.Write(client.cacheId(), key, when, mutation, Command.Returning.VALUE_BEFORE, token));
+        if (outcome.held()) {
+            return new Round<>(Decided.written(made.result(), outcome), null);
+        }
+        if (!isRefusal(when, outcome)) {
+            return new Round<>(null, Seen.of(outcome));
+        }
+        client.loads().refused.increment();
+        // Only a read brings a client a newer stamp.
+        return made.isLoad()
+                ? new Round<>(Decided.left(made.result(), null), null)
+                : new Round<>(null, Seen.of(client.getFromReplica(key)));
+    }
+
+    /** Whether a write failed only because its absent key was written meanwhile. */
+    static boolean isRefusal(Condition when, Outcome outcome) {
+        return when instanceof Condition.AbsentSince && outcome.status() == Outcome.Status.FAILED && !outcome.existed();
+    }
+
+    /** @param stamp as {@link CacheClient#loadStamp}; 0 if any absence will do */
+    static Condition unchanged(@Nullable Seen seen, long stamp) {
+        return seen == null ? CacheClient.absentSince(stamp) : new Condition.VersionIs(seen.version());
     }
 }

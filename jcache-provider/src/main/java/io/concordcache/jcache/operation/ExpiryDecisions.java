@@ -112,6 +112,11 @@ public final class ExpiryDecisions {
         }
     }
 
+    /** A refreshed value lives as long as a new one, also under a policy that ignores updates. */
+    Expiry forRefresh() {
+        return standard && amended == null ? rule.onCreation() : forCreation();
+    }
+
     Expiry forUpdate() {
         ExpiryRule now = amended;
         if (now != null) {

@@ -6,9 +6,16 @@ import io.concordcache.jcache.CacheUnavailableException;
 import io.concordcache.raft.store.OutcomeUnknownException;
 import io.concordcache.raft.store.RequestRejectedException;
 import io.concordcache.raft.store.StoreException;
+import java.io.InterruptedIOException;
+import java.nio.channels.ClosedByInterruptException;
+import java.util.Objects;
+import java.util.stream.Stream;
 
 /** The one place where failures of the store, and of the user's code, become those of JCache. */
 public final class Failures {
+    /** Causes may form a cycle. */
+    private static final int MAX_CAUSES = 32;
+
     private Failures() {}
 
     /** The exception to throw in its place: a {@code CacheException}, or {@code IllegalStateException} after the end. */
@@ -46,6 +53,16 @@ public final class Failures {
             Thread.currentThread().interrupt(); // undeclared, so the caller does not know
         }
         return thrown;
+    }
+
+    /** Whether an interrupt of this thread may be the cause of a failure, even if user code has cleared the flag. */
+    static boolean isOfInterrupt(Throwable failure) {
+        return Thread.currentThread().isInterrupted()
+                || Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
+                        .limit(MAX_CAUSES)
+                        .anyMatch(cause -> cause instanceof InterruptedException
+                                || cause instanceof ClosedByInterruptException
+                                || cause.getClass() == InterruptedIOException.class); // its subclasses are timeouts
     }
 
     private static IllegalStateException destroyed(String cacheName, Throwable cause) {

@@ -6,8 +6,10 @@ import io.concordcache.jcache.operation.Decider.Seen;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Command.Returning;
+import io.concordcache.raft.core.Condition;
 import io.concordcache.raft.core.Mutation;
 import io.concordcache.raft.core.Outcome;
+import io.concordcache.raft.core.Stamp;
 import io.concordcache.raft.store.Succession;
 import java.util.List;
 import java.util.Optional;
@@ -85,15 +87,19 @@ final class InSuccession<R> {
      * @param result throws what the decision has thrown
      * @param outcomes of what was sent, null if the entry is to be left
      * @param put the value that was sent, null for none
+     * @param when the condition of what was sent
+     * @param isLoad as in {@link Decision}
      */
     private record Made<R>(
             Supplier<R> result,
             Basis basis,
             @Nullable CompletableFuture<List<Outcome>> outcomes,
             KeyLocks.@Nullable Sent put,
-            long sentNanos) {
+            long sentNanos,
+            Condition when,
+            boolean isLoad) {
         static <R> Made<R> leaving(Supplier<R> result, Basis basis) {
-            return new Made<>(result, basis, null, null, 0);
+            return new Made<>(result, basis, null, null, 0, Condition.ANY, false);
         }
     }
 
@@ -118,7 +124,10 @@ final class InSuccession<R> {
                 }
             }
             patience.check(CONTENDED);
-            visit.enter();
+            var unused = patience.excluding(() -> {
+                visit.enter();
+                return true;
+            });
             if (newest != null && newest.status() == Outcome.Status.NO_CACHE) {
                 return null;
             }
@@ -170,6 +179,13 @@ final class InSuccession<R> {
                 }
                 return Decided.written(made.result().get(), outcome);
             }
+            boolean isRefused = Decider.isRefusal(made.when(), outcome);
+            if (isRefused) {
+                client.loads().refused.increment();
+                if (made.isLoad()) {
+                    return Decided.left(made.result().get(), null);
+                }
+            }
             boolean isLocked = outcome.status() == Outcome.Status.LOCKED;
             KeyLocks.Sent before = basis.before();
             Seen own = contention.guess(key, null, System.nanoTime());
@@ -179,7 +195,9 @@ final class InSuccession<R> {
             } else if (before == null || !before.isStored()) {
                 lost++;
             }
-            newest = isLocked || (before != null && outcome.status() == Outcome.Status.FAILED) ? null : outcome;
+            newest = isLocked || isRefused || (before != null && outcome.status() == Outcome.Status.FAILED)
+                    ? null
+                    : outcome;
             return null;
         } finally {
             if (!isGivenBack) {
@@ -250,9 +268,11 @@ final class InSuccession<R> {
     /** Null if the decision itself has written the key. */
     private @Nullable Made<R> made(Basis basis) {
         long sendings = visit.sendings();
+        Condition when =
+                Decider.unchanged(basis.seen(), basis.seen() == null ? client.loadStamp(basis.lock()) : Stamp.ZERO);
         Decision<R> made;
         try {
-            made = decision.apply(basis.seen());
+            made = patience.excluding(() -> decision.apply(basis.seen()));
         } catch (RuntimeException e) {
             if (basis.before() == null && !basis.isGuess()) {
                 throw e;
@@ -275,15 +295,13 @@ final class InSuccession<R> {
         Returning returning = before == null ? Returning.VALUE_BEFORE : Returning.NOTHING;
         long now = System.nanoTime();
         CompletableFuture<List<Outcome>> outcomes = client.submit(
-                new Command.Write(
-                        client.cacheId(), key, Decider.unchanged(basis.seen()), mutation, returning, basis.lock()),
-                succession);
+                new Command.Write(client.cacheId(), key, when, mutation, returning, basis.lock()), succession);
         if (mutation instanceof Mutation.Put put) {
             visit.sent(new KeyLocks.Sent(put.value(), succession, outcomes));
         } else {
             visit.sent(null);
             var unused = outcomes.handle((done, failure) -> true).join(); // there is no value to go on from
         }
-        return new Made<>(made::result, basis, outcomes, visit.sent(), now);
+        return new Made<>(made::result, basis, outcomes, visit.sent(), now, when, made.isLoad());
     }
 }

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import javax.cache.CacheException;
 import org.jspecify.annotations.Nullable;
@@ -43,8 +44,9 @@ public final class KeyLocks {
      * How the load of a key ended, for those who waited for it.
      *
      * @param value null if there is none
+     * @param arrivals for how many of the key's visits it is current; later ones may have come after a removal
      */
-    record Loaded(@Nullable Bytes value, @Nullable CacheException failure) {
+    record Loaded(@Nullable Bytes value, @Nullable CacheException failure, long arrivals) {
         /** An instance for this caller, null for none; throws what the loader threw. */
         <V> @Nullable V as(Binding<?, V> binding) {
             if (failure != null) {
@@ -83,6 +85,10 @@ public final class KeyLocks {
         final Turn turn = new Turn();
         /** Guarded by the place in the map. */
         int visitors;
+
+        /** Visits that have begun while anybody was here. */
+        final AtomicLong arrivals = new AtomicLong();
+
         /** Threads that load this key now; more than one only if some went on without a turn. */
         volatile List<Thread> loaders = List.of();
         /** Loads that have ended while anybody was here. */
@@ -140,10 +146,10 @@ public final class KeyLocks {
         }
     }
 
-    /** Whether this thread has the turn of the key. */
-    boolean isMine(long cacheId, Bytes key) {
+    /** As {@link Turn#isHeldOnce}, for the turn of the key. */
+    boolean isHeldOnce(long cacheId, Bytes key) {
         KeyLock lock = locks.get(new Place(cacheId, key));
-        return lock != null && lock.turn.isMine();
+        return lock != null && lock.turn.isHeldOnce();
     }
 
     /** One thread at the lock of one key. */
@@ -152,6 +158,8 @@ public final class KeyLocks {
         private final KeyLock lock;
         private final long came = System.nanoTime();
         private final long loadsBefore;
+        private final long number;
+        private long covered;
         private boolean passed;
         private boolean entered;
         private boolean loads;
@@ -165,6 +173,7 @@ public final class KeyLocks {
                 return there;
             });
             this.loadsBefore = lock.loads;
+            this.number = lock.arrivals.incrementAndGet();
         }
 
         Bytes key() {
@@ -226,10 +235,20 @@ public final class KeyLocks {
             return lock.loaders.contains(Thread.currentThread());
         }
 
-        /** What a load brought that ended since this visit began; null if none did. */
+        /** What a load brought that ended since this visit began; null if none did, or it may be stale. */
         @Nullable
         Loaded loadedMeanwhile() {
-            return lock.loads == loadsBefore ? null : lock.last;
+            Loaded last = lock.loads == loadsBefore ? null : lock.last;
+            return last != null && number <= last.arrivals ? last : null;
+        }
+
+        /** Before a call to the store: what that proves is current for all who have come by now. */
+        void coverArrivals() {
+            covered = lock.arrivals.get();
+        }
+
+        boolean hasNewArrivals() {
+            return lock.arrivals.get() > covered;
         }
 
         /** The loader is called from now on. */
@@ -239,11 +258,14 @@ public final class KeyLocks {
         }
 
         void loaded(@Nullable Bytes value) {
-            lock.loaded(new Loaded(value, null));
+            lock.loaded(new Loaded(value, null, covered));
         }
 
+        /** Shares a failure with the waiters, unless an interrupt of this thread may have caused it. */
         void failed(CacheException failure) {
-            lock.loaded(new Loaded(null, failure));
+            if (!Failures.isOfInterrupt(failure)) {
+                lock.loaded(new Loaded(null, failure, Long.MAX_VALUE));
+            }
         }
 
         /** Remembers whether the store answers, so that those who wait do not find out one after the other. */
@@ -264,7 +286,9 @@ public final class KeyLocks {
                 lock.unavailable = null;
                 return result;
             } catch (CacheUnavailableException | CacheOutcomeUnknownException e) {
-                lock.unavailable = e;
+                if (!Failures.isOfInterrupt(e)) {
+                    lock.unavailable = e;
+                }
                 throw e;
             }
         }

@@ -5,6 +5,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import javax.cache.Cache;
 import javax.cache.integration.CacheLoader;
@@ -55,15 +56,18 @@ public final class LoaderAndWriter<K, V> {
         if (loader == null) {
             return null;
         }
-        return loader.call(called -> {
-            try {
-                return called.load(key);
-            } catch (CacheLoaderException e) {
-                throw e;
-            } catch (Throwable e) {
-                throw new CacheLoaderException("the cache loader failed for one key", Failures.ofUser(e));
-            }
-        });
+        return loader.call(called -> load(key, called::load));
+    }
+
+    /** Calls a loader, with its failure as JCache names it. */
+    static <K, V> @Nullable V load(K key, Function<? super K, ? extends @Nullable V> loader) {
+        try {
+            return loader.apply(key);
+        } catch (CacheLoaderException e) {
+            throw e;
+        } catch (Throwable e) {
+            throw new CacheLoaderException("the cache loader failed for one key", Failures.ofUser(e));
+        }
     }
 
     /** Without the keys for which there is no value. */

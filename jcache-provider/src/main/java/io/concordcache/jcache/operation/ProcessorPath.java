@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Runs entry processors (JSR-107 chapter 7) in this JVM: on a copy of the value, whose net effect is then written if
- * nobody has changed the entry meanwhile. Else it runs again, so a processor should have no effect but on its entry.
+ * nobody has changed the entry meanwhile. Else it runs again, so a processor should have no effect but on its entry. With a writer it runs once.
  */
 public final class ProcessorPath<K, V> {
     private final Binding<K, V> binding;
@@ -102,7 +102,7 @@ public final class ProcessorPath<K, V> {
                 yield Mutation.REMOVE;
             }
         };
-        return new Decision<>(mutation, new Run<>(result, entry.action(), seen));
+        return new Decision<>(mutation, new Run<>(result, entry.action(), seen), entry.action() == Action.LOAD);
     }
 
     private static <K, V, T> T process(

@@ -94,6 +94,11 @@ public final class Turn {
         return lock.isHeldByCurrentThread();
     }
 
+    /** Whether this thread has the turn, and has not re-entered it. */
+    boolean isHeldOnce() {
+        return lock.getHoldCount() == 1;
+    }
+
     /** Gives back what this thread has entered. */
     public void leave() {
         lock.unlock();

@@ -12,6 +12,7 @@ import io.concordcache.raft.core.Entry;
 import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.core.Mutation;
 import io.concordcache.raft.core.Outcome;
+import io.concordcache.raft.core.Stamp;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
@@ -30,8 +31,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Writes of one cache: conditions × mutations, expiry, write-through (JSR-107 chapters 5 and 6). Counts nothing.
  *
- * <p>Without a writer and with a standard expiry policy each is one command. With a writer, a single key is written under
- * its replicated lock, so that writer and cache change in the same order for everybody; a failure of the writer leaves the
+ * <p>Without a writer and with a standard expiry policy each is one command. With a writer it goes by {@link WriteThrough}; a failure of the writer leaves the
  * cache as it was.
  */
 public final class WritePath<K, V> {
@@ -42,6 +42,8 @@ public final class WritePath<K, V> {
     private final ExpiryDecisions expiry;
     private final LoaderAndWriter<K, V> loaderAndWriter;
     private final Decider decider;
+    private final WriteThrough writeThrough;
+    private final KeyLocks locks;
     private final ReadPath<K, V> reads;
 
     public WritePath(
@@ -56,6 +58,8 @@ public final class WritePath<K, V> {
         this.expiry = expiry;
         this.loaderAndWriter = loaderAndWriter;
         this.decider = new Decider(client, locks, reads.turns());
+        this.writeThrough = new WriteThrough(client, expiry);
+        this.locks = locks;
         this.reads = reads;
     }
 
@@ -208,6 +212,35 @@ public final class WritePath<K, V> {
         });
     }
 
+    /** Removes an entry without the writer; returns whether there was one. */
+    public boolean invalidate(K key) {
+        return write(binding.key(key), Condition.ANY, Mutation.REMOVE, Returning.NOTHING)
+                .existed();
+    }
+
+    public boolean writesThrough() {
+        return loaderAndWriter.writesThrough();
+    }
+
+    /** Gives the writer a value that the caller has loaded, and stores it, unless the key was written after the stamp. */
+    public boolean writeLoaded(K key, V value, long stamp) {
+        Bytes bytes = binding.key(key);
+        Bytes stored = binding.value(value);
+        boolean isStale =
+                stamp != Stamp.ZERO && client.getFromReplica(bytes) == null && !client.isAbsentSince(bytes, stamp);
+        boolean isWritten = !isStale
+                && exclusively(bytes, stamp, seen -> {
+                            if (seen != null && stamp != Stamp.ZERO && seen.version() > stamp) {
+                                return null;
+                            }
+                            writeThrough(key, value);
+                            return put(seen, stored, null);
+                        })
+                        .applied();
+        client.loads().refused.add(isWritten ? 0 : 1);
+        return isWritten;
+    }
+
     /** Moves the deadline of an entry. */
     public Written touch(K key, Expiry life) {
         return write(binding.key(key), Condition.PRESENT, new Mutation.Touch(life), Returning.NOTHING);
@@ -255,7 +288,14 @@ public final class WritePath<K, V> {
     }
 
     private Written exclusively(Bytes key, Function<@Nullable Seen, @Nullable Mutation> then) {
-        return written(decider.decideExclusively(key, seen -> new Decision<>(then.apply(seen), seen)));
+        return exclusively(key, Long.MAX_VALUE, then);
+    }
+
+    private Written exclusively(Bytes key, long loadedAt, Function<@Nullable Seen, @Nullable Mutation> then) {
+        return written(locks.briefly(
+                client.cacheId(),
+                key,
+                () -> writeThrough.decide(key, loadedAt, seen -> new Decision<>(then.apply(seen), seen))));
     }
 
     private static Written written(Decided<@Nullable Seen> decided) {
@@ -265,7 +305,7 @@ public final class WritePath<K, V> {
     /** Lets a decision run that may take long, under the lock of the key if the writer may take part. */
     <R> Decided<R> compute(Bytes key, Function<@Nullable Seen, Decision<R>> decision) {
         return loaderAndWriter.writesThrough()
-                ? decider.computeExclusively(key, decision)
+                ? locks.inTurn(client.cacheId(), key, () -> writeThrough.decide(key, Long.MAX_VALUE, decision))
                 : decider.compute(key, decision);
     }
 
@@ -285,16 +325,29 @@ public final class WritePath<K, V> {
                             client.cacheId(), bytes, Condition.ANY, new Mutation.Put(stored, expiry.forAny())));
             entries.add(new ConcordEntry<>(key, value));
         });
-        try {
-            if (loaderAndWriter.writesThrough() && !entries.isEmpty()) {
-                loaderAndWriter.writeAll(entries);
-            }
-        } catch (CacheWriterException | VirtualMachineError e) {
-            entries.forEach(entry -> writes.remove(entry.getKey()));
-            var unused = putAll(CacheClient.distinct(writes.values()));
-            throw e;
+        if (!loaderAndWriter.writesThrough() || entries.isEmpty()) {
+            return putAll(CacheClient.distinct(writes.values()));
         }
-        return putAll(CacheClient.distinct(writes.values()));
+        try (WriteThrough.Locks held = writeThrough.lockAll(
+                writes.values().stream().map(Command.Write::key).toList())) {
+            try {
+                loaderAndWriter.writeAll(entries);
+            } catch (CacheWriterException | VirtualMachineError e) {
+                entries.forEach(entry -> writes.remove(entry.getKey()));
+                var unused = putAll(held, writes.values());
+                throw e;
+            }
+            return putAll(held, writes.values());
+        }
+    }
+
+    private int putAll(WriteThrough.Locks held, Collection<Command.Write> writes) {
+        Map<Bytes, Mutation> puts = new LinkedHashMap<>();
+        for (Command.Write write : writes) {
+            Expiry life = held.existed(write.key()) ? expiry.forUpdate() : expiry.forCreation();
+            puts.put(write.key(), new Mutation.Put(((Mutation.Put) write.then()).value(), life));
+        }
+        return stored(held.commit(puts));
     }
 
     private int putAll(List<Command.Write> writes) {
@@ -308,7 +361,8 @@ public final class WritePath<K, V> {
             Seen seen = Seen.of(present.get(i));
             Mutation.Put put = (Mutation.Put) writes.get(i).then();
             Mutation then = Objects.requireNonNull(put(seen, put.value(), null));
-            decided.add(new Command.Write(client.cacheId(), writes.get(i).key(), Decider.unchanged(seen), then));
+            decided.add(new Command.Write(
+                    client.cacheId(), writes.get(i).key(), Decider.unchanged(seen, Stamp.ZERO), then));
         }
         List<Outcome> outcomes = client.writeAll(decided);
         int stored = stored(outcomes);
@@ -335,17 +389,26 @@ public final class WritePath<K, V> {
     public int removeAll(Set<? extends K> keys) {
         Map<K, Bytes> bytes = new LinkedHashMap<>();
         keys.forEach(key -> bytes.put(key, binding.key(key)));
-        Collection<K> toDelete = loaderAndWriter.writesThrough() ? new HashSet<>(bytes.keySet()) : Set.of();
-        try {
-            if (!toDelete.isEmpty()) {
-                loaderAndWriter.deleteAll(toDelete);
-            }
-        } catch (CacheWriterException | VirtualMachineError e) {
-            toDelete.forEach(bytes::remove);
-            var unused = drop(bytes.values());
-            throw e;
+        if (!loaderAndWriter.writesThrough() || bytes.isEmpty()) {
+            return drop(bytes.values());
         }
-        return drop(bytes.values());
+        Collection<K> toDelete = new HashSet<>(bytes.keySet());
+        try (WriteThrough.Locks held = writeThrough.lockAll(bytes.values())) {
+            try {
+                loaderAndWriter.deleteAll(toDelete);
+            } catch (CacheWriterException | VirtualMachineError e) {
+                toDelete.forEach(bytes::remove);
+                var unused = drop(held, bytes.values());
+                throw e;
+            }
+            return drop(held, bytes.values());
+        }
+    }
+
+    private static int drop(WriteThrough.Locks held, Collection<Bytes> keys) {
+        Map<Bytes, Mutation> removals = new LinkedHashMap<>();
+        keys.forEach(key -> removals.put(key, Mutation.REMOVE));
+        return (int) held.commit(removals).stream().filter(Outcome::existed).count();
     }
 
     private int drop(Collection<Bytes> keys) {
@@ -355,6 +418,13 @@ public final class WritePath<K, V> {
         return (int) client.writeAll(CacheClient.distinct(writes)).stream()
                 .filter(outcome -> outcome.held() && outcome.existed())
                 .count();
+    }
+
+    /** Refuses the loads that are under way, whose keys a sweep cannot find. */
+    public void fenceLoads() {
+        if (client.loadStamp() != Stamp.ZERO) {
+            var unused = client.execute(new Command.FenceLoads(client.cacheId()));
+        }
     }
 
     /** Gives a removal all keys there are, some at a time. Entries whose key cannot be read here are removed at once. */

@@ -1,5 +1,6 @@
 package io.concordcache.raft.client;
 
+import io.concordcache.raft.core.FeatureLevel;
 import io.concordcache.raft.ratis.link.Channels;
 import io.concordcache.raft.ratis.link.NotSentException;
 import io.concordcache.raft.ratis.link.Replies;
@@ -7,6 +8,7 @@ import io.concordcache.raft.store.ClusterAdmin;
 import io.concordcache.raft.store.ClusterStatus;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.OutcomeUnknownException;
+import io.concordcache.raft.store.RequestRejectedException;
 import io.concordcache.raft.store.StoreException;
 import io.concordcache.raft.store.StoreUnavailableException;
 import io.concordcache.raft.wire.Request;
@@ -84,6 +86,20 @@ final class ClientAdmin implements ClusterAdmin {
             LockSupport.parkNanos(POLL_INTERVAL.toNanos());
         }
         throw unanswered;
+    }
+
+    @Override
+    public void finalizeUpgrade() {
+        try {
+            change(new Request.RaiseLevel(FeatureLevel.LATEST));
+        } catch (RequestRejectedException e) {
+            throw e.reason() != RequestRejectedException.Reason.NOT_UNDERSTOOD
+                    ? e
+                    : new RequestRejectedException(
+                            RequestRejectedException.Reason.NO_CLUSTER,
+                            "not finalized: the member that was asked runs an older release; upgrade all members first");
+        }
+        servers.refresh(operationTimeout);
     }
 
     @Override

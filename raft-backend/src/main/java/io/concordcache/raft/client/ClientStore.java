@@ -144,6 +144,7 @@ public final class ClientStore implements CacheStore {
         writes = new Writes(commit, settings.limits(), settings.operationTimeout(), observers);
         reads = new Reads(servers, settings.operationTimeout());
         servers.onNewCluster(reads::beganAnew);
+        servers.onLoadStamp(reads::heardLoadStamp);
         joined = new JoinedReads(servers, channels, reads, settings.operationTimeout());
         lease = settings.readLease().isZero() ? null : new ClientLease(servers, channels, settings.readLease());
         channels.listen(news(servers, lease));
@@ -403,6 +404,11 @@ public final class ClientStore implements CacheStore {
     @Override
     public long lastStamp() {
         return Math.max(commit.lastStamp(), reads.lastStamp());
+    }
+
+    @Override
+    public long loadStamp() {
+        return reads.loadStamp();
     }
 
     @Override

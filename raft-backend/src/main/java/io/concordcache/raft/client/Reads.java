@@ -21,6 +21,9 @@ final class Reads {
     /** The newest version of an entry that was read. */
     private final AtomicLong lastStamp = new AtomicLong();
 
+    /** The newest load stamp that a member of this cluster has sent. */
+    private final AtomicLong loadStamp = new AtomicLong();
+
     Reads(Servers servers, Duration operationTimeout) {
         this.servers = servers;
         this.operationTimeout = operationTimeout;
@@ -53,6 +56,7 @@ final class Reads {
     void answered(Response.Entries entries) {
         seen(entries.upTo());
         clock.observed(entries.nowMillis());
+        heardLoadStamp(entries.loadStamp());
         for (Entry entry : entries.entries()) {
             if (entry != null && entry.version() > lastStamp.get()) {
                 lastStamp.accumulateAndGet(entry.version(), Math::max);
@@ -74,6 +78,17 @@ final class Reads {
     /** Sessions need not go on where they were. */
     void beganAnew() {
         newest.set(0);
+        loadStamp.set(0);
+    }
+
+    void heardLoadStamp(long stamp) {
+        if (stamp > loadStamp.get()) {
+            loadStamp.accumulateAndGet(stamp, Math::max);
+        }
+    }
+
+    long loadStamp() {
+        return loadStamp.get();
     }
 
     long lastStamp() {

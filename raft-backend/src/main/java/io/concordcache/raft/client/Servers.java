@@ -23,6 +23,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -57,6 +58,7 @@ final class Servers {
     private volatile ClusterId clusterId = ClusterId.NONE;
 
     private volatile Runnable onNewCluster = () -> {};
+    private volatile LongConsumer onLoadStamp = stamp -> {};
     private volatile List<Member> known;
     private volatile @Nullable Member leader;
 
@@ -73,6 +75,11 @@ final class Servers {
     /** @param listener runs before the client turns to a cluster that has replaced its own; must not block */
     void onNewCluster(Runnable listener) {
         onNewCluster = listener;
+    }
+
+    /** @param listener hears the load stamps in the probe answers of this client's cluster; must not block */
+    void onLoadStamp(LongConsumer listener) {
+        onLoadStamp = listener;
     }
 
     /** Learns of the members that the settings do not name. */
@@ -105,6 +112,10 @@ final class Servers {
         }
         if (id.isKnown()) {
             clusterId = id;
+        }
+        Response.Details details = here.details();
+        if (details != null) {
+            onLoadStamp.accept(details.loadStamp());
         }
         heardAt = now;
         configurationIndex = here.configurationIndex();

@@ -48,6 +48,7 @@ final class Assembly {
             SettingTable.LOST_MAJORITY,
             SettingTable.MEMBER,
             SettingTable.JOIN,
+            SettingTable.FEATURE_LEVEL,
             SettingTable.LINK_COMPRESSION,
             SettingTable.SNAPSHOT_ENTRIES,
             SettingTable.SNAPSHOT_BYTES,
@@ -349,7 +350,8 @@ final class Assembly {
                         required(SettingTable.SNAPSHOT_ENTRIES),
                         required(SettingTable.SNAPSHOT_BYTES),
                         required(SettingTable.SNAPSHOT_INTERVAL)),
-                sizes());
+                sizes(),
+                Math.toIntExact(required(SettingTable.FEATURE_LEVEL)));
     }
 
     private static @Nullable String directoryProblem(Durability durability, @Nullable Path directory) {
@@ -390,7 +392,8 @@ final class Assembly {
                 set(cache, SettingTable.NEAR_CACHE_MAX_ENTRIES),
                 set(cache, SettingTable.NEAR_CACHE_MAX_STALENESS),
                 set(cache, SettingTable.COMPRESSION),
-                set(cache, SettingTable.COMPRESSION_THRESHOLD));
+                set(cache, SettingTable.COMPRESSION_THRESHOLD),
+                set(cache, SettingTable.REFRESH_AFTER));
     }
 
     private CacheLayer defaultLayer() {
@@ -407,7 +410,8 @@ final class Assembly {
                 or(set.nearCacheMaxEntries(), SettingTable.NEAR_CACHE_MAX_ENTRIES),
                 or(set.nearCacheMaxStaleness(), SettingTable.NEAR_CACHE_MAX_STALENESS),
                 or(set.compression(), SettingTable.COMPRESSION),
-                or(set.compressionThreshold(), SettingTable.COMPRESSION_THRESHOLD));
+                or(set.compressionThreshold(), SettingTable.COMPRESSION_THRESHOLD),
+                or(set.refreshAfter(), SettingTable.REFRESH_AFTER));
     }
 
     private List<EffectiveSetting> effective(List<String> caches) {

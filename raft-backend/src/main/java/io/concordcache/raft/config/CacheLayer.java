@@ -26,7 +26,8 @@ public record CacheLayer(
         @Nullable Long nearCacheMaxEntries,
         @Nullable Duration nearCacheMaxStaleness,
         @Nullable Compression compression,
-        @Nullable Long compressionThreshold) {
+        @Nullable Long compressionThreshold,
+        @Nullable Duration refreshAfter) {
 
     /** Stands for "set to none", as null stands for "not set". */
     public static final Duration NO_TIME_TO_LIVE = Duration.ofSeconds(Long.MAX_VALUE);

@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param near what is kept near the caller
  * @param compression of values that this JVM writes
  * @param compressionThreshold bytes of a value, as stored, from which on it is compressed
+ * @param refreshAfter the age from which a hit starts a reload in the background; zero for never
  */
 public record CacheSettings(
         long maxEntries,
@@ -28,7 +29,8 @@ public record CacheSettings(
         ReadLevel readLevel,
         Near near,
         Compression compression,
-        long compressionThreshold) {
+        long compressionThreshold,
+        Duration refreshAfter) {
 
     /**
      * The near cache.

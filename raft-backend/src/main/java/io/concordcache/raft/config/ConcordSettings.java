@@ -64,7 +64,8 @@ public record ConcordSettings(
                         Objects.requireNonNull(first(cacheName, CacheLayer::nearCacheMaxEntries)),
                         Objects.requireNonNull(first(cacheName, CacheLayer::nearCacheMaxStaleness))),
                 Objects.requireNonNull(first(cacheName, CacheLayer::compression)),
-                Objects.requireNonNull(first(cacheName, CacheLayer::compressionThreshold)));
+                Objects.requireNonNull(first(cacheName, CacheLayer::compressionThreshold)),
+                Objects.requireNonNull(first(cacheName, CacheLayer::refreshAfter)));
     }
 
     /**

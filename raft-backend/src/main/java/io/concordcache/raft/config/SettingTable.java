@@ -1,5 +1,6 @@
 package io.concordcache.raft.config;
 
+import io.concordcache.raft.core.FeatureLevel;
 import io.concordcache.raft.marshal.Compression;
 import io.concordcache.raft.marshal.FilterMode;
 import io.concordcache.raft.settings.ClusterSettings;
@@ -305,6 +306,18 @@ final class SettingTable {
                     "In a pause for garbage collection the lease lapses, and reads ask a majority until the next one.",
                     "When a member or a client ends without notice, writes wait as long.");
 
+    static final Setting<Long> FEATURE_LEVEL = Setting.of(
+                    "feature-level",
+                    ValueType.count("level", FeatureLevel.INITIAL, FeatureLevel.LATEST)
+                            .orWord("auto", (long) MemberSettings.AUTO_LEVEL),
+                    (long) MemberSettings.AUTO_LEVEL,
+                    "The [feature level](upgrades.md#feature-levels) to raise the store to, as soon as all members support it. With"
+                            + " `auto` a new store starts at the newest level, and an existing one keeps its level until"
+                            + " `concord upgrade finalize`. The level never falls.")
+            .harm(
+                    "Newer features are off; at 1 a slow load can store a stale value.",
+                    "Members cannot be rolled back to a release that lacks the level.");
+
     static final Setting<Compression> LINK_COMPRESSION = Setting.of(
             "link-compression",
             ValueType.choice("word", List.of(Compression.values())),
@@ -433,6 +446,17 @@ final class SettingTable {
                             + " configuration names no expiry policy, that is, leaves it at eternal; another is left as it is.")
             .harm("Entries expire before they are used again.", "Readers see old data for longer.");
 
+    static final Setting<Duration> REFRESH_AFTER = Setting.of(
+                    "refresh-after",
+                    ValueType.duration(Duration.ofMillis(1), Duration.ofDays(3650))
+                            .orWord("off", Duration.ZERO),
+                    Duration.ZERO,
+                    "From this age of an entry on, a hit returns at once and one node reloads the value in the background. Applies to"
+                            + " read-through caches and to `get(key, loader)` on this node.")
+            .harm(
+                    "The source of the values is read often.",
+                    "Entries expire before they are refreshed, and a caller waits for the load.");
+
     static final Setting<Boolean> STATISTICS = Setting.of(
             "statistics",
             ValueType.bool(),
@@ -531,6 +555,7 @@ final class SettingTable {
             SERVERS,
             OPERATION_TIMEOUT,
             READ_LEASE,
+            FEATURE_LEVEL,
             LINK_COMPRESSION,
             SNAPSHOT_ENTRIES,
             SNAPSHOT_BYTES,
@@ -551,6 +576,7 @@ final class SettingTable {
             MAX_ENTRIES,
             MAX_BYTES,
             TIME_TO_LIVE,
+            REFRESH_AFTER,
             STATISTICS,
             MANAGEMENT,
             READ_LEVEL,

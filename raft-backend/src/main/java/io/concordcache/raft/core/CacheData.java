@@ -1,6 +1,5 @@
 package io.concordcache.raft.core;
 
-import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -9,7 +8,6 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,21 +26,37 @@ final class CacheData {
 
     record Lock(long token, long deadlineMillis) {}
 
+    /** What the state keeps for all its caches. */
+    interface Owner {
+        /** An entry expires then. */
+        void deadline(long millis);
+
+        /** The key has no entry now, and was last written at this stamp. */
+        void absent(Bytes key, long written);
+
+        /** Whether a key without an entry has certainly not been written after this stamp. */
+        boolean isUnwrittenSince(Bytes key, long stamp);
+    }
+
     private final CacheInfo info;
-    private final LongConsumer deadlines;
+    private final Owner owner;
     private final Revisions revisions;
     private final Map<Bytes, Entry> entries = new ConcurrentHashMap<>();
     private final TreeSet<Due> due = new TreeSet<>();
     private final SortedMap<Bytes, Lock> locks = new TreeMap<>();
+
+    /** No lock ends before this; too early after one was released, or restored. */
+    private long firstLockDeadline;
+
     private long bytes;
     private volatile @Nullable Map<Bytes, Optional<Entry>> aside;
     /** Null while nobody has loaded, locked or cleared anything. */
     private @Nullable Guard guard;
 
-    /** An empty cache that tells {@code deadlines} of each new one, and {@code revisions} of each change. */
-    CacheData(CacheInfo info, LongConsumer deadlines, Revisions revisions) {
+    /** An empty cache that tells {@code revisions} of each change. */
+    CacheData(CacheInfo info, Owner owner, Revisions revisions) {
         this.info = info;
-        this.deadlines = deadlines;
+        this.owner = owner;
         this.revisions = revisions;
     }
 
@@ -80,7 +94,8 @@ final class CacheData {
         Entry before = live(key, stamp, changes);
         long beforeVersion = before == null ? 0 : before.version();
         Bytes returned = before == null || write.returning() == Command.Returning.NOTHING ? null : before.value();
-        if (!write.when().holds(before)) {
+        if (!write.when().holds(before)
+                || (write.when() instanceof Condition.AbsentSince since && isWrittenSince(key, since.stamp()))) {
             return new Outcome(Outcome.Status.FAILED, beforeVersion, returned, beforeVersion);
         }
         if (write.lock() != 0) {
@@ -91,7 +106,22 @@ final class CacheData {
             set(key, before, after);
             tell(write.then(), key, before, after, stamp, changes);
         }
+        if (after == null) {
+            // An eviction or a touch does not make the value older than it was.
+            boolean isWrite = write.then() instanceof Mutation.Put || write.then() instanceof Mutation.Remove;
+            owner.absent(key, isWrite ? stamp : beforeVersion);
+        }
         return new Outcome(Outcome.Status.HELD, beforeVersion, returned, after == null ? 0 : after.version());
+    }
+
+    private boolean isWrittenSince(Bytes key, long stamp) {
+        return !owner.isUnwrittenSince(key, stamp)
+                || (guard == null ? stamp < info.id() : guard.isHeld(key) || !guard.isNewer(key, stamp + 1));
+    }
+
+    Outcome fenceLoads(long stamp) {
+        guard().clear(stamp);
+        return new Outcome(Outcome.Status.HELD, 0, null, 0);
     }
 
     /** A new value that ends at once has been there all the same: an update, then the end of the new value. */
@@ -118,6 +148,7 @@ final class CacheData {
 
     private void expire(Bytes key, Entry entry, long stamp, List<Change> changes) {
         set(key, entry, null);
+        owner.absent(key, entry.version());
         changes.add(new Change(Change.Kind.EXPIRED, info.id(), key, entry, null, stamp));
     }
 
@@ -161,7 +192,7 @@ final class CacheData {
             bytes += key.length() + after.value().length();
             if (after.expiresAtMillis() != Expiry.NEVER) {
                 due.add(new Due(after.expiresAtMillis(), key));
-                deadlines.accept(after.expiresAtMillis());
+                owner.deadline(after.expiresAtMillis());
             }
             entries.put(key, after);
         }
@@ -178,15 +209,19 @@ final class CacheData {
 
     Outcome lock(Bytes key, long ttlMillis, long stamp, List<Change> changes) {
         long now = Stamp.millis(stamp);
-        for (Iterator<Lock> all = locks.values().iterator(); all.hasNext(); ) {
-            if (all.next().deadlineMillis() <= now) {
-                all.remove();
-            }
+        if (firstLockDeadline <= now) {
+            locks.values().removeIf(lock -> lock.deadlineMillis() <= now);
+            firstLockDeadline = locks.values().stream()
+                    .mapToLong(Lock::deadlineMillis)
+                    .min()
+                    .orElse(Expiry.NEVER);
         }
         if (locks.containsKey(key)) {
             return new Outcome(Outcome.Status.LOCKED, 0, null, 0);
         }
-        locks.put(key, new Lock(stamp, Expiry.after(ttlMillis).deadline(now, Expiry.NEVER)));
+        long deadline = Expiry.after(ttlMillis).deadline(now, Expiry.NEVER);
+        locks.put(key, new Lock(stamp, deadline));
+        firstLockDeadline = Math.min(firstLockDeadline, deadline);
         Entry entry = live(key, stamp, changes);
         return entry == null
                 ? new Outcome(Outcome.Status.HELD, 0, null, stamp)

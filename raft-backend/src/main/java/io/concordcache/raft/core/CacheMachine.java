@@ -108,6 +108,16 @@ public final class CacheMachine {
         private Restore() {}
 
         @Override
+        public void level(int level, long historyFloor) {
+            state.restoreLevel(level, historyFloor);
+        }
+
+        @Override
+        public void absentKey(int hash, long written) {
+            state.history().add(hash, written);
+        }
+
+        @Override
         public void session(ClientId client, long acknowledged, long usedAtMillis) {
             state.sessions().put(client, new Session(acknowledged, usedAtMillis));
         }

@@ -38,6 +38,8 @@ public final class CacheState {
 
     private volatile long timesAmended;
     private volatile long lastStamp;
+    private volatile int level = FeatureLevel.INITIAL;
+    private final WriteHistory history = new WriteHistory();
     private long nextDeadline = Expiry.NEVER;
 
     /** Commands that come in parts, by id. */
@@ -60,6 +62,34 @@ public final class CacheState {
     /** The stamp of the last operation applied. */
     public long lastStamp() {
         return lastStamp;
+    }
+
+    /** The {@link FeatureLevel} of this state. */
+    public int level() {
+        return level;
+    }
+
+    Outcome raiseLevel(int target, long stamp) {
+        if (target <= level) {
+            return new Outcome(Outcome.Status.FAILED, 0, null, 0);
+        }
+        restoreLevel(target, stamp); // nothing was recorded before
+        return new Outcome(Outcome.Status.HELD, 0, null, 0);
+    }
+
+    void restoreLevel(int restored, long historyFloor) {
+        history.raiseFloor(historyFloor);
+        level = restored;
+    }
+
+    WriteHistory history() {
+        return history;
+    }
+
+    private void recordWrite(long cacheId, Bytes key, long written) {
+        if (level >= FeatureLevel.GUARDED_LOADS) {
+            history.record(cacheId, key, written, lastStamp);
+        }
     }
 
     /** The cache of this name as it is defined now, null if there is none. */
@@ -173,6 +203,7 @@ public final class CacheState {
     }
 
     void expireDue(long stamp, int limit, List<Change> changes) {
+        history.prune(stamp);
         if (nextDeadline > Stamp.millis(stamp)) {
             return;
         }
@@ -187,7 +218,25 @@ public final class CacheState {
     }
 
     private CacheData empty(CacheInfo info, Revisions revisions) {
-        return new CacheData(info, deadline -> nextDeadline = Math.min(nextDeadline, deadline), revisions);
+        return new CacheData(
+                info,
+                new CacheData.Owner() {
+                    @Override
+                    public void deadline(long millis) {
+                        nextDeadline = Math.min(nextDeadline, millis);
+                    }
+
+                    @Override
+                    public void absent(Bytes key, long written) {
+                        recordWrite(info.id(), key, written);
+                    }
+
+                    @Override
+                    public boolean isUnwrittenSince(Bytes key, long stamp) {
+                        return level >= FeatureLevel.GUARDED_LOADS && history.isUnwrittenSince(info.id(), key, stamp);
+                    }
+                },
+                revisions);
     }
 
     @Nullable
@@ -261,7 +310,11 @@ public final class CacheState {
             return Outcome.NO_CACHE;
         }
         data.guard().clear(stamp);
-        cache.replace(empty(data.info(), cache.revisions()).guardedBy(data.guard()));
+        CacheData empty = empty(data.info(), cache.revisions()).guardedBy(data.guard());
+        if (level >= FeatureLevel.GUARDED_LOADS) {
+            empty.locks().putAll(data.locks()); // their holders may be writing to a database
+        }
+        cache.replace(empty);
         changes.add(new Change(Change.Kind.CLEARED, cacheId, Bytes.EMPTY, null, null, stamp));
         return new Outcome(Outcome.Status.HELD, 0, null, 0);
     }

@@ -21,6 +21,11 @@ public sealed interface Command {
         return false;
     }
 
+    /** The lowest {@link FeatureLevel} at which the log may contain this command. */
+    default int level() {
+        return FeatureLevel.INITIAL;
+    }
+
     /** Tells what its sender must be allowed to do. */
     void needs(Needs needs);
 
@@ -56,6 +61,11 @@ public sealed interface Command {
         /** The same write on another condition. */
         public Write when(Condition other) {
             return new Write(cacheId, key, other, then, returning, lock);
+        }
+
+        @Override
+        public int level() {
+            return when instanceof Condition.AbsentSince ? FeatureLevel.GUARDED_LOADS : FeatureLevel.INITIAL;
         }
 
         @Override
@@ -96,6 +106,15 @@ public sealed interface Command {
                     throw new IllegalArgumentException("a batch writes to one cache only");
                 }
             }
+        }
+
+        @Override
+        public int level() {
+            int level = FeatureLevel.INITIAL;
+            for (Write write : writes) {
+                level = Math.max(level, write.level());
+            }
+            return level;
         }
 
         @Override
@@ -151,6 +170,55 @@ public sealed interface Command {
         @Override
         public void touches(Touched touched) {
             touched.cache(cacheId);
+        }
+    }
+
+    /** Refuses all loads into a cache that began before this command, and keeps the entries. */
+    record FenceLoads(long cacheId) implements Command {
+        @Override
+        public int level() {
+            return FeatureLevel.GUARDED_LOADS;
+        }
+
+        @Override
+        public void needs(Needs needs) {
+            needs.role(Role.WRITE, cacheId);
+        }
+
+        @Override
+        public List<Outcome> applyTo(CacheState state, long stamp, List<Change> changes) {
+            CacheData cache = state.data(cacheId);
+            return List.of(cache == null ? Outcome.NO_CACHE : cache.fenceLoads(stamp));
+        }
+
+        /** So that a miss on any node comes with a stamp after this one. */
+        @Override
+        public void touches(Touched touched) {
+            touched.cache(cacheId);
+        }
+    }
+
+    /**
+     * Raises the {@link FeatureLevel}; failed if it is as high already. Only the leader appends it, after it has asked all members.
+     *
+     * @param target from 2 to {@link FeatureLevel#LATEST}
+     */
+    record SetLevel(int target) implements Command {
+        public SetLevel {
+            if (target <= FeatureLevel.INITIAL || target > FeatureLevel.LATEST) {
+                throw new IllegalArgumentException("feature level " + target + "; this release can raise it to "
+                        + FeatureLevel.LATEST + " at most");
+            }
+        }
+
+        @Override
+        public void needs(Needs needs) {
+            needs.membership();
+        }
+
+        @Override
+        public List<Outcome> applyTo(CacheState state, long stamp, List<Change> changes) {
+            return List.of(state.raiseLevel(target, stamp));
         }
     }
 

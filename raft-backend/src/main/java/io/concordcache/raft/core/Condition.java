@@ -32,6 +32,19 @@ public sealed interface Condition {
     }
 
     /**
+     * The key has no entry, and has not been written, removed or cleared after this stamp. It guards a value that was read from
+     * elsewhere, and needs {@link FeatureLevel#GUARDED_LOADS}. {@link #holds} judges the entry only; the cache judges the past.
+     *
+     * @param stamp one that had been applied before the value was read
+     */
+    record AbsentSince(long stamp) implements Condition {
+        @Override
+        public boolean holds(@Nullable Entry current) {
+            return current == null;
+        }
+    }
+
+    /**
      * Nobody has changed the value since it was read with this version. In what a client sends it may be one that is not known
      * yet: see {@link #ofCommandBefore}.
      */

@@ -22,6 +22,12 @@ public final class StateView implements AutoCloseable {
 
     /** Receives a view in its order; what it has no use for it passes over. */
     public interface Visitor<X extends Exception> {
+        /** First, and only above {@link FeatureLevel#INITIAL}. Any key may have been written at the floor. */
+        default void level(int level, long historyFloor) throws X {}
+
+        /** When a key without an entry was last written; the order says in which generation. */
+        default void absentKey(int hash, long written) throws X {}
+
         void session(ClientId client, long acknowledged, long usedAtMillis) throws X;
 
         void outcomes(ClientId client, long sequence, List<List<Outcome>> outcomes) throws X;
@@ -87,6 +93,9 @@ public final class StateView implements AutoCloseable {
     }
 
     private final long lastStamp;
+    private final int level;
+    private final long historyFloor;
+    private final List<WriteHistory.Generation> history;
     private final Map<ClientId, Session> sessions = new LinkedHashMap<>();
     private final SortedMap<String, Long> leases;
     private final SortedMap<Long, Transfer> transfers = new TreeMap<>();
@@ -96,6 +105,9 @@ public final class StateView implements AutoCloseable {
 
     StateView(CacheState state, Predicate<String> mayHoldLease) {
         lastStamp = state.lastStamp();
+        level = state.level();
+        historyFloor = state.history().floor();
+        history = state.history().view();
         state.sessions().forEach((client, session) -> sessions.put(client, session.copy()));
         leases = new TreeMap<>(state.leases());
         leases.keySet().removeIf(mayHoldLease.negate());
@@ -111,7 +123,20 @@ public final class StateView implements AutoCloseable {
         return lastStamp;
     }
 
+    /** The {@link FeatureLevel} of the state. */
+    public int level() {
+        return level;
+    }
+
     public <X extends Exception> void visit(Visitor<X> visitor) throws X {
+        if (level > FeatureLevel.INITIAL) {
+            visitor.level(level, historyFloor);
+        }
+        for (WriteHistory.Generation generation : history) {
+            for (int hash : generation.sortedHashes()) {
+                visitor.absentKey(hash, generation.stamp(hash));
+            }
+        }
         for (Map.Entry<ClientId, Session> of : sessions.entrySet()) {
             Session session = of.getValue();
             visitor.session(of.getKey(), session.acknowledged(), session.usedAtMillis());

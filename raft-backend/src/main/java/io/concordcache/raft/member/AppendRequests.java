@@ -54,10 +54,11 @@ final class AppendRequests {
             EntryCheck.check(append.entry(), replica.stateMachine(), settings);
             requireRoom(append.entry().commands());
         } catch (RequestRejectedException e) {
-            // A leader that has just been elected may not know each cache yet.
-            StoreException told = e.reason() == Reason.NO_SUCH_CACHE && !member.isReady()
-                    ? new StoreUnavailableException("this member has just begun to lead")
-                    : e;
+            // A leader that has just been elected may not know each cache yet, nor the feature level.
+            StoreException told =
+                    (e.reason() == Reason.NO_SUCH_CACHE || e.reason() == Reason.NOT_UNDERSTOOD) && !member.isReady()
+                            ? new StoreUnavailableException("this member has just begun to lead")
+                            : e;
             actions.forEach(action -> gate.tell(caller, action.what(), Audit.failed(told)));
             return CompletableFuture.completedFuture(Replies.response(told));
         } catch (StoreException e) {

@@ -43,6 +43,8 @@ final class Audit {
             return "remove member " + remove.id();
         } else if (request instanceof Request.ReplaceVoter replace) {
             return "replace voter " + replace.id();
+        } else if (request instanceof Request.RaiseLevel raise) {
+            return "raise the feature level to " + raise.target();
         } else if (request instanceof Request.Recover) {
             return "go on without the members that are lost";
         } else if (request instanceof Request.Transfer transfer) {

@@ -26,6 +26,7 @@ final class ChangeStreams {
     /** The same, in bytes: they leave as one message, and all clients of a member share its heap. */
     private static final long MAX_WAITING_BYTES =
             Math.min(Rpc.MAX_MESSAGE_BYTES - (8L << 20), Runtime.getRuntime().maxMemory() / 32);
+
     private static final int BATCH_ENTRIES = 64;
     private static final int BATCH_BYTES = 16 << 10;
 

@@ -32,6 +32,7 @@ final class EntryCheck {
         long size = 0;
         for (Command command : entry.commands()) {
             size += CommandCodec.sizeBound(command);
+            requireLevel(command, machine.state().level());
             if (command instanceof Command.Part part) {
                 check(part, machine);
             }
@@ -42,6 +43,20 @@ final class EntryCheck {
                     "an entry of about " + size + " bytes for the log; the limit of the members is "
                             + settings.limits().logEntryBytes()
                             + " (setting limits.log-entry): give members and clients the same");
+        }
+    }
+
+    /** @throws RequestRejectedException if some member may be unable to read the command */
+    static void requireLevel(Command command, int level) {
+        if (command instanceof Command.SetLevel) {
+            throw new RequestRejectedException(
+                    Reason.NOT_UNDERSTOOD, "only the leader raises the feature level; run: concord upgrade finalize");
+        }
+        if (command.level() > level) {
+            throw new RequestRejectedException(
+                    Reason.NOT_UNDERSTOOD,
+                    "the command needs feature level " + command.level() + ", but the cluster is at " + level
+                            + "; run: concord upgrade finalize");
         }
     }
 
@@ -64,8 +79,9 @@ final class EntryCheck {
                     Reason.BATCH_TOO_LARGE,
                     "a command of more than the " + SizeLimits.MAX_COMMAND_BYTES + " bytes that are allowed");
         }
-        if (part.isLast()) {
-            var unused = completedBy(machine, part);
+        Command whole = part.isLast() ? completedBy(machine, part) : null;
+        if (whole != null) {
+            requireLevel(whole, machine.state().level());
         }
     }
 

@@ -1,5 +1,6 @@
 package io.concordcache.raft.member;
 
+import io.concordcache.raft.core.FeatureLevel;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.ClusterAdmin;
 import io.concordcache.raft.store.ClusterStatus;
@@ -16,8 +17,10 @@ import org.jspecify.annotations.Nullable;
 /** A member that stands alone, as a cluster of one: it can be looked at, and there is nothing to change. */
 final class LoneAdmin implements ClusterAdmin {
     private final CacheStore store;
+    private final LevelUpgrader levels;
 
-    LoneAdmin(CacheStore store) {
+    LoneAdmin(CacheStore store, LevelUpgrader levels) {
+        this.levels = levels;
         this.store = store;
     }
 
@@ -43,7 +46,7 @@ final class LoneAdmin implements ClusterAdmin {
                 entries,
                 member.problem(),
                 member.clients());
-        return new ClusterStatus(member.cluster(), member.leader(), member.term(), List.of(own));
+        return new ClusterStatus(member.cluster(), member.leader(), member.term(), List.of(own), null, levels.level());
     }
 
     @Override
@@ -59,6 +62,11 @@ final class LoneAdmin implements ClusterAdmin {
     @Override
     public void recover() {
         throw alone();
+    }
+
+    @Override
+    public void finalizeUpgrade() {
+        levels.raise(FeatureLevel.LATEST);
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.concordcache.raft.member;
 
+import io.concordcache.raft.core.FeatureLevel;
 import io.concordcache.raft.membership.AdmissionPolicy;
 import io.concordcache.raft.membership.Membership;
 import io.concordcache.raft.ratis.ClientLeases;
@@ -49,6 +50,7 @@ final class MemberAdmin implements ClusterAdmin {
     private final ClientLeases clients;
     private final MemberSnapshots snapshots;
     private final Recovery recovery;
+    private final LevelUpgrader levels;
 
     /** @param settings of a member in a cluster */
     MemberAdmin(
@@ -58,7 +60,9 @@ final class MemberAdmin implements ClusterAdmin {
             MembershipMonitor monitor,
             Channels channels,
             MemberSnapshots snapshots,
-            ClientLeases clients) {
+            ClientLeases clients,
+            LevelUpgrader levels) {
+        this.levels = levels;
         this.settings = settings;
         this.clients = clients;
         this.cluster = Objects.requireNonNull(settings.cluster());
@@ -101,7 +105,7 @@ final class MemberAdmin implements ClusterAdmin {
                 .findFirst()
                 .orElse(null);
         return new ClusterStatus(
-                settings.clusterName(), leader, term, answers, own.clusterId().text());
+                settings.clusterName(), leader, term, answers, own.clusterId().text(), levels.level());
     }
 
     private CompletableFuture<MemberStatus> statusOf(Member member, Response.Here own) {
@@ -136,6 +140,8 @@ final class MemberAdmin implements ClusterAdmin {
             remove(remove.id());
         } else if (request instanceof Request.ReplaceVoter replace) {
             replace(replace.id());
+        } else if (request instanceof Request.RaiseLevel raise) {
+            raiseLevel(raise.target());
         } else if (request instanceof Request.Recover) {
             requireNoList("members recover");
             recovery.recover();
@@ -170,6 +176,26 @@ final class MemberAdmin implements ClusterAdmin {
     @Override
     public void recover() {
         ofThisProcess(new Request.Recover());
+    }
+
+    @Override
+    public void finalizeUpgrade() {
+        ofThisProcess(new Request.RaiseLevel(FeatureLevel.LATEST));
+    }
+
+    /** Without an entry in this member's audit log. */
+    void raiseLevel(int target) {
+        if (replica.member().isLeader()) {
+            levels.raise(target);
+            return;
+        }
+        try {
+            forward(new Request.RaiseLevel(target), settings.operationTimeout().multipliedBy(3));
+        } catch (RequestRejectedException e) {
+            throw e.reason() == Reason.NOT_UNDERSTOOD
+                    ? rejected("not finalized: the leader runs an older release; upgrade all members first")
+                    : e;
+        }
     }
 
     @Override
@@ -225,7 +251,7 @@ final class MemberAdmin implements ClusterAdmin {
             clients.callBackAll(); // one that was alone granted leases of which others know nothing, and may soon lead
             // without it
         }
-        change(member.change(now, next), "added");
+        levels.admit(here, () -> change(member.change(now, next), "added"));
     }
 
     private boolean isRunning(Member member) {

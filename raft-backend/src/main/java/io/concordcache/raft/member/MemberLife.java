@@ -2,6 +2,7 @@ package io.concordcache.raft.member;
 
 import io.concordcache.raft.access.Access;
 import io.concordcache.raft.commit.Threads;
+import io.concordcache.raft.core.Stamp;
 import io.concordcache.raft.log.Log;
 import io.concordcache.raft.membership.Decision;
 import io.concordcache.raft.ratis.RatisMember;
@@ -92,8 +93,15 @@ final class MemberLife {
         } else if (!awaitCluster(cluster)) {
             return false;
         }
+        boolean isNew = parts.monitor == null
+                ? parts.replica.state().lastStamp() == Stamp.ZERO
+                : parts.monitor.hasBootstrapped();
         parts.commit.start();
         parts.upkeep.start();
+        if (cluster == null || !isToBeAdded(cluster)) {
+            parts.levelReconciler.start(isNew);
+            repeat(parts.levelReconciler::reconcile, LevelReconciler.INTERVAL_MILLIS);
+        }
         repeat(
                 parts.snapshots::shortenIdleLog,
                 parts.settings.snapshots().interval().toMillis());

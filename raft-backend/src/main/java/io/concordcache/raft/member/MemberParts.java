@@ -98,6 +98,8 @@ final class MemberParts {
     final StateCopy copy;
     final ChangeStreams feeds;
 
+    final LevelUpgrader levels;
+    final LevelReconciler levelReconciler;
     final @Nullable MemberAdmin admin;
     final @Nullable MembershipMonitor monitor;
     final @Nullable VoterReconciler seats;
@@ -169,6 +171,8 @@ final class MemberParts {
             seats = null;
             departure = null;
             service = null;
+            levels = new LevelUpgrader(replica, upkeep, null, settings.operationTimeout());
+            levelReconciler = new LevelReconciler(settings.featureLevel(), replica::level, levels::raise);
             return;
         }
         memberCheck = tls == null
@@ -181,7 +185,9 @@ final class MemberParts {
         MemberContext context = new MemberContext(
                 cluster, hasDisk, settings.readLease(), predecessor, retired, new SecureRandom()::nextLong);
         monitor = new MembershipMonitor(context, identity, replica, standing, forwarding.channels());
-        admin = new MemberAdmin(settings, replica, seats, monitor, forwarding.channels(), snapshots, clients);
+        levels = new LevelUpgrader(replica, upkeep, monitor, settings.operationTimeout());
+        admin = new MemberAdmin(settings, replica, seats, monitor, forwarding.channels(), snapshots, clients, levels);
+        levelReconciler = new LevelReconciler(settings.featureLevel(), replica::level, admin::raiseLevel);
         departure = new GracefulShutdown(cluster, admin, monitor.prober(), hasDisk);
         AccessGate gate = new AccessGate(access, memberCheck, replica, consistency);
         service = new MemberService(

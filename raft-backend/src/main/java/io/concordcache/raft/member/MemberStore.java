@@ -1,5 +1,6 @@
 package io.concordcache.raft.member;
 
+import io.concordcache.raft.commit.Writes;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.CacheInfo;
 import io.concordcache.raft.core.Command;
@@ -18,6 +19,7 @@ import io.concordcache.raft.store.EngineMetric;
 import io.concordcache.raft.store.EntryReader;
 import io.concordcache.raft.store.NearBounds;
 import io.concordcache.raft.store.ReadLevel;
+import io.concordcache.raft.store.RequestRejectedException;
 import io.concordcache.raft.store.StartException;
 import io.concordcache.raft.store.StoreMetrics;
 import io.concordcache.raft.store.StoreObserver;
@@ -113,12 +115,16 @@ public final class MemberStore implements CacheStore {
 
     @Override
     public CompletableFuture<List<Outcome>> submit(Command command) {
-        return parts().writes.submit(command);
+        try {
+            return writesFor(command).submit(command);
+        } catch (RequestRejectedException e) {
+            return CompletableFuture.failedFuture(e);
+        }
     }
 
     @Override
     public CompletableFuture<List<Outcome>> submit(Command.Write write, Succession succession) {
-        return parts().writes.submit(write, succession);
+        return writesFor(write).submit(write, succession);
     }
 
     @Override
@@ -126,12 +132,18 @@ public final class MemberStore implements CacheStore {
         if (command instanceof Command.CreateCache create) {
             EntryCheck.requireRoom(create, parts().replica.state(), parts().settings);
         }
-        return parts().writes.execute(command);
+        return writesFor(command).execute(command);
     }
 
     @Override
     public List<Outcome> executeAll(Command.Batch batch) {
-        return parts().writes.executeAll(batch);
+        return writesFor(batch).executeAll(batch);
+    }
+
+    private Writes writesFor(Command command) {
+        MemberParts parts = parts();
+        EntryCheck.requireLevel(command, parts.replica.level());
+        return parts.writes;
     }
 
     @Override
@@ -196,7 +208,7 @@ public final class MemberStore implements CacheStore {
     @Override
     public ClusterAdmin admin() {
         MemberAdmin ofCluster = latest().admin;
-        return ofCluster == null ? new LoneAdmin(this) : ofCluster;
+        return ofCluster == null ? new LoneAdmin(this, latest().levels) : ofCluster;
     }
 
     @Override
@@ -207,6 +219,11 @@ public final class MemberStore implements CacheStore {
     @Override
     public long lastStamp() {
         return parts().replica.state().lastStamp();
+    }
+
+    @Override
+    public long loadStamp() {
+        return parts().replica.loadStamp();
     }
 
     @Override

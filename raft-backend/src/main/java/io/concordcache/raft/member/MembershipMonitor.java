@@ -1,6 +1,7 @@
 package io.concordcache.raft.member;
 
 import io.concordcache.raft.commit.Threads;
+import io.concordcache.raft.core.FeatureLevel;
 import io.concordcache.raft.log.Log;
 import io.concordcache.raft.membership.Decision;
 import io.concordcache.raft.membership.ExchangePolicy;
@@ -63,6 +64,7 @@ final class MembershipMonitor implements AutoCloseable {
     private final Thread thread = Threads.daemon("concord-membership").newThread(this::run);
     private volatile List<Member> discovered = List.of();
     private volatile boolean closed;
+    private volatile boolean hasBootstrapped;
 
     private @Nullable String logged;
     private long loggedAt = System.nanoTime();
@@ -91,6 +93,11 @@ final class MembershipMonitor implements AutoCloseable {
     @Nullable
     Predecessor predecessor() {
         return context.predecessor();
+    }
+
+    /** Whether this incarnation took part in the bootstrap of its cluster since it was started. */
+    boolean hasBootstrapped() {
+        return hasBootstrapped;
     }
 
     /** Completes with the decision that ends this incarnation. */
@@ -141,7 +148,8 @@ final class MembershipMonitor implements AutoCloseable {
                 leader == null ? null : leader.id(),
                 list,
                 membership.replicas(),
-                new Response.Details(clusterId, member == null ? 0 : member.lastTerm()));
+                new Response.Details(
+                        clusterId, member == null ? 0 : member.lastTerm(), FeatureLevel.LATEST, replica.loadStamp()));
     }
 
     /** Probes all members that this one knows or hears of; blocks. */
@@ -264,6 +272,7 @@ final class MembershipMonitor implements AutoCloseable {
 
     private void bootstrap(RatisMember member, Decision.Bootstrap bootstrap) throws IOException {
         identity.bootstrapped(bootstrap);
+        hasBootstrapped = true;
         member.form(bootstrap.membership());
     }
 

@@ -116,7 +116,8 @@ final class ReadRequests implements MemberService.Answers {
 
     private Response.Entries found(Request.Read read, List<@Nullable Entry> entries, long index) {
         meters.served(read.cacheId(), entries);
-        return new Response.Entries(entries, index, replica.newestIndex(), consistency.nowMillis());
+        return new Response.Entries(
+                entries, index, replica.newestIndex(), consistency.nowMillis(), replica.loadStamp());
     }
 
     private static List<@Nullable Entry> single(@Nullable Entry entry) {

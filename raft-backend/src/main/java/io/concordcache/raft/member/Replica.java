@@ -5,6 +5,8 @@ import io.concordcache.raft.commit.Threads;
 import io.concordcache.raft.core.Applied;
 import io.concordcache.raft.core.CacheState;
 import io.concordcache.raft.core.Change;
+import io.concordcache.raft.core.FeatureLevel;
+import io.concordcache.raft.core.Stamp;
 import io.concordcache.raft.log.Log;
 import io.concordcache.raft.membership.Membership;
 import io.concordcache.raft.ratis.RatisMember;
@@ -129,6 +131,9 @@ final class Replica {
 
     /** What readers here may have seen of the log before the member was last started again. */
     private volatile long seenIndex = -1;
+
+    private volatile int levelBeforeRestart = FeatureLevel.INITIAL;
+
     /** What listeners have heard of it. */
     private volatile long heardIndex = -1;
 
@@ -181,6 +186,16 @@ final class Replica {
 
     CacheState state() {
         return stateMachine.state();
+    }
+
+    /** The highest feature level that was applied here; a restarted server may still be replaying the log below it. */
+    int level() {
+        return Math.max(levelBeforeRestart, state().level());
+    }
+
+    /** As {@link io.concordcache.raft.store.CacheStore#loadStamp}. */
+    long loadStamp() {
+        return level() < FeatureLevel.GUARDED_LOADS ? Stamp.ZERO : Math.max(1, state().lastStamp());
     }
 
     /** @throws StoreUnavailableException if no Raft server runs now */
@@ -420,6 +435,7 @@ final class Replica {
             }
             stateMachine.end();
             seenIndex = newestIndex();
+            levelBeforeRestart = level();
             listener.ended();
             if (closed || !StartChecks.hasRoom(directory)) {
                 return;

@@ -9,6 +9,7 @@ import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.StartException;
 import io.concordcache.raft.wire.Request;
 import io.concordcache.raft.wire.Response;
+import io.concordcache.raft.wire.SnapshotCodec;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -70,7 +71,9 @@ public final class SnapshotRepair {
         try {
             List<SnapshotFile> mine = SnapshotFile.list(snapshots);
             SnapshotFile newest = SnapshotFile.newest(mine);
-            if (newest == null || SnapshotFile.isWhole(newest.file(), clusterName)) {
+            if (newest == null
+                    || SnapshotCodec.isTooNew(newest.file())
+                    || SnapshotFile.isWhole(newest.file(), clusterName)) {
                 return false;
             }
             LOG.warn("the snapshot {} is damaged; asking {} for theirs", newest.file(), cluster.others());

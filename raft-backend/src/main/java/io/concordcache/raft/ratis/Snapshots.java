@@ -1,11 +1,13 @@
 package io.concordcache.raft.ratis;
 
 import io.concordcache.raft.core.CacheMachine;
+import io.concordcache.raft.core.FeatureLevel;
 import io.concordcache.raft.core.StateView;
 import io.concordcache.raft.log.Log;
 import io.concordcache.raft.ratis.log.DurableFiles;
 import io.concordcache.raft.settings.Durability;
 import io.concordcache.raft.settings.MemberSettings;
+import io.concordcache.raft.store.StartException;
 import io.concordcache.raft.wire.SnapshotCodec;
 import java.io.BufferedOutputStream;
 import java.io.File;
@@ -90,6 +92,10 @@ final class Snapshots {
             return null;
         }
         Path file = latest.getFile().getPath();
+        if (SnapshotCodec.isTooNew(file)) {
+            throw new StartException("the snapshot " + file + " is of a feature level above " + FeatureLevel.LATEST
+                    + ", the highest that this release supports; start the newer release again. Nothing was changed");
+        }
         CacheMachine machine = SnapshotCodec.read(file, settings.clusterName());
         lastIndex = latest.getIndex();
         lastSize = Files.size(file);
@@ -161,7 +167,11 @@ final class Snapshots {
         Path target = file.toPath();
         Path temporary = target.resolveSibling(target.getFileName() + ".tmp");
         try {
-            long size = writeFile(view, temporary);
+            long size;
+            try (view;
+                    OutputStream out = open(temporary)) {
+                size = SnapshotCodec.write(view, settings.clusterName(), out);
+            }
             DurableFiles.syncFile(temporary);
             DurableFiles.move(temporary, target);
             var md5 = SnapshotFile.saveSum(target);
@@ -182,8 +192,9 @@ final class Snapshots {
     }
 
     private void write(StateView view, Copy copy) {
-        try {
-            var unused = writeFile(view, copy.file);
+        try (view;
+                OutputStream out = open(copy.file)) {
+            var unused = SnapshotCodec.writeBackup(view, settings.clusterName(), out);
         } catch (IOException | RuntimeException e) {
             copy.written.completeExceptionally(e);
         } finally {
@@ -192,11 +203,7 @@ final class Snapshots {
         copy.written.complete(null);
     }
 
-    /** Closes the view. */
-    private long writeFile(StateView view, Path file) throws IOException {
-        try (view;
-                OutputStream out = new BufferedOutputStream(Files.newOutputStream(file), BUFFER)) {
-            return SnapshotCodec.write(view, settings.clusterName(), out);
-        }
+    private static OutputStream open(Path file) throws IOException {
+        return new BufferedOutputStream(Files.newOutputStream(file), BUFFER);
     }
 }

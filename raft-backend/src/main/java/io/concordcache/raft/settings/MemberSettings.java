@@ -26,6 +26,8 @@ import org.jspecify.annotations.Nullable;
  *     large: callers hang as long when something is broken
  * @param snapshots when snapshots are taken
  * @param limits what is refused by its size
+ * @param featureLevel the level to raise the store to once all members support it; {@link #AUTO_LEVEL} for the newest in a new
+ *     store, and no change in an existing one
  */
 public record MemberSettings(
         String clusterName,
@@ -38,12 +40,14 @@ public record MemberSettings(
         Security security,
         Duration operationTimeout,
         SnapshotTriggers snapshots,
-        SizeLimits limits)
+        SizeLimits limits,
+        int featureLevel)
         implements StoreSettings {
     public static final String DEFAULT_CLUSTER_NAME = "concord";
     public static final Duration DEFAULT_OPERATION_TIMEOUT = Duration.ofSeconds(5);
     public static final Duration DEFAULT_READ_LEASE = Duration.ofSeconds(1);
 
+    public static final int AUTO_LEVEL = 0;
     private static final Duration LONGEST_LEASE = Duration.ofHours(1);
 
     public MemberSettings {
@@ -113,7 +117,8 @@ public record MemberSettings(
                 security,
                 operationTimeout,
                 snapshots,
-                limits);
+                limits,
+                featureLevel);
     }
 
     /** The same member, with its port protected so. */
@@ -129,7 +134,8 @@ public record MemberSettings(
                 how,
                 operationTimeout,
                 snapshots,
-                limits);
+                limits,
+                featureLevel);
     }
 
     private static MemberSettings defaults(Durability durability, @Nullable Path directory) {
@@ -144,6 +150,7 @@ public record MemberSettings(
                 Security.LOOPBACK,
                 DEFAULT_OPERATION_TIMEOUT,
                 SnapshotTriggers.DEFAULT,
-                SizeLimits.DEFAULT);
+                SizeLimits.DEFAULT,
+                AUTO_LEVEL);
     }
 }

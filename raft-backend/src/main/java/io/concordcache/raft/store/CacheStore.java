@@ -123,6 +123,15 @@ public interface CacheStore extends AutoCloseable {
     long lastStamp();
 
     /**
+     * The stamp for the {@link io.concordcache.raft.core.Condition.AbsentSince} of a load that begins now; 0 if the feature level
+     * has no guarded loads. Costs no message. It is safe at any time, and after a linearizable read of a key it is not behind any
+     * acknowledged write of that key.
+     */
+    default long loadStamp() {
+        return 0;
+    }
+
+    /**
      * Writes all caches as of one moment, not earlier than this call, in the format of {@link
      * io.concordcache.raft.wire.SnapshotCodec}. Takes as long as the state is large; fails if nothing comes for a minute.
      *

@@ -7,13 +7,23 @@ package io.concordcache.raft.store;
  * @param misses reads that found none
  * @param nearHits values that were decoded already
  * @param copyHits reads that a client answered by itself, without a message
+ * @param refusedLoads loaded values that were not stored because their key was written, removed or cleared meanwhile
  */
-public record CacheUse(long hits, long misses, long nearHits, long copyHits) {
+public record CacheUse(long hits, long misses, long nearHits, long copyHits, long refusedLoads) {
     /** Empty usage counts. */
     public static final CacheUse NONE = new CacheUse(0, 0, 0, 0);
 
+    /** Counts without refused loads. */
+    public CacheUse(long hits, long misses, long nearHits, long copyHits) {
+        this(hits, misses, nearHits, copyHits, 0);
+    }
+
     CacheUse plus(CacheUse other) {
         return new CacheUse(
-                hits + other.hits, misses + other.misses, nearHits + other.nearHits, copyHits + other.copyHits);
+                hits + other.hits,
+                misses + other.misses,
+                nearHits + other.nearHits,
+                copyHits + other.copyHits,
+                refusedLoads + other.refusedLoads);
     }
 }

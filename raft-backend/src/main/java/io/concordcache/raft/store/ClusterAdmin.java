@@ -49,6 +49,17 @@ public interface ClusterAdmin {
         throw new RequestRejectedException(Reason.NO_CLUSTER, "this store cannot recover a cluster");
     }
 
+    /**
+     * Raises the feature level to the highest that this release supports; does nothing if it is there. Afterwards no member can be
+     * rolled back to a release that lacks the level.
+     *
+     * @throws RequestRejectedException if a member runs an older release; the message names it
+     * @throws StoreUnavailableException if a member does not answer, or there is no leader
+     */
+    default void finalizeUpgrade() {
+        throw new RequestRejectedException(Reason.NO_CLUSTER, "this store has no feature level");
+    }
+
     /** Hands the lead to this member, or to the one that is most up to date if null. */
     void transferLeadership(@Nullable String id);
 

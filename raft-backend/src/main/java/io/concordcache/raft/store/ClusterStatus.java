@@ -1,5 +1,6 @@
 package io.concordcache.raft.store;
 
+import io.concordcache.raft.core.FeatureLevel;
 import io.concordcache.raft.store.StoreMetrics.LeasedClients;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -13,19 +14,27 @@ import org.jspecify.annotations.Nullable;
  * @param members all that belong to it, and those that are being added, by id
  * @param id unique to one bootstrap of the cluster, as the member that was asked has it; null for a single node, for a member
  *     that has no cluster yet, and until all members have been upgraded from release 0.2.0
+ * @param featureLevel the {@link FeatureLevel} that the member that was asked has applied
  */
 public record ClusterStatus(
         String cluster,
         @Nullable String leader,
         long term,
         List<MemberStatus> members,
-        @Nullable String id) {
+        @Nullable String id,
+        int featureLevel) {
 
     public ClusterStatus {
         members = List.copyOf(members);
     }
 
-    /** A status without a cluster id. */
+    /** A status at the initial feature level. */
+    public ClusterStatus(
+            String cluster, @Nullable String leader, long term, List<MemberStatus> members, @Nullable String id) {
+        this(cluster, leader, term, members, id, FeatureLevel.INITIAL);
+    }
+
+    /** A status at the initial feature level, without a cluster id. */
     public ClusterStatus(String cluster, @Nullable String leader, long term, List<MemberStatus> members) {
         this(cluster, leader, term, members, null);
     }
@@ -42,7 +51,8 @@ public record ClusterStatus(
                 leader,
                 term,
                 members.stream().map(member -> member.withClients(null)).toList(),
-                id);
+                id,
+                featureLevel);
     }
 
     /** What a member does in the group. */

@@ -187,14 +187,17 @@ public final class CommandCodec {
         SOFT_LOCK,
         SOFT_UNLOCK,
         PUT_FROM_LOAD,
-        INVALIDATE
+        INVALIDATE,
+        SET_LEVEL,
+        FENCE_LOADS
     }
 
     private enum ConditionTag {
         ANY,
         ABSENT,
         PRESENT,
-        VERSION_IS
+        VERSION_IS,
+        ABSENT_SINCE
     }
 
     private enum MutationTag {
@@ -271,6 +274,12 @@ public final class CommandCodec {
         } else if (command instanceof Command.Invalidate invalidate) {
             Tags.write(out, CommandTag.INVALIDATE);
             writeSlot(out, invalidate.slot());
+        } else if (command instanceof Command.SetLevel set) {
+            Tags.write(out, CommandTag.SET_LEVEL);
+            out.writeByte(set.target());
+        } else if (command instanceof Command.FenceLoads fence) {
+            Tags.write(out, CommandTag.FENCE_LOADS);
+            out.writeLong(fence.cacheId());
         } else {
             throw new IllegalStateException("a command without a codec: " + command.getClass());
         }
@@ -300,6 +309,8 @@ public final class CommandCodec {
             case SOFT_LOCK -> new Command.SoftLock(readLockId(in), in.readVarLong(), readSlots(in), readIds(in));
             case SOFT_UNLOCK -> new Command.SoftUnlock(readLockId(in), readFills(in), readSlots(in));
             case PUT_FROM_LOAD -> new Command.PutFromLoad(readSlot(in), in.readLong(), in.readBytes());
+            case SET_LEVEL -> new Command.SetLevel(in.readByte());
+            case FENCE_LOADS -> new Command.FenceLoads(in.readLong());
             case INVALIDATE -> new Command.Invalidate(readSlot(in));
         };
     }
@@ -405,6 +416,9 @@ public final class CommandCodec {
         } else if (condition instanceof Condition.VersionIs is) {
             Tags.write(out, ConditionTag.VERSION_IS);
             out.writeLong(is.version());
+        } else if (condition instanceof Condition.AbsentSince since) {
+            Tags.write(out, ConditionTag.ABSENT_SINCE);
+            out.writeLong(since.stamp());
         } else {
             throw new IllegalStateException("a condition without a codec: " + condition.getClass());
         }
@@ -415,6 +429,7 @@ public final class CommandCodec {
             case ANY -> Condition.ANY;
             case ABSENT -> Condition.ABSENT;
             case PRESENT -> Condition.PRESENT;
+            case ABSENT_SINCE -> new Condition.AbsentSince(in.readLong());
             case VERSION_IS -> new Condition.VersionIs(in.readLong());
         };
     }

@@ -258,6 +258,14 @@ public sealed interface Request {
         }
     }
 
+    /** Raise the feature level to this one, if all members support it. */
+    record RaiseLevel(int target) implements Request {
+        @Override
+        public void needs(Needs needs) {
+            needs.cluster();
+        }
+    }
+
     /** Continue without the members that cannot be reached. */
     record Recover() implements Request {
         @Override

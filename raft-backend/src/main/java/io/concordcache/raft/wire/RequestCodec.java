@@ -58,7 +58,8 @@ public final class RequestCodec {
         PROBE_WITH_CLIENTS,
         STATUS_WITH_CLIENTS,
         RECOVER,
-        REPLACE_VOTER
+        REPLACE_VOTER,
+        RAISE_LEVEL
     }
 
     private RequestCodec() {}
@@ -145,6 +146,9 @@ public final class RequestCodec {
         } else if (request instanceof Request.ReplaceVoter replace) {
             Tags.write(out, RequestTag.REPLACE_VOTER);
             out.writeString(replace.id());
+        } else if (request instanceof Request.RaiseLevel raise) {
+            Tags.write(out, RequestTag.RAISE_LEVEL);
+            out.writeByte(raise.target());
         } else if (request instanceof Request.Recover) {
             Tags.write(out, RequestTag.RECOVER);
         } else if (request instanceof Request.Transfer transfer) {
@@ -232,6 +236,7 @@ public final class RequestCodec {
             case ADD_MEMBER -> new Request.AddMember(readMember(in));
             case REMOVE_MEMBER -> new Request.RemoveMember(in.readString());
             case REPLACE_VOTER -> new Request.ReplaceVoter(in.readString());
+            case RAISE_LEVEL -> new Request.RaiseLevel(in.readByte());
             case RECOVER -> new Request.Recover();
             case TRANSFER -> new Request.Transfer(in.readString());
             case SNAPSHOT -> new Request.Snapshot(in.readString());

@@ -5,7 +5,9 @@ import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.CacheInfo;
 import io.concordcache.raft.core.Change;
 import io.concordcache.raft.core.Entry;
+import io.concordcache.raft.core.FeatureLevel;
 import io.concordcache.raft.core.Slot;
+import io.concordcache.raft.core.Stamp;
 import io.concordcache.raft.store.ClusterStatus;
 import io.concordcache.raft.store.Member;
 import java.util.ArrayList;
@@ -118,6 +120,11 @@ public sealed interface Response {
             return details == null ? 0 : details.lastTerm();
         }
 
+        /** The highest feature level that the member supports. */
+        public int maxLevel() {
+            return details == null ? FeatureLevel.INITIAL : details.maxLevel();
+        }
+
         public ClusterId clusterId() {
             return details == null ? ClusterId.NONE : details.clusterId();
         }
@@ -132,8 +139,15 @@ public sealed interface Response {
      * What a {@link Here} says since release 0.3.0.
      *
      * @param lastTerm term of the last log entry, 0 for none
+     * @param maxLevel the highest feature level that the member supports
+     * @param loadStamp as in {@link Entries}
      */
-    record Details(ClusterId clusterId, long lastTerm) {}
+    record Details(ClusterId clusterId, long lastTerm, int maxLevel, long loadStamp) {
+        /** Of a member without feature levels. */
+        public Details(ClusterId clusterId, long lastTerm) {
+            this(clusterId, lastTerm, FeatureLevel.INITIAL, Stamp.ZERO);
+        }
+    }
 
     /** Last index of this member's log, and that of the newest configuration in it, whether committed or not. */
     record Position(long lastIndex, long configurationIndex) implements Response {}
@@ -151,10 +165,22 @@ public sealed interface Response {
      * @param index what was applied before the read: nothing up to there is missing
      * @param upTo what was being applied after the read: nothing is from beyond
      * @param nowMillis the replicated clock
+     * @param loadStamp for loads that begin after this answer; 0 if the feature level has no guarded loads
      */
-    record Entries(List<@Nullable Entry> entries, long index, long upTo, long nowMillis) implements Response {
+    record Entries(List<@Nullable Entry> entries, long index, long upTo, long nowMillis, long loadStamp)
+            implements Response {
         public Entries {
             entries = Collections.unmodifiableList(new ArrayList<>(entries));
+        }
+
+        /** Without a load stamp. */
+        public Entries(List<@Nullable Entry> entries, long index, long upTo, long nowMillis) {
+            this(entries, index, upTo, nowMillis, Stamp.ZERO);
+        }
+
+        @Override
+        public Entries older() {
+            return new Entries(entries, index, upTo, nowMillis);
         }
     }
 
@@ -202,6 +228,11 @@ public sealed interface Response {
     record Kept(Entries entries, List<Boolean> kept) implements Response {
         public Kept {
             kept = List.copyOf(kept);
+        }
+
+        @Override
+        public Kept older() {
+            return new Kept(entries.older(), kept);
         }
     }
 

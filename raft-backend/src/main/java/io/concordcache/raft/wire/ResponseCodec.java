@@ -13,7 +13,9 @@ import io.concordcache.raft.core.Applied;
 import io.concordcache.raft.core.CacheInfo;
 import io.concordcache.raft.core.Change;
 import io.concordcache.raft.core.Entry;
+import io.concordcache.raft.core.FeatureLevel;
 import io.concordcache.raft.core.Slot;
+import io.concordcache.raft.core.Stamp;
 import io.concordcache.raft.store.ClusterStatus;
 import io.concordcache.raft.store.ClusterStatus.MemberStatus;
 import io.concordcache.raft.store.ClusterStatus.Role;
@@ -51,7 +53,11 @@ public final class ResponseCodec {
         STATUS_WITH_CLIENTS,
         HERE_WITH_REPLICAS,
         HERE_WITH_DETAILS,
-        STATUS_WITH_ID
+        STATUS_WITH_ID,
+        ENTRIES_WITH_STAMP,
+        KEPT_WITH_STAMP,
+        HERE_WITH_LEVEL,
+        STATUS_WITH_LEVEL
     }
 
     private ResponseCodec() {}
@@ -71,9 +77,7 @@ public final class ResponseCodec {
         } else if (response instanceof Response.Here here) {
             Response.Details details = here.details();
             if (details != null) {
-                Tags.write(out, ResponseTag.HERE_WITH_DETAILS);
-                writeClusterId(out, details.clusterId());
-                out.writeVarLong(details.lastTerm());
+                writeDetails(out, details);
             }
             boolean hasReplicas = !here.replicas().isEmpty();
             boolean tells = hasReplicas || here.status().clients() != null;
@@ -99,10 +103,10 @@ public final class ResponseCodec {
                 out.writeVarLong(appended.term());
             }
         } else if (response instanceof Response.Entries entries) {
-            Tags.write(out, ResponseTag.ENTRIES);
+            writeTagAndStamp(out, ResponseTag.ENTRIES, ResponseTag.ENTRIES_WITH_STAMP, entries);
             writeEntries(out, entries);
         } else if (response instanceof Response.Kept kept) {
-            Tags.write(out, ResponseTag.KEPT);
+            writeTagAndStamp(out, ResponseTag.KEPT, ResponseTag.KEPT_WITH_STAMP, kept.entries());
             writeList(out, kept.kept(), (to, each) -> to.writeByte(each ? 1 : 0));
             writeEntries(out, kept.entries());
         } else if (response instanceof Response.Granted granted) {
@@ -133,7 +137,11 @@ public final class ResponseCodec {
             out.writeLong(changes.nowMillis());
         } else if (response instanceof Response.Status status) {
             String id = status.status().id();
-            if (id != null) {
+            if (status.status().featureLevel() != FeatureLevel.INITIAL) {
+                Tags.write(out, ResponseTag.STATUS_WITH_LEVEL);
+                out.writeByte(status.status().featureLevel());
+                writeOptional(out, id, ByteWriter::writeString);
+            } else if (id != null) {
                 Tags.write(out, ResponseTag.STATUS_WITH_ID);
                 out.writeString(id);
             }
@@ -187,14 +195,18 @@ public final class ResponseCodec {
                 Response.Details details = new Response.Details(readClusterId(in), in.readVarLong());
                 yield readHere(in, Tags.read(in, ResponseTag.values(), "response"), details);
             }
+            case HERE_WITH_LEVEL -> {
+                Response.Details details =
+                        new Response.Details(readClusterId(in), in.readVarLong(), in.readByte(), in.readLong());
+                yield readHere(in, Tags.read(in, ResponseTag.values(), "response"), details);
+            }
             case POSITION -> new Response.Position(in.readVarLong(), in.readVarLong());
             case APPENDED -> new Response.Appended(readApplied(in), in.readVarLong(), 0);
             case APPENDED_IN_TERM -> new Response.Appended(readApplied(in), in.readVarLong(), in.readVarLong());
-            case ENTRIES -> readEntries(in);
-            case KEPT -> {
-                List<Boolean> kept = readList(in, from -> from.readByte() != 0);
-                yield new Response.Kept(readEntries(in), kept);
-            }
+            case ENTRIES -> readEntries(in, Stamp.ZERO);
+            case ENTRIES_WITH_STAMP -> readEntries(in, in.readLong());
+            case KEPT -> readKept(in, Stamp.ZERO);
+            case KEPT_WITH_STAMP -> readKept(in, in.readLong());
             case GRANTED ->
                 new Response.Granted(in.readLong(), in.readVarLong(), readOptional(in, ResponseCodec::readDrop));
             case DROP -> readDrop(in);
@@ -214,13 +226,44 @@ public final class ResponseCodec {
             case PIECE ->
                 new Response.Piece(
                         in.readVarLong(), in.readVarLong(), in.readVarLong(), in.readBytes(), in.readBytes());
-            case STATUS, STATUS_WITH_CLIENTS -> readCluster(in, tag, null);
+            case STATUS, STATUS_WITH_CLIENTS -> readCluster(in, tag, null, FeatureLevel.INITIAL);
             case STATUS_WITH_ID -> {
                 String id = in.readString();
-                yield readCluster(in, Tags.read(in, ResponseTag.values(), "response"), id);
+                yield readCluster(in, Tags.read(in, ResponseTag.values(), "response"), id, FeatureLevel.INITIAL);
+            }
+            case STATUS_WITH_LEVEL -> {
+                int level = in.readByte();
+                String id = readOptional(in, ByteReader::readString);
+                yield readCluster(in, Tags.read(in, ResponseTag.values(), "response"), id, level);
             }
             case CHUNK -> new Response.Chunk(in.readBytes());
         };
+    }
+
+    private static void writeDetails(ByteWriter out, Response.Details details) {
+        boolean hasLevel = details.maxLevel() != FeatureLevel.INITIAL || details.loadStamp() != Stamp.ZERO;
+        Tags.write(out, hasLevel ? ResponseTag.HERE_WITH_LEVEL : ResponseTag.HERE_WITH_DETAILS);
+        writeClusterId(out, details.clusterId());
+        out.writeVarLong(details.lastTerm());
+        if (hasLevel) {
+            out.writeByte(details.maxLevel());
+            out.writeLong(details.loadStamp());
+        }
+    }
+
+    private static void writeTagAndStamp(
+            ByteWriter out, ResponseTag plain, ResponseTag stamped, Response.Entries entries) {
+        if (entries.loadStamp() == Stamp.ZERO) {
+            Tags.write(out, plain);
+        } else {
+            Tags.write(out, stamped);
+            out.writeLong(entries.loadStamp());
+        }
+    }
+
+    private static Response.Kept readKept(ByteReader in, long loadStamp) {
+        List<Boolean> kept = readList(in, from -> from.readByte() != 0);
+        return new Response.Kept(readEntries(in, loadStamp), kept);
     }
 
     private static void writeEntries(ByteWriter out, Response.Entries entries) {
@@ -230,12 +273,13 @@ public final class ResponseCodec {
         out.writeLong(entries.nowMillis());
     }
 
-    private static Response.Entries readEntries(ByteReader in) {
+    private static Response.Entries readEntries(ByteReader in, long loadStamp) {
         return new Response.Entries(
                 readNullables(in, from -> readOptional(from, ResponseCodec::readEntry)),
                 in.readVarLong(),
                 in.readVarLong(),
-                in.readLong());
+                in.readLong(),
+                loadStamp);
     }
 
     private static void writeDrop(ByteWriter out, Response.Drop drop) {
@@ -263,7 +307,7 @@ public final class ResponseCodec {
         return new Applied(result, readList(in, from -> readList(from, OutcomeCodec::read)), List.of());
     }
 
-    private static Response.Status readCluster(ByteReader in, ResponseTag tag, @Nullable String id) {
+    private static Response.Status readCluster(ByteReader in, ResponseTag tag, @Nullable String id, int level) {
         if (tag != ResponseTag.STATUS && tag != ResponseTag.STATUS_WITH_CLIENTS) {
             throw new CorruptDataException("a cluster id precedes a response of kind " + tag);
         }
@@ -274,7 +318,8 @@ public final class ResponseCodec {
                 readList(
                         in,
                         tag == ResponseTag.STATUS ? ResponseCodec::readStatus : ResponseCodec::readStatusWithClients),
-                id));
+                id,
+                level));
     }
 
     private static void writeHere(ByteWriter out, Response.Here here, BiConsumer<ByteWriter, MemberStatus> writer) {

@@ -6,6 +6,7 @@ import io.concordcache.raft.core.CacheMachine;
 import io.concordcache.raft.core.ClientId;
 import io.concordcache.raft.core.Entry;
 import io.concordcache.raft.core.Expiry;
+import io.concordcache.raft.core.FeatureLevel;
 import io.concordcache.raft.core.LockId;
 import io.concordcache.raft.core.Outcome;
 import io.concordcache.raft.core.Slot;
@@ -33,7 +34,8 @@ import java.util.List;
  */
 public final class SnapshotCodec {
     static final byte[] MAGIC = "CONCORD\n".getBytes(StandardCharsets.US_ASCII);
-    static final int VERSION = 1;
+    /** The newest version; a snapshot has that of its {@link FeatureLevel}. */
+    static final int VERSION = FeatureLevel.LATEST;
 
     private static final int DIGEST_LENGTH = 32;
     private static final int BUFFER = 1 << 16;
@@ -52,7 +54,9 @@ public final class SnapshotCodec {
         LAST_WRITE,
         SOFT_LOCK,
         CONTENDED,
-        ENDED_LOCK
+        ENDED_LOCK,
+        LEVEL,
+        ABSENT_KEY
     }
 
     private SnapshotCodec() {}
@@ -62,8 +66,17 @@ public final class SnapshotCodec {
 
     /** Writes the view; returns the number of bytes. Does not close the stream. */
     public static long write(StateView view, String cluster, OutputStream out) throws IOException {
+        return write(view, cluster, view.level(), out);
+    }
+
+    /** As {@link #write(StateView, String, OutputStream)}, in version 1 at any level: all releases read it, and it has all entries. */
+    public static long writeBackup(StateView view, String cluster, OutputStream out) throws IOException {
+        return write(view, cluster, FeatureLevel.INITIAL, out);
+    }
+
+    private static long write(StateView view, String cluster, int version, OutputStream out) throws IOException {
         MessageDigest digest = sha256();
-        Writer writer = new Writer(new DigestOutputStream(out, digest));
+        Writer writer = new Writer(new DigestOutputStream(out, digest), version);
         writer.header(cluster, view.lastStamp());
         view.visit(writer);
         writer.end();
@@ -122,6 +135,23 @@ public final class SnapshotCodec {
         return origin;
     }
 
+    /** Whether this is an undamaged snapshot that a newer release wrote, at a feature level that this one does not support. */
+    public static boolean isTooNew(Path file) throws IOException {
+        byte[] start;
+        try (InputStream in = Files.newInputStream(file)) {
+            start = in.readNBytes(MAGIC.length + 1);
+        }
+        if (start.length <= MAGIC.length || Byte.toUnsignedInt(start[MAGIC.length]) <= VERSION) {
+            return false;
+        }
+        try {
+            checkDigest(file, Files.size(file));
+            return true;
+        } catch (CorruptDataException e) {
+            return false;
+        }
+    }
+
     private static void checkDigest(Path file, long size) throws IOException {
         MessageDigest digest = sha256();
         byte[] buffer = new byte[BUFFER];
@@ -155,21 +185,43 @@ public final class SnapshotCodec {
 
     private static final class Writer implements StateView.Visitor<IOException> {
         private final OutputStream out;
+        private final int version;
         private final ByteWriter length = new ByteWriter(10);
         private final ByteWriter content = new ByteWriter(1024);
         private long written;
 
-        Writer(OutputStream out) {
+        Writer(OutputStream out, int version) {
+            this.version = version;
             this.out = out;
         }
 
         void header(String cluster, long lastStamp) throws IOException {
             out.write(MAGIC);
-            out.write(VERSION);
+            out.write(version);
             written = MAGIC.length + 1L;
             content.writeString(cluster);
             content.writeLong(lastStamp);
             flush();
+        }
+
+        @Override
+        public void level(int level, long historyFloor) throws IOException {
+            if (version > FeatureLevel.INITIAL) {
+                begin(Tag.LEVEL);
+                content.writeByte(level);
+                content.writeLong(historyFloor);
+                flush();
+            }
+        }
+
+        @Override
+        public void absentKey(int hash, long stamp) throws IOException {
+            if (version > FeatureLevel.INITIAL) {
+                begin(Tag.ABSENT_KEY);
+                content.writeVarLong(Integer.toUnsignedLong(hash));
+                content.writeLong(stamp);
+                flush();
+            }
         }
 
         @Override
@@ -325,8 +377,8 @@ public final class SnapshotCodec {
                 throw new CorruptDataException("not a snapshot");
             }
             int version = in.read();
-            if (version != VERSION) {
-                throw new CorruptDataException("format version " + version + ", this program reads " + VERSION);
+            if (version < FeatureLevel.INITIAL || version > VERSION) {
+                throw new CorruptDataException("format version " + version + ", this program reads 1 to " + VERSION);
             }
             ByteReader header = record();
             return new Origin(header.readString(), header.readLong());
@@ -366,6 +418,8 @@ public final class SnapshotCodec {
                             CommandCodec.readIds(record));
                 case CONTENDED -> into.contended(record.readLong(), record.readBytes());
                 case ENDED_LOCK -> into.endedLock(CommandCodec.readLockId(record), record.readVarLong());
+                case LEVEL -> into.level(readLevel(record), record.readLong());
+                case ABSENT_KEY -> into.absentKey((int) record.readVarLong(), record.readLong());
                 case END -> {
                     record.expectEnd();
                     return false;
@@ -381,6 +435,15 @@ public final class SnapshotCodec {
             long version = record.readLong();
             long deadline = record.readVarLong();
             into.entry(cacheId, key, Entry.of(record.readBytes(), version, deadline == 0 ? Expiry.NEVER : deadline));
+        }
+
+        private static int readLevel(ByteReader record) {
+            int level = record.readByte();
+            if (level <= FeatureLevel.INITIAL || level > FeatureLevel.LATEST) {
+                throw new CorruptDataException(
+                        "feature level " + level + ", this program knows 1 to " + FeatureLevel.LATEST);
+            }
+            return level;
         }
 
         private static ClientId readClient(ByteReader record) {

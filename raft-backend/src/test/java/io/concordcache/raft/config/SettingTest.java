@@ -52,7 +52,7 @@ class SettingTest {
     void theRecordChecksTheSameRanges() {
         CacheSettings.Near near = new CacheSettings.Near(true, 1, Duration.ofMillis(100));
         assertThatThrownBy(() -> new CacheSettings(
-                        0, 1024, null, null, null, ReadLevel.LINEARIZABLE, near, Compression.OFF, 1024))
+                        0, 1024, null, null, null, ReadLevel.LINEARIZABLE, near, Compression.OFF, 1024, Duration.ZERO))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("max-entries = 0 is too small");
         assertThatThrownBy(() -> new CacheSettings.Near(true, 0, Duration.ofMillis(100)))

@@ -42,7 +42,16 @@ class SettingsLoaderTest extends LoaderFixture {
         assertThat(settings.node()).isEqualTo(MemberSettings.memory());
         assertThat(settings.cacheSettings("any"))
                 .isEqualTo(new CacheSettings(
-                        10_000, 64 << 20, null, null, null, ReadLevel.LINEARIZABLE, NEAR, Compression.OFF, 1024));
+                        10_000,
+                        64 << 20,
+                        null,
+                        null,
+                        null,
+                        ReadLevel.LINEARIZABLE,
+                        NEAR,
+                        Compression.OFF,
+                        1024,
+                        Duration.ZERO));
         assertThat(settings.serializationAllow()).isEmpty();
         assertThat(settings.effective()).allMatch(each -> each.origin().equals(Origin.DEFAULT));
     }
@@ -289,7 +298,16 @@ class SettingsLoaderTest extends LoaderFixture {
                 .containsExactly("orders.eu", "*.archive", "orders.*", "*", "default");
         assertThat(settings.cacheSettings("orders.eu"))
                 .isEqualTo(new CacheSettings(
-                        5, 1 << 20, null, false, null, ReadLevel.LINEARIZABLE, NEAR, Compression.OFF, 1024));
+                        5,
+                        1 << 20,
+                        null,
+                        false,
+                        null,
+                        ReadLevel.LINEARIZABLE,
+                        NEAR,
+                        Compression.OFF,
+                        1024,
+                        Duration.ZERO));
         assertThat(settings.cacheSettings("orders.us"))
                 .isEqualTo(new CacheSettings(
                         3,
@@ -300,7 +318,8 @@ class SettingsLoaderTest extends LoaderFixture {
                         ReadLevel.LINEARIZABLE,
                         NEAR,
                         Compression.OFF,
-                        1024));
+                        1024,
+                        Duration.ZERO));
         assertThat(settings.cacheSettings("orders.archive").maxEntries()).isEqualTo(4);
         assertThat(settings.cacheSettings("users").maxEntries()).isEqualTo(2);
         assertThat(settings.cacheSettings("default").maxEntries()).isEqualTo(2);
@@ -330,7 +349,8 @@ class SettingsLoaderTest extends LoaderFixture {
     }
 
     private static void assertMatches(String pattern, boolean expected, String... names) {
-        CacheLayer layer = new CacheLayer(pattern, null, null, null, null, null, null, null, null, null, null, null);
+        CacheLayer layer =
+                new CacheLayer(pattern, null, null, null, null, null, null, null, null, null, null, null, null);
         assertThat(names).allMatch(name -> layer.matches(name) == expected);
     }
 

@@ -17,7 +17,20 @@ class RevisionsTest {
         List<Long> meanwhile = new ArrayList<>();
         CacheData data = new CacheData(
                 new CacheInfo(1, CacheDefinition.named("c")),
-                deadline -> meanwhile.add(revisions.of(bytes("k"))),
+                new CacheData.Owner() {
+                    @Override
+                    public void deadline(long millis) {
+                        meanwhile.add(revisions.of(bytes("k")));
+                    }
+
+                    @Override
+                    public void absent(Bytes key, long written) {}
+
+                    @Override
+                    public boolean isUnwrittenSince(Bytes key, long stamp) {
+                        return false;
+                    }
+                },
                 revisions);
         List<Long> rests = new ArrayList<>();
         for (int i = 1; i <= 3; i++) {

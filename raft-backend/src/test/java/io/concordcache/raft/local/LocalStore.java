@@ -7,6 +7,7 @@ import io.concordcache.raft.core.CacheMachine;
 import io.concordcache.raft.core.ClientId;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Entry;
+import io.concordcache.raft.core.FeatureLevel;
 import io.concordcache.raft.core.LogEntry;
 import io.concordcache.raft.core.Outcome;
 import io.concordcache.raft.store.CacheStore;
@@ -154,6 +155,11 @@ public final class LocalStore implements CacheStore {
     @Override
     public synchronized long lastStamp() {
         return machine.state().lastStamp();
+    }
+
+    @Override
+    public synchronized long loadStamp() {
+        return machine.state().level() < FeatureLevel.GUARDED_LOADS ? 0 : lastStamp();
     }
 
     @Override

@@ -1,0 +1,85 @@
+package io.concordcache.annotations;
+
+import java.time.Duration;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+import javax.cache.Cache;
+import javax.cache.annotation.GeneratedCacheKey;
+import javax.cache.configuration.CompleteConfiguration;
+
+/** What annotated methods need of a cache beyond JSR-107. Concord guards loads; with other providers they are plain puts. */
+interface CacheAccess {
+    /** The access to this cache. A wrapper around a Concord cache counts as another provider, since it may change keys. */
+    static CacheAccess of(Cache<GeneratedCacheKey, ?> cache) {
+        @SuppressWarnings("unchecked") // the cache checks its values
+        Cache<GeneratedCacheKey, Object> untyped = (Cache<GeneratedCacheKey, Object>) cache;
+        CacheAccess concord = Standard.HAS_CONCORD ? ConcordAccess.of(untyped) : null;
+        return concord == null ? new Standard(untyped) : concord;
+    }
+
+    /**
+     * A value that is being computed.
+     *
+     * @param store returns false if the value may be stale, and was not stored
+     * @param isCurrent whether the key is absent and has not been written since the computation began
+     */
+    record Load(Predicate<Object> store, BooleanSupplier isCurrent) {}
+
+    /** Begins a load after a miss. */
+    Load beginLoad(GeneratedCacheKey key, Duration snapshotAge);
+
+    /** Begins a load that replaces the present entry. */
+    Load beginReload(GeneratedCacheKey key, Duration snapshotAge);
+
+    /** Removes an entry without calling a writer; does nothing if that is impossible. */
+    void invalidate(GeneratedCacheKey key);
+
+    /** Stores whatever has happened to the key. */
+    static Predicate<Object> plainPut(Cache<GeneratedCacheKey, Object> cache, GeneratedCacheKey key) {
+        return value -> {
+            cache.put(key, value);
+            return true;
+        };
+    }
+
+    @SuppressWarnings("unchecked") // a class literal has no type arguments
+    static boolean writesThrough(Cache<GeneratedCacheKey, ?> cache) {
+        try {
+            CompleteConfiguration<?, ?> configuration = cache.getConfiguration(CompleteConfiguration.class);
+            return configuration.isWriteThrough() && configuration.getCacheWriterFactory() != null;
+        } catch (IllegalArgumentException e) {
+            return false; // only a complete configuration can name a writer
+        }
+    }
+
+    /** By JSR-107 alone. */
+    record Standard(Cache<GeneratedCacheKey, Object> cache) implements CacheAccess {
+        private static final boolean HAS_CONCORD = hasConcord();
+
+        private static boolean hasConcord() {
+            try {
+                Class.forName("io.concordcache.jcache.Load", false, CacheAccess.class.getClassLoader());
+                return true;
+            } catch (ClassNotFoundException e) {
+                return false;
+            }
+        }
+
+        @Override
+        public Load beginLoad(GeneratedCacheKey key, Duration snapshotAge) {
+            return new Load(plainPut(cache, key), () -> true);
+        }
+
+        @Override
+        public Load beginReload(GeneratedCacheKey key, Duration snapshotAge) {
+            return beginLoad(key, snapshotAge);
+        }
+
+        @Override
+        public void invalidate(GeneratedCacheKey key) {
+            if (!writesThrough(cache)) {
+                cache.remove(key);
+            }
+        }
+    }
+}

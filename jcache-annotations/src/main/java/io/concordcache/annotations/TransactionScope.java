@@ -1,0 +1,145 @@
+package io.concordcache.annotations;
+
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import javax.cache.Cache;
+import javax.cache.annotation.GeneratedCacheKey;
+import org.jspecify.annotations.Nullable;
+
+/** What annotated methods have done to caches in one transaction, and what is left to do when it ends. Thread-safe. */
+final class TransactionScope {
+    private static final System.Logger LOG = System.getLogger(TransactionScope.class.getName());
+
+    private record Slot(Cache<GeneratedCacheKey, ?> cache, GeneratedCacheKey key) {
+        void invalidate() {
+            CacheAccess.of(cache).invalidate(key);
+        }
+    }
+
+    /**
+     * The last change of a key.
+     *
+     * @param value what the transaction's own calls find; null after a removal
+     * @param publish stores the value after a commit, and returns false if it may be stale by then
+     */
+    record Change(@Nullable Object value, BooleanSupplier publish) {
+        static final Change REMOVAL = new Change(null, () -> false);
+    }
+
+    private final Runnable onFirstChange;
+    private final Map<Slot, Change> changes = new LinkedHashMap<>();
+    private final Set<Cache<GeneratedCacheKey, ?>> emptied = new LinkedHashSet<>();
+
+    /** Results that were cached in the transaction, and may show its uncommitted data. */
+    private final Set<Slot> loaded = new HashSet<>();
+
+    /** Null while the transaction runs. */
+    private @Nullable Boolean committed;
+
+    TransactionScope(Runnable onFirstChange) {
+        this.onFirstChange = onFirstChange;
+    }
+
+    /** Of a transaction that can only roll back. */
+    static TransactionScope doomed() {
+        TransactionScope scope = new TransactionScope(() -> {});
+        scope.complete(false);
+        return scope;
+    }
+
+    synchronized boolean hasChanges() {
+        return !changes.isEmpty() || !emptied.isEmpty();
+    }
+
+    /** What the transaction has done to a key; null for nothing. */
+    synchronized @Nullable Change change(Cache<GeneratedCacheKey, ?> cache, GeneratedCacheKey key) {
+        return changes.getOrDefault(new Slot(cache, key), emptied.contains(cache) ? Change.REMOVAL : null);
+    }
+
+    synchronized void changed(Cache<GeneratedCacheKey, ?> cache, GeneratedCacheKey key, Change change) {
+        if (beginChange()) {
+            changes.put(new Slot(cache, key), change);
+        }
+    }
+
+    synchronized void emptied(Cache<GeneratedCacheKey, ?> cache) {
+        if (beginChange()) {
+            changes.keySet().removeIf(slot -> slot.cache.equals(cache));
+            emptied.add(cache);
+        }
+    }
+
+    private boolean beginChange() {
+        if (committed == null && !hasChanges()) {
+            onFirstChange.run();
+        }
+        return committed == null;
+    }
+
+    /** Stores a result that was computed in this transaction, unless the transaction has changed its key or has rolled back. */
+    boolean store(Cache<GeneratedCacheKey, ?> cache, GeneratedCacheKey key, BooleanSupplier store) {
+        Slot slot = new Slot(cache, key);
+        synchronized (this) {
+            if (isRolledBack() || change(cache, key) != null) {
+                return false;
+            }
+            loaded.add(slot);
+        }
+        boolean isStored = store.getAsBoolean();
+        if (isRolledBack()) { // meanwhile, by a timeout or beside an asynchronous result
+            slot.invalidate();
+        }
+        return isStored;
+    }
+
+    private synchronized boolean isRolledBack() {
+        return Objects.equals(committed, false);
+    }
+
+    /** Others may have loaded old values since the changes, so each is repeated. Nobody can be told of a failure but the log. */
+    void complete(boolean isCommitted) {
+        List<Runnable> steps = new ArrayList<>();
+        synchronized (this) {
+            committed = isCommitted;
+            emptied.forEach(cache -> steps.add(
+                    () -> attempt(cache, CacheAccess.writesThrough(cache) ? cache::clear : cache::removeAll)));
+            changes.forEach((slot, change) ->
+                    steps.add(() -> attempt(slot.cache, () -> finish(slot, change, isCommitted))));
+            if (!isCommitted) {
+                loaded.forEach(slot -> steps.add(() -> attempt(slot.cache, slot::invalidate)));
+            }
+        }
+        steps.forEach(Runnable::run);
+    }
+
+    private static void finish(Slot slot, Change change, boolean isCommitted) {
+        boolean isPublished = false;
+        try {
+            isPublished = isCommitted && change.publish.getAsBoolean();
+        } finally {
+            if (!isPublished) {
+                slot.invalidate();
+            }
+        }
+    }
+
+    private static void attempt(Cache<?, ?> cache, Runnable step) {
+        try {
+            step.run();
+        } catch (RuntimeException e) {
+            LOG.log(
+                    System.Logger.Level.ERROR,
+                    "The cache '" + cache.getName()
+                            + "' could not be updated after a transaction ended. If it was unreachable, it may"
+                            + " hold a stale entry until that expires; clear it",
+                    e);
+        }
+    }
+}

@@ -1,0 +1,63 @@
+package io.concordcache.annotations.cdi;
+
+import io.concordcache.annotations.Transactions;
+import jakarta.enterprise.inject.Instance;
+import jakarta.transaction.Status;
+import jakarta.transaction.Synchronization;
+import jakarta.transaction.TransactionSynchronizationRegistry;
+import java.util.function.Consumer;
+import javax.naming.InitialContext;
+import javax.naming.NamingException;
+import org.jspecify.annotations.Nullable;
+
+/** The transactions of Jakarta Transactions (JTA). Loaded only if its API is on the class path. */
+final class JtaTransactions implements Transactions {
+    private static final String JNDI_NAME = "java:comp/TransactionSynchronizationRegistry";
+
+    private final TransactionSynchronizationRegistry registry;
+
+    private JtaTransactions(TransactionSynchronizationRegistry registry) {
+        this.registry = registry;
+    }
+
+    /** By the registry that is a bean, else by that in JNDI; {@link Transactions#NONE} without either. */
+    static Transactions find(Instance<Object> beans) {
+        Instance<TransactionSynchronizationRegistry> found = beans.select(TransactionSynchronizationRegistry.class);
+        if (!found.isUnsatisfied()) {
+            return new JtaTransactions(found.iterator().next());
+        }
+        try {
+            return InitialContext.<Object>doLookup(JNDI_NAME) instanceof TransactionSynchronizationRegistry registry
+                    ? new JtaTransactions(registry)
+                    : NONE;
+        } catch (NamingException e) {
+            return NONE;
+        }
+    }
+
+    @Override
+    public @Nullable Object current() {
+        int status = registry.getTransactionStatus();
+        return status == Status.STATUS_NO_TRANSACTION || status == Status.STATUS_COMMITTED
+                ? null
+                : registry.getTransactionKey();
+    }
+
+    @Override
+    public boolean afterCompletion(Consumer<Boolean> action) {
+        try {
+            registry.registerInterposedSynchronization(new Synchronization() {
+                @Override
+                public void beforeCompletion() {}
+
+                @Override
+                public void afterCompletion(int status) {
+                    action.accept(status == Status.STATUS_COMMITTED);
+                }
+            });
+            return true;
+        } catch (IllegalStateException e) {
+            return false;
+        }
+    }
+}

@@ -1,0 +1,36 @@
+package io.concordcache.jcache;
+
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+
+/**
+ * A load of one key that the caller performs itself, such as an asynchronous one: begin it, read the source, and {@link #store} the
+ * value. It holds no lock or other resource, and may be dropped. Thread-safe; its calls block and fail as those of its cache do.
+ *
+ * @see ConcordCache#beginLoad(Object)
+ */
+public final class Load<V> {
+    private final Predicate<V> store;
+    private final BooleanSupplier isCurrent;
+
+    Load(Predicate<V> store, BooleanSupplier isCurrent) {
+        this.store = store;
+        this.isCurrent = isCurrent;
+    }
+
+    /**
+     * Puts the value, unless the key was written, removed or cleared on any node since the load began. A refused value may be stale:
+     * return it to the caller that started the load, and to nobody else.
+     *
+     * @param value not null
+     * @return whether it was stored
+     */
+    public boolean store(V value) {
+        return store.test(value);
+    }
+
+    /** Whether the key is absent and has not been written since the load began, so that a result of "no value" still holds. */
+    public boolean isCurrent() {
+        return isCurrent.getAsBoolean();
+    }
+}

@@ -1,0 +1,22 @@
+package io.concordcache.jcache.operation;
+
+import java.util.concurrent.atomic.LongAdder;
+
+/** What became of the loads of one open cache. Always counted. Thread-safe. */
+public final class LoadCounters {
+    final LongAdder refused = new LongAdder();
+    final LongAdder refreshes = new LongAdder();
+    final LongAdder refreshFailures = new LongAdder();
+
+    public long refused() {
+        return refused.sum();
+    }
+
+    public long refreshes() {
+        return refreshes.sum();
+    }
+
+    public long refreshFailures() {
+        return refreshFailures.sum();
+    }
+}

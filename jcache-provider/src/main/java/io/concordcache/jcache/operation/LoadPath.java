@@ -1,0 +1,329 @@
+package io.concordcache.jcache.operation;
+
+import io.concordcache.raft.core.Bytes;
+import io.concordcache.raft.core.Command;
+import io.concordcache.raft.core.Command.Returning;
+import io.concordcache.raft.core.Condition;
+import io.concordcache.raft.core.Entry;
+import io.concordcache.raft.core.Mutation;
+import io.concordcache.raft.core.Outcome;
+import io.concordcache.raft.core.Stamp;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import javax.cache.CacheException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Loads of one cache (JSR-107 chapter 5). A loaded value is stored only if its key was not written since before the load began: see
+ * docs/adr/0032-guarded-loads.md. Loads call no writer, and wait for no key lock.
+ */
+public final class LoadPath<K, V> {
+    private final CacheClient client;
+    private final Binding<K, V> binding;
+    private final ExpiryDecisions expiry;
+    private final LoaderAndWriter<K, V> loaderAndWriter;
+    private final KeyLocks locks;
+    private final ReadPath<K, V> reads;
+
+    public LoadPath(
+            CacheClient client,
+            Binding<K, V> binding,
+            ExpiryDecisions expiry,
+            LoaderAndWriter<K, V> loaderAndWriter,
+            KeyLocks locks,
+            ReadPath<K, V> reads) {
+        this.client = client;
+        this.binding = binding;
+        this.expiry = expiry;
+        this.loaderAndWriter = loaderAndWriter;
+        this.locks = locks;
+        this.reads = reads;
+    }
+
+    /** {@link #load} with the cache's loader; null for that loader itself if it asks for the key that it is loading. */
+    public @Nullable V readThrough(K key) {
+        try (KeyLocks.Visit visit = locks.visit(client.cacheId(), binding.key(key))) {
+            return visit.isLoading() ? null : load(visit, () -> loaderAndWriter.load(key));
+        }
+    }
+
+    /**
+     * What the loader has for a key without an entry, null for nothing. One thread of this JVM asks it. Those that come meanwhile
+     * wait and share its result or failure, unless the result may be stale or that thread was interrupted.
+     */
+    public @Nullable V load(K key, Function<? super K, ? extends @Nullable V> loader) {
+        try (KeyLocks.Visit visit = locks.visit(client.cacheId(), binding.key(key))) {
+            return load(visit, () -> LoaderAndWriter.<K, V>load(key, loader));
+        }
+    }
+
+    private @Nullable V load(KeyLocks.Visit visit, Supplier<@Nullable V> loader) {
+        visit.enter();
+        KeyLocks.Loaded meanwhile = visit.loadedMeanwhile();
+        if (meanwhile != null) {
+            return meanwhile.as(binding);
+        }
+        Bytes key = visit.key();
+        try (ClusterTurns.Pass turn = reads.turns().enter(key)) {
+            visit.coverArrivals();
+            Entry there = client.getFromReplica(key);
+            V present = reads.present(key, there);
+            if (there != null && present != null) {
+                visit.loaded(there.value());
+                return present;
+            }
+            visit.load();
+            long stamp = client.loadStamp();
+            long started = System.nanoTime();
+            V loaded = loader.get();
+            reads.turns().took(System.nanoTime() - started);
+            Command.Write write = toWrite(visit, loaded, stamp);
+            V winner = write == null
+                    ? null
+                    : settle(visit, write, client.tryWrites(List.of(write)).get(0));
+            return winner == null ? loaded : winner;
+        } catch (CacheException e) {
+            visit.failed(e);
+            throw e;
+        }
+    }
+
+    /**
+     * The write that stores a result, and proves it current for all who are waiting by now. Null if there is nothing to store, and
+     * nobody has come since the load began.
+     */
+    private Command.@Nullable Write toWrite(KeyLocks.Visit visit, @Nullable V loaded, long stamp) {
+        if (loaded == null && !visit.hasNewArrivals()) {
+            visit.loaded(null);
+            return null;
+        }
+        Command.Write write =
+                loaded == null ? client.absenceCheck(visit.key(), stamp) : guarded(visit.key(), loaded, stamp);
+        visit.coverArrivals();
+        return write;
+    }
+
+    private Command.Write guarded(Bytes key, V value, long stamp) {
+        Mutation put = new Mutation.Put(binding.value(value), expiry.forCreation());
+        return new Command.Write(client.cacheId(), key, CacheClient.absentSince(stamp), put, Returning.VALUE_BEFORE, 0);
+    }
+
+    /** Tells the waiters what is current, if that is known. Returns the value that was stored first by somebody else, or null. */
+    private @Nullable V settle(KeyLocks.Visit visit, Command.Write write, Outcome outcome) {
+        if (outcome.held()) {
+            visit.loaded(write.then() instanceof Mutation.Put put ? put.value() : null);
+            return null;
+        }
+        count(write, outcome);
+        Bytes before = outcome.beforeValue();
+        V present = before == null ? null : binding.readValue(before);
+        if (present != null) {
+            visit.loaded(before);
+        }
+        return present;
+    }
+
+    private void count(Command.Write write, Outcome outcome) {
+        if (!outcome.held() && write.then() instanceof Mutation.Put) {
+            client.loads().refused.increment();
+        }
+    }
+
+    /**
+     * As {@link #readThrough} for several keys, which are loaded together as far as nobody loads them already. A failure is that of
+     * all of them, so others that wait for one of the keys ask the loader themselves.
+     */
+    public Map<K, V> loadMissing(List<K> keys) {
+        Map<Bytes, K> wanted = new LinkedHashMap<>();
+        keys.forEach(key -> wanted.put(binding.key(key), key));
+        Map<Bytes, V> found = new HashMap<>();
+        Map<Bytes, KeyLocks.Visit> left = new LinkedHashMap<>();
+        try {
+            wanted.keySet().forEach(key -> left.put(key, locks.visit(client.cacheId(), key)));
+            while (!left.isEmpty()) {
+                loadSome(wanted, left, found);
+            }
+        } finally {
+            left.values().forEach(KeyLocks.Visit::close);
+        }
+        Map<K, V> values = new LinkedHashMap<>();
+        for (K key : keys) {
+            V value = found.get(binding.key(key));
+            if (value != null) {
+                values.put(key, value);
+            }
+        }
+        return values;
+    }
+
+    /** Loads those that nobody loads, or else waits for one of them; holds no turn while it waits. */
+    private void loadSome(Map<Bytes, K> wanted, Map<Bytes, KeyLocks.Visit> left, Map<Bytes, V> found) {
+        Map<Bytes, KeyLocks.Visit> mine = new LinkedHashMap<>();
+        try {
+            for (Iterator<Map.Entry<Bytes, KeyLocks.Visit>> all =
+                            left.entrySet().iterator();
+                    all.hasNext(); ) {
+                Map.Entry<Bytes, KeyLocks.Visit> each = all.next();
+                KeyLocks.Visit visit = each.getValue();
+                KeyLocks.Loaded meanwhile = visit.loadedMeanwhile();
+                if (visit.isLoading() || meanwhile != null) {
+                    V value = meanwhile == null ? null : meanwhile.as(binding);
+                    if (value != null) {
+                        found.put(each.getKey(), value);
+                    }
+                    visit.close();
+                    all.remove();
+                } else if (visit.tryEnter()) {
+                    mine.put(each.getKey(), visit);
+                    all.remove();
+                }
+            }
+            if (!mine.isEmpty()) {
+                load(wanted, mine, found);
+            } else if (!left.isEmpty()) {
+                left.values().iterator().next().enter();
+            }
+        } finally {
+            mine.values().forEach(KeyLocks.Visit::close);
+        }
+    }
+
+    private void load(Map<Bytes, K> wanted, Map<Bytes, KeyLocks.Visit> mine, Map<Bytes, V> found) {
+        Map<Bytes, KeyLocks.Visit> missing = takePresent(mine, found);
+        long stamp = client.loadStamp();
+        Map<Bytes, V> loaded = byBytes(loaderAndWriter.loadAll(missing.keySet().stream()
+                .map(key -> Objects.requireNonNull(wanted.get(key)))
+                .toList()));
+        List<Command.Write> writes = new ArrayList<>();
+        missing.forEach((key, visit) -> {
+            Command.Write write = toWrite(visit, loaded.get(key), stamp);
+            if (write != null) {
+                writes.add(write);
+            }
+        });
+        loaded.forEach((key, value) -> {
+            if (missing.containsKey(key)) {
+                found.put(key, value);
+            } else {
+                writes.add(guarded(key, value, stamp)); // a loader may bring more than it was asked for
+            }
+        });
+        List<Outcome> outcomes = client.tryWrites(writes);
+        for (int i = 0; i < writes.size(); i++) {
+            KeyLocks.Visit visit = missing.get(writes.get(i).key());
+            V winner = visit == null ? null : settle(visit, writes.get(i), outcomes.get(i));
+            if (winner != null) {
+                found.put(writes.get(i).key(), winner);
+            }
+        }
+    }
+
+    /** Finds what was stored since the miss; returns the visits of the other keys, which are being loaded from now on. */
+    private Map<Bytes, KeyLocks.Visit> takePresent(Map<Bytes, KeyLocks.Visit> mine, Map<Bytes, V> found) {
+        mine.values().forEach(KeyLocks.Visit::coverArrivals);
+        Iterator<@Nullable Entry> entries =
+                client.getAll(List.copyOf(mine.keySet())).iterator();
+        Map<Bytes, KeyLocks.Visit> missing = new LinkedHashMap<>();
+        mine.forEach((key, visit) -> {
+            Entry entry = entries.next();
+            V present = reads.present(key, entry);
+            if (entry == null || present == null) {
+                visit.load();
+                missing.put(key, visit);
+            } else {
+                visit.loaded(entry.value());
+                found.put(key, present);
+            }
+        });
+        return missing;
+    }
+
+    private Map<Bytes, V> byBytes(Map<K, V> values) {
+        Map<Bytes, V> byBytes = new LinkedHashMap<>();
+        values.forEach((key, value) -> byBytes.put(binding.key(key), value));
+        return byBytes;
+    }
+
+    /** Loads the keys that have no entry. Waits for no other load. */
+    public void loadAbsent(Set<? extends K> keys) {
+        if (!loaderAndWriter.hasLoader()) {
+            return;
+        }
+        List<K> all = new ArrayList<>(keys);
+        List<Bytes> bytes = all.stream().map(binding::key).toList();
+        List<@Nullable Entry> there = client.getAll(bytes);
+        List<K> wanted = new ArrayList<>();
+        for (int i = 0; i < all.size(); i++) {
+            if (reads.present(bytes.get(i), there.get(i)) == null) {
+                wanted.add(all.get(i));
+            }
+        }
+        long stamp = client.loadStamp();
+        List<Command.Write> writes = new ArrayList<>();
+        byBytes(loaderAndWriter.loadAll(wanted)).forEach((key, value) -> writes.add(guarded(key, value, stamp)));
+        List<Outcome> outcomes = client.tryWrites(writes);
+        for (int i = 0; i < writes.size(); i++) {
+            count(writes.get(i), outcomes.get(i));
+        }
+    }
+
+    /** Loads the keys, and replaces the entries that are older than this call. Waits for no other load. */
+    public void reload(Set<? extends K> keys) {
+        if (!loaderAndWriter.hasLoader() || keys.isEmpty()) {
+            return;
+        }
+        List<Bytes> bytes = keys.stream().map(binding::key).distinct().toList();
+        if (client.loadStamp() != Stamp.ZERO) {
+            // Or a load that is under way could store an older value first, and this one would be refused for it.
+            var unused = client.tryWrites(bytes.stream()
+                    .map(key -> new Command.Write(client.cacheId(), key, Condition.ABSENT, Mutation.REMOVE))
+                    .toList());
+        }
+        long stamp = client.currentLoadStamp(bytes.get(0));
+        var unused = replace(byBytes(loaderAndWriter.loadAll(new ArrayList<>(keys))), stamp);
+    }
+
+    /** Stores a value if its key has no entry and was not written after the stamp. Returns whether it did. */
+    public boolean store(Bytes key, V value, long stamp) {
+        Command.Write write = guarded(key, value, stamp);
+        Outcome outcome = client.tryWrites(List.of(write)).get(0);
+        Bytes before = outcome.beforeValue();
+        if (before != null && binding.hasMetOtherVersions() && binding.readValue(before) == null) {
+            client.drop(key, outcome.beforeVersion());
+            outcome = client.tryWrites(List.of(write)).get(0);
+        }
+        count(write, outcome);
+        return outcome.held();
+    }
+
+    /** Stores values whose keys were not written after the stamp, also over entries. Returns how many it stored. */
+    public int replace(Map<Bytes, V> values, long stamp) {
+        List<Bytes> keys = List.copyOf(values.keySet());
+        List<@Nullable Entry> there = keys.isEmpty() ? List.of() : client.getAll(keys);
+        List<Command.Write> writes = new ArrayList<>();
+        for (int i = 0; i < keys.size(); i++) {
+            Entry entry = there.get(i);
+            Bytes value = binding.value(Objects.requireNonNull(values.get(keys.get(i))));
+            Condition when = stamp == Stamp.ZERO
+                    ? Condition.ANY
+                    : entry != null && entry.version() <= stamp
+                            ? new Condition.VersionIs(entry.version())
+                            : new Condition.AbsentSince(stamp);
+            Mutation put = new Mutation.Put(value, entry == null ? expiry.forCreation() : expiry.forUpdate());
+            writes.add(new Command.Write(client.cacheId(), keys.get(i), when, put));
+        }
+        // An entry that is to be replaced must not outlast a lock.
+        int stored =
+                (int) client.writeAll(writes).stream().filter(Outcome::held).count();
+        client.loads().refused.add(writes.size() - stored);
+        return stored;
+    }
+}

@@ -1,0 +1,224 @@
+package io.concordcache.jcache.operation;
+
+import io.concordcache.jcache.CacheOutcomeUnknownException;
+import io.concordcache.jcache.CacheUnavailableException;
+import io.concordcache.jcache.operation.Decider.Decided;
+import io.concordcache.jcache.operation.Decider.Decision;
+import io.concordcache.jcache.operation.Decider.Seen;
+import io.concordcache.raft.core.Bytes;
+import io.concordcache.raft.core.Command;
+import io.concordcache.raft.core.Command.Returning;
+import io.concordcache.raft.core.Condition;
+import io.concordcache.raft.core.Expiry;
+import io.concordcache.raft.core.Mutation;
+import io.concordcache.raft.core.Outcome;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import javax.cache.CacheException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Changes that go to a writer first. Each runs once, under the replicated locks of its keys, so that writer and cache change in the
+ * same order for everybody. Once the writer has succeeded the change counts, and the cache holds its value or none.
+ */
+final class WriteThrough {
+    /** So many locks are requested at a time. */
+    private static final int LOCK_CHUNK = 256;
+
+    private final CacheClient client;
+    private final ExpiryDecisions expiry;
+
+    WriteThrough(CacheClient client, ExpiryDecisions expiry) {
+        this.client = client;
+        this.expiry = expiry;
+    }
+
+    /**
+     * The lock of a key.
+     *
+     * @param version of the entry when it was locked, 0 for none
+     * @param stamp after which nobody else may have written the key; 0 if the feature level cannot tell
+     */
+    record Lock(Bytes key, long token, long version, long stamp) {}
+
+    private Lock lock(Bytes key, Outcome granted) {
+        return new Lock(key, granted.afterVersion(), granted.beforeVersion(), client.loadStamp(granted.afterVersion()));
+    }
+
+    /**
+     * Lets a decision run that calls the writer if it changes the entry.
+     *
+     * @param loadedAt the stamp of a load whose value is written; {@link Long#MAX_VALUE} for none
+     */
+    <R> Decided<R> decide(Bytes key, long loadedAt, Function<@Nullable Seen, Decision<R>> decision) {
+        Outcome granted = client.lock(key);
+        Lock lock = new Lock(
+                key,
+                granted.afterVersion(),
+                granted.beforeVersion(),
+                Math.min(loadedAt, client.loadStamp(granted.afterVersion())));
+        Seen seen = Seen.of(granted);
+        try (Locks held = new Locks()) {
+            held.locks.put(key, lock);
+            Decision<R> made = decision.apply(seen);
+            Mutation mutation = made.mutation();
+            if (mutation == null) {
+                return Decided.left(made.result(), seen);
+            }
+            if (made.isLoad()) {
+                return held.load(lock, mutation, made.result(), seen);
+            }
+            long version = held.commit(Map.of(key, mutation)).get(0).afterVersion();
+            return Decided.written(
+                    made.result(), new Outcome(Outcome.Status.HELD, lock.version, granted.beforeValue(), version));
+        }
+    }
+
+    /** Locks keys in ascending order, so that nobody waits in a circle. */
+    Locks lockAll(Collection<Bytes> keys) {
+        List<Bytes> sorted = List.copyOf(new TreeSet<>(keys));
+        long millis = client.lockMillis() + sorted.size();
+        Locks held = new Locks();
+        try {
+            while (held.locks.size() < sorted.size()) {
+                int from = held.locks.size();
+                held.lockPrefix(sorted.subList(from, Math.min(sorted.size(), from + LOCK_CHUNK)), millis);
+            }
+            return held;
+        } catch (RuntimeException | Error e) {
+            held.close();
+            throw e;
+        }
+    }
+
+    /** Locks that one thread holds; closing releases those that no write has. */
+    final class Locks implements AutoCloseable {
+        private final Map<Bytes, Lock> locks = new HashMap<>();
+
+        /** Takes the locks up to the first that somebody else holds, and waits for that one. */
+        private void lockPrefix(List<Bytes> keys, long millis) {
+            List<CompletableFuture<List<Outcome>>> asked = keys.stream()
+                    .map(key -> client.submit(new Command.LockKey(client.cacheId(), key, millis)))
+                    .toList();
+            int next = 0;
+            try {
+                for (; next < keys.size(); next++) {
+                    Outcome outcome = client.await(asked.get(next));
+                    if (!outcome.held()) {
+                        break;
+                    }
+                    locks.put(keys.get(next), lock(keys.get(next), outcome));
+                }
+            } finally {
+                for (int i = next; i < keys.size(); i++) {
+                    releaseIfGranted(keys.get(i), asked.get(i));
+                }
+            }
+            if (next < keys.size()) {
+                locks.put(keys.get(next), lock(keys.get(next), client.lock(keys.get(next))));
+            }
+        }
+
+        private void releaseIfGranted(Bytes key, CompletableFuture<List<Outcome>> asked) {
+            var unused = asked.thenAccept(outcomes -> {
+                if (outcomes.get(0).held()) {
+                    client.unlock(key, outcomes.get(0).afterVersion());
+                }
+            });
+        }
+
+        boolean existed(Bytes key) {
+            return of(key).version != 0;
+        }
+
+        private Lock of(Bytes key) {
+            return Objects.requireNonNull(locks.get(key));
+        }
+
+        private <R> Decided<R> load(Lock lock, Mutation put, R result, @Nullable Seen seen) {
+            Outcome outcome = client.tryWrites(List.of(write(lock, put))).get(0);
+            if (outcome.held()) {
+                locks.remove(lock.key);
+                return Decided.written(result, outcome);
+            }
+            client.loads().refused.increment();
+            return Decided.left(result, seen);
+        }
+
+        /**
+         * Applies what the writer has done, as one change. All outcomes are held, as of the time of the locks.
+         *
+         * @throws CacheOutcomeUnknownException if the store fails; the caller must not take the change for undone
+         */
+        List<Outcome> commit(Map<Bytes, Mutation> changes) {
+            List<Command.Write> writes = new ArrayList<>();
+            changes.forEach((key, mutation) -> writes.add(write(of(key), mutation)));
+            try {
+                return CacheClient.uninterruptibly(() -> commit(writes));
+            } catch (CacheException e) {
+                writes.forEach(write -> client.send(removal(write), () -> {}));
+                throw e instanceof CacheUnavailableException
+                        ? new CacheOutcomeUnknownException(
+                                "the writer has made the change, but the cache may still hold the old value; remove the key: "
+                                        + e.getMessage(),
+                                e)
+                        : e;
+            }
+        }
+
+        private List<Outcome> commit(List<Command.Write> writes) {
+            List<Outcome> outcomes =
+                    writes.size() == 1 ? List.of(client.write(writes.get(0))) : client.writeAll(writes);
+            List<Outcome> settled = new ArrayList<>(writes.size());
+            for (int i = 0; i < writes.size(); i++) {
+                Lock lock = of(writes.get(i).key());
+                long version = outcomes.get(i).held() ? outcomes.get(i).afterVersion() : repair(lock, writes.get(i));
+                settled.add(new Outcome(Outcome.Status.HELD, lock.version, null, version));
+                locks.remove(lock.key);
+            }
+            return settled;
+        }
+
+        /**
+         * A put failed because expiry, eviction or a clear passed the lock, or the lock ran out. Stores the value if only its entry
+         * has left; otherwise the order of the changes is unknown, and no value is the only safe one. Returns a version.
+         */
+        private long repair(Lock lock, Command.Write failed) {
+            if (lock.version != 0 && failed.then() instanceof Mutation.Put put) {
+                Expiry life = put.expiry().equals(Expiry.UNCHANGED) ? expiry.forCreation() : put.expiry();
+                Outcome created = client.write(
+                        write(new Lock(lock.key, lock.token, 0, lock.stamp), new Mutation.Put(put.value(), life)));
+                if (created.held()) {
+                    return created.afterVersion();
+                }
+            }
+            var unused = client.write(removal(failed));
+            return lock.token;
+        }
+
+        private Command.Write write(Lock lock, Mutation then) {
+            Condition when = then instanceof Mutation.Remove
+                    ? Condition.ANY
+                    : lock.version == 0 ? CacheClient.absentSince(lock.stamp) : new Condition.VersionIs(lock.version);
+            return new Command.Write(client.cacheId(), lock.key, when, then, Returning.NOTHING, lock.token);
+        }
+
+        private Command.Write removal(Command.Write of) {
+            return new Command.Write(
+                    client.cacheId(), of.key(), Condition.ANY, Mutation.REMOVE, Returning.NOTHING, of.lock());
+        }
+
+        @Override
+        public void close() {
+            locks.values().forEach(lock -> client.unlock(lock.key, lock.token));
+            locks.clear();
+        }
+    }
+}

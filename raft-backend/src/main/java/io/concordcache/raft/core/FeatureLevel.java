@@ -1,0 +1,25 @@
+package io.concordcache.raft.core;
+
+import java.util.List;
+
+/**
+ * The levels of the replicated state machine. A level fixes which commands the log may contain, what they mean, and the snapshot
+ * format. It is part of the state, is raised by {@link Command.SetLevel}, and never falls.
+ */
+public final class FeatureLevel {
+    /** What releases 0.1.0 and 0.2.0 read and write. */
+    public static final int INITIAL = 1;
+
+    /** Adds {@link Condition.AbsentSince} and {@link Command.FenceLoads}; key locks survive a {@link Command.Clear}. */
+    public static final int GUARDED_LOADS = 2;
+
+    /** The highest level that this release supports. */
+    public static final int LATEST = GUARDED_LOADS;
+
+    private FeatureLevel() {}
+
+    /** The features of this release that are off at a level, in words; empty at {@link #LATEST}. */
+    public static List<String> disabledAt(int level) {
+        return level < GUARDED_LOADS ? List.of("guarded loads") : List.of();
+    }
+}

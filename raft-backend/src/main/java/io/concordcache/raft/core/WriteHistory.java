@@ -1,0 +1,162 @@
+package io.concordcache.raft.core;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Deque;
+import java.util.Iterator;
+import java.util.List;
+
+/**
+ * When keys that have no entry were last written, over all caches. An entry's version says that for a key that has one, so a put
+ * costs nothing here: a key is recorded when it is removed or its entry leaves.
+ *
+ * <p>Keys are known by a 32-bit hash, in generations of which the oldest is dropped; the {@link #floor} stands for all that was
+ * dropped. Collisions and the floor can only refuse a load, never admit one. For the writer's thread.
+ */
+final class WriteHistory {
+    static final int KEYS_PER_GENERATION = 12_288;
+
+    /** With 192 KB each. */
+    static final int MAX_GENERATIONS = 64;
+
+    /** A load that takes longer may be refused. */
+    static final long RETENTION_MILLIS = 600_000;
+
+    private static final int SLOTS = 16_384;
+
+    /** An open-addressing table from hash to stamp. Only the newest generation changes. */
+    static final class Generation {
+        private final int[] hashes;
+        private final long[] stamps;
+        private int size;
+        private long newest;
+
+        private Generation() {
+            hashes = new int[SLOTS];
+            stamps = new long[SLOTS];
+        }
+
+        private Generation(Generation from) {
+            hashes = from.hashes.clone();
+            stamps = from.stamps.clone();
+            size = from.size;
+            newest = from.newest;
+        }
+
+        private int slot(int hash) {
+            int slot = hash & (SLOTS - 1);
+            while (stamps[slot] != Stamp.ZERO && hashes[slot] != hash) {
+                slot = (slot + 1) & (SLOTS - 1);
+            }
+            return slot;
+        }
+
+        private void put(int hash, long stamp) {
+            int slot = slot(hash);
+            size += stamps[slot] == Stamp.ZERO ? 1 : 0;
+            hashes[slot] = hash;
+            stamps[slot] = Math.max(stamps[slot], stamp);
+            newest = Math.max(newest, stamp);
+        }
+
+        /** {@link Stamp#ZERO} for a hash that is not here. */
+        long stamp(int hash) {
+            return stamps[slot(hash)];
+        }
+
+        int[] sortedHashes() {
+            int[] sorted = new int[size];
+            int next = 0;
+            for (int slot = 0; slot < SLOTS; slot++) {
+                if (stamps[slot] != Stamp.ZERO) {
+                    sorted[next++] = hashes[slot];
+                }
+            }
+            Arrays.sort(sorted);
+            return sorted;
+        }
+    }
+
+    private final Deque<Generation> generations = new ArrayDeque<>();
+    private long floor;
+
+    /** Any key may have been written at this stamp. */
+    long floor() {
+        return floor;
+    }
+
+    void raiseFloor(long stamp) {
+        floor = Math.max(floor, stamp);
+    }
+
+    /** Records that a key without an entry was last written at this stamp, which may be long before {@code now}. */
+    void record(long cacheId, Bytes key, long written, long now) {
+        if (isBeyondRetention(written, now)) {
+            raiseFloor(written);
+        } else if (written > floor) {
+            add(hash(cacheId, key), written);
+        }
+    }
+
+    /** All generations but the newest are full, so adding a snapshot's keys in its order rebuilds the same ones. */
+    void add(int hash, long written) {
+        Generation newest = generations.peekLast();
+        if (newest == null || newest.size == KEYS_PER_GENERATION) {
+            if (generations.size() == MAX_GENERATIONS) {
+                dropOldest();
+            }
+            newest = new Generation();
+            generations.add(newest);
+        }
+        newest.put(hash, written);
+    }
+
+    /** Frees what is older than the retention time. */
+    void prune(long now) {
+        while (!generations.isEmpty() && isBeyondRetention(generations.getFirst().newest, now)) {
+            dropOldest();
+        }
+    }
+
+    private void dropOldest() {
+        raiseFloor(generations.removeFirst().newest);
+    }
+
+    private static boolean isBeyondRetention(long written, long now) {
+        return Stamp.millis(now) - Stamp.millis(written) > RETENTION_MILLIS;
+    }
+
+    /** Whether a key without an entry has certainly not been written after this stamp. */
+    boolean isUnwrittenSince(long cacheId, Bytes key, long stamp) {
+        if (stamp < floor) {
+            return false;
+        }
+        int hash = hash(cacheId, key);
+        for (Generation generation : generations) {
+            if (generation.newest > stamp && generation.stamp(hash) > stamp) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** The generations as they are now, oldest first, for another thread. */
+    List<Generation> view() {
+        List<Generation> view = new ArrayList<>(generations.size());
+        for (Iterator<Generation> all = generations.iterator(); all.hasNext(); ) {
+            Generation generation = all.next();
+            view.add(all.hasNext() ? generation : new Generation(generation));
+        }
+        return view;
+    }
+
+    /** FNV-1a with a final mix. Part of the snapshot format. */
+    private static int hash(long cacheId, Bytes key) {
+        long hash = 0xcbf29ce484222325L ^ cacheId;
+        for (byte each : key.unwrap()) {
+            hash = (hash ^ (each & 0xff)) * 0x100000001b3L;
+        }
+        return (int) (((hash ^ (hash >>> 32)) * 0x9e3779b97f4a7c15L) >>> 32);
+    }
+}

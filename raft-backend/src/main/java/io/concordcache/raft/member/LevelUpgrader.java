@@ -1,0 +1,107 @@
+package io.concordcache.raft.member;
+
+import io.concordcache.raft.commit.GroupCommit;
+import io.concordcache.raft.core.Command;
+import io.concordcache.raft.core.FeatureLevel;
+import io.concordcache.raft.membership.LevelPolicy;
+import io.concordcache.raft.store.Answers;
+import io.concordcache.raft.store.RequestRejectedException;
+import io.concordcache.raft.store.RequestRejectedException.Reason;
+import io.concordcache.raft.store.StoreUnavailableException;
+import io.concordcache.raft.wire.CommandCodec;
+import io.concordcache.raft.wire.Response;
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReadWriteLock;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
+import org.jspecify.annotations.Nullable;
+
+/** On the leader: raises the feature level, and keeps members out that lack it. {@link LevelPolicy} decides. Thread-safe. */
+final class LevelUpgrader {
+    private final Replica replica;
+    private final GroupCommit commit;
+    private final @Nullable MembershipMonitor monitor;
+    private final Duration timeout;
+
+    /** Admissions share it, and exclude a raise. */
+    private final ReadWriteLock admissions = new ReentrantReadWriteLock();
+
+    /** The highest level that was sent to the log; it may be applied even if no answer came. */
+    private volatile int proposed = FeatureLevel.INITIAL;
+
+    /** @param monitor null for a single node */
+    LevelUpgrader(Replica replica, GroupCommit commit, @Nullable MembershipMonitor monitor, Duration timeout) {
+        this.replica = replica;
+        this.commit = commit;
+        this.monitor = monitor;
+        this.timeout = timeout;
+    }
+
+    int level() {
+        return replica.level();
+    }
+
+    /** Blocks until the level is at least the target. */
+    void raise(int target) {
+        if (target > FeatureLevel.LATEST) {
+            throw new RequestRejectedException(
+                    Reason.NO_CLUSTER,
+                    "not finalized: the leader's release lacks feature level " + target
+                            + "; upgrade all members first");
+        }
+        if (level() >= target) {
+            return;
+        }
+        locked(admissions.writeLock(), "not finalized: a member is being added; try again", () -> {
+            if (level() < target) {
+                requireSupport(target);
+                proposed = target;
+                Command command = new Command.SetLevel(target);
+                var unused = Answers.await(commit.submit(command, CommandCodec.sizeBound(command)), timeout);
+            }
+        });
+    }
+
+    private void requireSupport(int target) {
+        LevelPolicy.Blocked blocked =
+                monitor == null ? null : LevelPolicy.raise(monitor.discover().peers(), target);
+        if (blocked != null) {
+            String why = "not finalized: " + blocked.why();
+            throw blocked.isTransient()
+                    ? new StoreUnavailableException(why)
+                    : new RequestRejectedException(Reason.NO_CLUSTER, why);
+        }
+    }
+
+    /** Runs the admission of a member, if it supports the level. */
+    void admit(Response.Here joining, Runnable admission) {
+        locked(admissions.readLock(), "not added: the feature level is being raised; try again", () -> {
+            if (!replica.isLeading()
+                    && joining.maxLevel() < FeatureLevel.LATEST) { // the log may hold a level that is not applied
+                throw new StoreUnavailableException("not added: this member has just begun to lead; try again");
+            }
+            String refusal = LevelPolicy.joinRefusal(joining, Math.max(proposed, level()));
+            if (refusal != null) {
+                throw new RequestRejectedException(Reason.NO_CLUSTER, refusal);
+            }
+            admission.run();
+        });
+    }
+
+    private void locked(Lock lock, String busy, Runnable action) {
+        try {
+            if (!lock.tryLock(timeout.toMillis(), TimeUnit.MILLISECONDS)) {
+                throw new StoreUnavailableException(busy);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new StoreUnavailableException("not done: interrupted", e);
+        }
+        try {
+            action.run();
+        } finally {
+            lock.unlock();
+        }
+    }
+}

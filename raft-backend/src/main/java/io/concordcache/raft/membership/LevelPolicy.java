@@ -1,0 +1,49 @@
+package io.concordcache.raft.membership;
+
+import io.concordcache.raft.store.Member;
+import io.concordcache.raft.wire.Response.Here;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Decides whether the feature level may be raised, and who may join at a level. A member stops at a log entry that it cannot read. */
+public final class LevelPolicy {
+    /**
+     * Why the level cannot be raised.
+     *
+     * @param isTransient whether the same request may succeed without an upgrade
+     */
+    public record Blocked(String why, boolean isTransient) {}
+
+    private LevelPolicy() {}
+
+    /** On the leader: null if each member of its configuration, replicas included, has answered that it supports the level. */
+    public static @Nullable Blocked raise(Peers peers, int target) {
+        Here own = peers.own();
+        List<Member> older = own.all().stream()
+                .filter(member -> {
+                    Here here = peers.from(member, own.clusterId());
+                    return here != null && here.maxLevel() < target;
+                })
+                .toList();
+        if (!older.isEmpty()) {
+            return new Blocked(
+                    "the release of " + older + " lacks feature level " + target + "; upgrade all members first",
+                    false);
+        }
+        List<Member> silent = own.all().stream()
+                .filter(member -> peers.from(member, own.clusterId()) == null)
+                .toList();
+        return silent.isEmpty()
+                ? null
+                : new Blocked(
+                        "no answer from " + silent + ", which may run an older release; start or remove them", true);
+    }
+
+    /** Why a member cannot join a cluster at this level; null if it can. */
+    public static @Nullable String joinRefusal(Here joining, int level) {
+        return joining.maxLevel() >= level
+                ? null
+                : "the cluster is at feature level " + level + ", but the release of " + joining.member()
+                        + " supports only " + joining.maxLevel() + "; upgrade it";
+    }
+}
