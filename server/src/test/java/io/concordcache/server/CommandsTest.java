@@ -6,6 +6,7 @@ import io.concordcache.raft.marshal.ClassFilter;
 import io.concordcache.raft.marshal.StandardMarshaller;
 import io.concordcache.raft.member.MemberStore;
 import io.concordcache.raft.settings.ClusterSettings;
+import io.concordcache.raft.settings.Durability;
 import io.concordcache.raft.settings.MemberSettings;
 import io.concordcache.raft.store.Member;
 import java.io.IOException;
@@ -87,6 +88,40 @@ class CommandsTest {
         assertThat(run("members remove one --yes")).isEqualTo(1);
         assertThat(run("members add two=127.0.0.1:1")).isEqualTo(1);
         assertThat(err.toString()).contains("start it with join first");
+    }
+
+    @Test
+    void finalizesAnUpgrade(@TempDir Path directory) throws IOException {
+        String address;
+        try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            address = "127.0.0.1:" + free.getLocalPort();
+        }
+        Member old = Member.parse("old=" + address);
+        MemberSettings defaults =
+                MemberSettings.member(Durability.DISK, directory, new ClusterSettings(old, List.of(old), false));
+        try (MemberStore store = MemberStore.start(new MemberSettings(
+                defaults.clusterName(),
+                defaults.durability(),
+                directory,
+                null,
+                defaults.cluster(),
+                defaults.readLease(),
+                defaults.linkCompression(),
+                defaults.security(),
+                defaults.operationTimeout(),
+                defaults.snapshots(),
+                defaults.limits(),
+                1))) {
+            assertThat(run("status --servers " + address)).isZero();
+            assertThat(out())
+                    .containsPattern("feature-level +1")
+                    .containsPattern("features-off +guarded loads .*upgrade finalize");
+
+            assertThat(run("upgrade finalize --yes --servers " + address)).isZero();
+            assertThat(store.loadStamp()).isPositive();
+            assertThat(run("status --servers " + address)).isZero();
+            assertThat(out()).containsPattern("feature-level +2").doesNotContain("guarded loads");
+        }
     }
 
     @Test

@@ -24,7 +24,7 @@ public final class MemberPolicy {
     public static final Duration LEADER_TIMEOUT = Duration.ofSeconds(2);
 
     /** For how long a condition must last before it is taken as final. */
-    static final Duration SETTLE_TIMEOUT = Duration.ofSeconds(10);
+    static final Duration SETTLE_TIMEOUT = RecoveryPolicy.SETTLE_TIMEOUT;
 
     private static final String RESTORES_RETIRED_DATA = "the cluster lost its quorum while this member was catching up;"
             + " it restores its retired data within " + SETTLE_TIMEOUT.toSeconds() + " s";

@@ -3,6 +3,7 @@ package io.concordcache.raft.membership;
 import io.concordcache.raft.store.ClusterStatus.Role;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.wire.Response.Here;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -13,6 +14,9 @@ import org.jspecify.annotations.Nullable;
  * promises that the members which do not answer are not running.
  */
 public final class RecoveryPolicy {
+    /** For how long a quorum must elect no leader before it may be recovered. */
+    static final Duration SETTLE_TIMEOUT = Duration.ofSeconds(10);
+
     /** What a member does when it is asked to recover. */
     public sealed interface Outcome {}
 
@@ -64,7 +68,7 @@ public final class RecoveryPolicy {
         }
         if (peers.hasQuorum(own) && !isElectionStalled) {
             return new Refused("a quorum of the voters " + own.members() + " is running, so they elect a leader by"
-                    + " themselves; try again if there is none after " + MemberPolicy.SETTLE_TIMEOUT.toSeconds()
+                    + " themselves; try again if there is none after " + SETTLE_TIMEOUT.toSeconds()
                     + " s");
         }
         return new Proceed(remaining(peers));

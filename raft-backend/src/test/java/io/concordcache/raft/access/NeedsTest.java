@@ -102,6 +102,8 @@ class NeedsTest {
                 new Command.SoftUnlock(LOCK, List.of(new Command.Fill(SLOT, KEY)), List.of(new Slot(8, KEY))),
                 List.of("any", "WRITE 7", "WRITE 8"));
         all.put(new Command.PutFromLoad(SLOT, 1, KEY), List.of("WRITE 7"));
+        all.put(new Command.FenceLoads(7), List.of("WRITE 7"));
+        all.put(new Command.SetLevel(2), List.of("member"));
         all.put(new Command.Invalidate(SLOT), List.of("WRITE 7"));
         all.put(new Command.Part(5, 0, 2, KEY), List.of("any"));
         all.put(new Command.Part(5, 1, 2, KEY), List.of("any", "whole 5"));
@@ -133,6 +135,7 @@ class NeedsTest {
         all.put(new Request.AddMember(member), List.of("cluster"));
         all.put(new Request.RemoveMember("a"), List.of("cluster"));
         all.put(new Request.Transfer("a"), List.of("cluster"));
+        all.put(new Request.RaiseLevel(2), List.of("cluster"));
         all.put(new Request.Recover(), List.of("cluster"));
         all.put(new Request.ReplaceVoter("a"), List.of("cluster"));
         all.put(new Request.Snapshot("a"), List.of("cluster"));
@@ -177,7 +180,7 @@ class NeedsTest {
                 .filter(request -> GrantsTest.refusal(grants, GrantsTest.certified("boss"), request) != null)
                 .toList();
         assertThat(closed)
-                .hasSize(3)
+                .hasSize(4)
                 .anyMatch(request -> request instanceof Request.Position)
                 .anyMatch(request -> request instanceof Request.Fetch)
                 .anyMatch(request -> request instanceof Request.Append append

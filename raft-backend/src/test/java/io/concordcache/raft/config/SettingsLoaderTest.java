@@ -195,6 +195,7 @@ class SettingsLoaderTest extends LoaderFixture {
                 "caches.default.statistics", "true",
                 "caches.default.management", "false"));
         values.put("caches.default.compression-threshold", "4KB");
+        values.putAll(Map.of("feature-level", "2", "caches.default.refresh-after", "15s"));
         values.put("serialization.filter", "strict");
         values.putAll(Map.of("members.file", "none", "lost-majority", "wait"));
         values.putAll(Map.of(
@@ -374,7 +375,7 @@ class SettingsLoaderTest extends LoaderFixture {
                         "caches.default.max-entries = 10000  (default)",
                         "caches.default.statistics = not set  (default)",
                         "caches.users.max-entries = unlimited  (" + path + ":4)")
-                .hasSize(54);
+                .hasSize(56);
     }
 
     @Test

@@ -103,7 +103,7 @@ final class Answers {
                 leader,
                 THREE,
                 replicas,
-                clusterId == null ? null : new Response.Details(clusterId, lastTerm));
+                clusterId == null ? null : new Response.Details(clusterId, lastTerm, 2, 0));
     }
 
     static Peers peers(Answers own, Answers... others) {

@@ -87,18 +87,19 @@ class GoldenBytesTest {
         }
     }
 
-    /**
-     * A member stops at an entry that it cannot read. While members of the previous release may be there, nobody may write what
-     * they do not know; see CONTRIBUTING.md.
-     */
+    /** A member stops at an entry that it cannot read, so what the previous release lacks must need a higher feature level. */
     @Test
-    void noCommandIsNewToThePreviousRelease() throws IOException {
+    void whatIsNewToThePreviousReleaseNeedsAHigherLevel() throws IOException {
         List<String> lines = resource("log-entries.txt").lines().toList();
         int end = lines.indexOf("# So far " + PREVIOUS + " reads, too.");
-        Set<Class<?>> known = new HashSet<>();
-        entries(lines.subList(0, end))
-                .forEach(entry -> entry.commands().forEach(command -> known.add(command.getClass())));
-        assertThat(known).containsExactlyInAnyOrder(Command.class.getPermittedSubclasses());
+
+        assertThat(entries(lines.subList(0, end)))
+                .flatMap(LogEntry::commands)
+                .allMatch(command -> command.level() == 1);
+        assertThat(entries(lines.subList(end, lines.size())))
+                .flatMap(LogEntry::commands)
+                .isNotEmpty()
+                .allMatch(command -> command.level() > 1 || command instanceof Command.SetLevel);
     }
 
     /** Also the other way about: what is sent now is what was sent, so that an old member or client reads it. */
@@ -212,6 +213,15 @@ class GoldenBytesTest {
     @Test
     void oldLogEntriesMeanWhatTheyMeant() throws IOException {
         assertThat(goldenEntries()).startsWith(GoldenSamples.ENTRIES.toArray(new LogEntry[0]));
+    }
+
+    /** It pins the hash of keys, too. */
+    @Test
+    void aSnapshotOfLevel2IsReadAndWrittenAsEver(@TempDir Path directory) throws IOException {
+        byte[] bytes = HexFormat.of().parseHex(resource("snapshot-2.hex").strip());
+        CacheMachine read = SnapshotCodec.read(Files.write(directory.resolve("snapshot-2.bin"), bytes), "cluster");
+        assertThat(SnapshotCodecTest.write(read)).isEqualTo(bytes);
+        assertThat(SnapshotCodecTest.write(SnapshotCodecTest.sampleAtLevel2())).isEqualTo(bytes);
     }
 
     @Test

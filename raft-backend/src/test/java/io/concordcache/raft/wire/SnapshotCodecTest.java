@@ -77,6 +77,14 @@ class SnapshotCodecTest {
         return machine;
     }
 
+    static CacheMachine sampleAtLevel2() {
+        CacheMachine machine = sample();
+        long cache = machine.state().cache("first").id();
+        Command remove = new Command.Write(cache, Bytes.wrap(new byte[] {7}), Condition.ANY, Mutation.REMOVE);
+        machine.apply(new LogEntry(1_003, new ClientId(1, 2), 3, 2, List.of(new Command.SetLevel(2), remove)));
+        return machine;
+    }
+
     static byte[] write(CacheMachine machine) throws IOException {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         try (StateView view = machine.view()) {
@@ -178,8 +186,23 @@ class SnapshotCodecTest {
     @Test
     void aNewerVersionIsRefused() throws Exception {
         byte[] bytes = write(sample());
-        bytes[SnapshotCodec.MAGIC.length] = 2;
-        refuses(withDigest(bytes), "format version 2");
+        bytes[SnapshotCodec.MAGIC.length] = 3;
+        assertThat(SnapshotCodec.isTooNew(file(bytes))).as("damaged").isFalse();
+        refuses(withDigest(bytes), "format version 3");
+        assertThat(SnapshotCodec.isTooNew(file(withDigest(bytes)))).isTrue();
+    }
+
+    @Test
+    void aBackupHasVersion1AtAnyLevel() throws IOException {
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        try (StateView view = sampleAtLevel2().view()) {
+            assertThat(SnapshotCodec.writeBackup(view, "cluster", out)).isEqualTo(out.size());
+        }
+        CacheMachine read = SnapshotCodec.read(file(out.toByteArray()), "cluster");
+
+        assertThat(read.state().level()).isEqualTo(1);
+        assertThat(write(read)).isEqualTo(out.toByteArray());
+        assertThat(read.state().size(read.state().cache("first").id())).isEqualTo(2);
     }
 
     @Test

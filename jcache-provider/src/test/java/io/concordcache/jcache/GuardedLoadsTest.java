@@ -1,0 +1,263 @@
+package io.concordcache.jcache;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.concordcache.raft.store.CacheStore;
+import io.concordcache.raft.store.StoreHolder;
+import java.net.URI;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import javax.cache.Cache;
+import javax.cache.integration.CacheLoaderException;
+import javax.cache.integration.CompletionListenerFuture;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** No load stores or shares a value that was read before a write of its key. */
+class GuardedLoadsTest extends RolesFixture {
+    enum Way {
+        GET,
+        GET_ALL,
+        LOAD_ALL,
+        LOAD_ALL_REPLACING,
+        INVOKE,
+        GET_WITH_LOADER,
+        BEGIN_LOAD,
+        BEGIN_RELOAD
+    }
+
+    private void load(Way way) throws Exception {
+        switch (way) {
+            case GET -> here.get("k");
+            case GET_ALL -> here.getAll(Set.of("k", "none"));
+            case LOAD_ALL, LOAD_ALL_REPLACING -> {
+                CompletionListenerFuture done = new CompletionListenerFuture();
+                here.loadAll(Set.of("k"), way == Way.LOAD_ALL_REPLACING, done);
+                done.get();
+            }
+            case INVOKE -> here.invoke("k", (entry, arguments) -> entry.getValue());
+            case GET_WITH_LOADER -> here.get("k", database::load);
+            case BEGIN_LOAD -> {
+                assertThat(here.containsKey("k")).isFalse();
+                here.beginLoad("k").store(database.load("k"));
+            }
+            case BEGIN_RELOAD -> here.beginReload("k", Duration.ZERO).store(database.load("k"));
+        }
+    }
+
+    private Map<String, Runnable> writes() {
+        return Map.of(
+                "remove", () -> there.remove("k"),
+                "removeAll(keys)", () -> there.removeAll(Set.of("k", "other")),
+                "removeAll()", () -> there.removeAll(),
+                "clear", () -> there.clear(),
+                "put that expires",
+                        () -> {
+                            there.put("k", 0);
+                            there.touch("k", Duration.ZERO);
+                        });
+    }
+
+    static Stream<Arguments> rolesAndWays() {
+        return Stream.of(Role.values()).flatMap(role -> Stream.of(Way.values()).map(way -> Arguments.of(role, way)));
+    }
+
+    @ParameterizedTest
+    @MethodSource("rolesAndWays")
+    void aLoadBesideAWriteIsRefusedAndTheNextIsStored(Role role, Way way) throws Exception {
+        open(role, readThrough());
+        for (Map.Entry<String, Runnable> write : writes().entrySet()) {
+            database.afterRead.set(() -> {
+                database.rows.merge("k", 1, Integer::sum);
+                write.getValue().run();
+            });
+            load(way);
+            assertThat(cached("k")).as(write.getKey()).isNull();
+
+            load(way);
+            assertThat(cached("k")).as(write.getKey()).isEqualTo(database.rows.get("k"));
+            there.remove("k");
+        }
+        assertThat(here.loadStatistics().refused()).isEqualTo(writes().size());
+    }
+
+    @ParameterizedTest
+    @MethodSource("rolesAndWays")
+    void aLoadReplacesNoNewerPut(Role role, Way way) throws Exception {
+        open(role, readThrough());
+        database.afterRead.set(() -> there.put("k", 2));
+        load(way);
+
+        assertThat(cached("k")).isEqualTo(2);
+    }
+
+    /** The canary. */
+    @Test
+    void atFeatureLevel1TheStaleValueStays() {
+        try (ConcordCachingProvider provider = new ConcordCachingProvider()) {
+            Cache<String, Integer> cache = provider.getCacheManager(URI.create("concord:local?feature-level=1"), null)
+                    .createCache("c", readThrough().build());
+            database.afterRead.set(() -> {
+                database.rows.put("k", 2);
+                cache.remove("k");
+            });
+
+            assertThat(List.of(cache.get("k"), cache.get("k"))).containsExactly(1, 1);
+        }
+    }
+
+    /** As Spring does for {@code @Cacheable(sync = true)}. */
+    @ParameterizedTest
+    @EnumSource
+    void aProcessorThatComputesAMissingValueRunsAgain(Role role) {
+        open(role, JCacheFixture.types());
+        database.afterRead.set(() -> {
+            database.rows.put("k", 2);
+            there.remove("k");
+        });
+
+        assertThat(compute(here, () -> database.load("k"))).isEqualTo(2);
+        assertThat(cached("k")).isEqualTo(2);
+    }
+
+    private static Integer compute(Cache<String, Integer> cache, Supplier<Integer> method) {
+        return cache.invoke("k", (entry, arguments) -> {
+            if (!entry.exists()) {
+                entry.setValue(method.get());
+            }
+            return entry.getValue();
+        });
+    }
+
+    private Gate loadIsHeldUp() {
+        Gate gate = new Gate();
+        database.afterRead.set(gate);
+        return gate;
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aWaiterThatCameAfterTheRemovalLoadsAgain(Role role) throws Exception {
+        open(role, readThrough());
+        for (String key : List.of("k", "a row that is inserted")) {
+            Integer before = database.rows.get(key);
+            Gate gate = loadIsHeldUp();
+            Call<Integer> first = new Call<>(() -> here.get(key));
+            gate.awaitReached();
+            database.rows.put(key, 2);
+            there.remove(key);
+            Call<Integer> waiter = new Call<>(() -> here.get(key)).waiting();
+            Call<Map<String, Integer>> bulkWaiter = new Call<>(() -> here.getAll(Set.of(key))).waiting();
+            gate.release();
+
+            assertThat(first.get()).isEqualTo(before);
+            assertThat(waiter.get()).isEqualTo(2);
+            assertThat(bulkWaiter.get()).containsEntry(key, 2);
+        }
+        assertThat(database.reads).hasValue(4);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aReloadIsNotRefusedForAnOlderLoad(Role role) throws Exception {
+        open(role, readThrough());
+        Gate older = loadIsHeldUp();
+        Call<Integer> first = new Call<>(() -> there.get("k"));
+        older.awaitReached();
+        database.rows.put("k", 2);
+        database.afterRead.set(() -> {
+            older.release();
+            assertThat(first).succeedsWithin(Duration.ofSeconds(30));
+        });
+        load(Way.LOAD_ALL_REPLACING);
+
+        assertThat(cached("k")).isEqualTo(2);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void anInterruptedLoadFailsNoWaiter(Role role) throws Exception {
+        open(role, readThrough());
+        Gate gate = loadIsHeldUp();
+        Call<Integer> first = new Call<>(() -> here.get("k"));
+        gate.awaitReached();
+        Call<Integer> waiter = new Call<>(() -> here.get("k")).waiting();
+        first.thread.interrupt();
+
+        assertThatThrownBy(first::get).hasCauseInstanceOf(CacheLoaderException.class);
+        assertThat(waiter.get()).isEqualTo(1);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aValueThatAnInterruptedThreadHasLoadedIsStored(Role role) {
+        open(role, readThrough());
+        database.afterRead.set(() -> Thread.currentThread().interrupt());
+        Integer value = here.get("k");
+
+        assertThat(Thread.interrupted()).isTrue();
+        assertThat(value).isEqualTo(1);
+        assertThat(cached("k")).isEqualTo(1);
+    }
+
+    private static <T> T taking(Duration time, T value) {
+        await().pollDelay(time).atMost(time.plusSeconds(30)).until(() -> true);
+        return value;
+    }
+
+    @Test
+    void aProcessorThatOutlastsTheOperationTimeoutGetsTheValueOfTheWinner() {
+        open(Role.CLIENT, JCacheFixture.types());
+
+        assertThat(compute(here, () -> {
+                    there.put("k", 7);
+                    return taking(Duration.ofMillis(2_100), 1);
+                }))
+                .isEqualTo(7);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void theClusterLockOfASlowLoadIsReentrant(Role role) {
+        open(role, JCacheFixture.types());
+        assertThat(here.get("slow", key -> taking(Duration.ofMillis(110), 1))).isEqualTo(1);
+        CacheStore store = here.getCacheManager().unwrap(StoreHolder.class).store();
+        long before = store.metrics().commit().commands();
+
+        assertThat(compute(here, () -> here.get("k", outer -> here.get("k", inner -> 5))))
+                .isEqualTo(5);
+        // Waiting for its own lock, the thread would ask for it about 20 times at each level.
+        assertThat(store.metrics().commit().commands() - before).isLessThan(15);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aLoadFromAnOldSourceIsRefusedAfterARecentWrite(Role role) {
+        open(role, JCacheFixture.types());
+        there.remove("k");
+        assertThat(here.containsKey("k")).isFalse();
+
+        assertThat(here.beginLoad("k", Duration.ofMinutes(1)).store(1)).isFalse();
+        assertThat(here.beginLoad("k").store(1)).isTrue();
+    }
+
+    @Test
+    void aLoaderOfTheCallerFailsAsOneOfTheCacheDoes() {
+        open(Role.SINGLE, JCacheFixture.types());
+
+        assertThat(here.get("none", database::load)).isNull();
+        assertThatThrownBy(() -> here.get("k", key -> Integer.valueOf(key)))
+                .isInstanceOf(CacheLoaderException.class)
+                .hasCauseInstanceOf(NumberFormatException.class);
+        assertThat(cached("k")).isNull();
+    }
+}

@@ -1,0 +1,213 @@
+package io.concordcache.jcache;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.URI;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Stream;
+import javax.cache.Cache;
+import javax.cache.CacheManager;
+import javax.cache.configuration.FactoryBuilder.SingletonFactory;
+import javax.cache.integration.CacheLoader;
+import javax.cache.integration.CacheWriter;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Timeout;
+
+/** A single node, three members and a client, and a database of integers that each of them can cache. */
+@Timeout(60)
+abstract class RolesFixture {
+    private static final AtomicInteger COUNTER = new AtomicInteger();
+    private static ConcordCachingProvider provider;
+    private static List<CacheManager> members;
+    private static CacheManager client;
+
+    /** Where the cache under test is opened. */
+    enum Role {
+        SINGLE,
+        MEMBER,
+        CLIENT
+    }
+
+    final Database database = new Database();
+
+    /** The cache under test, and the same cache on another node or in another manager. */
+    ConcordCache<String, Integer> here;
+
+    ConcordCache<String, Integer> there;
+
+    @BeforeAll
+    static void startNodes() throws IOException {
+        provider = new ConcordCachingProvider();
+        List<String> addresses = freeAddresses();
+        members = startMembers(provider, addresses, "");
+        client = provider.getCacheManager(
+                URI.create("concord://" + String.join(",", addresses) + "?operation-timeout=2s"), null);
+    }
+
+    static List<String> freeAddresses() throws IOException {
+        InetAddress loopback = InetAddress.getLoopbackAddress();
+        try (ServerSocket a = new ServerSocket(0, 1, loopback);
+                ServerSocket b = new ServerSocket(0, 1, loopback);
+                ServerSocket c = new ServerSocket(0, 1, loopback)) {
+            return Stream.of(a, b, c)
+                    .map(socket -> "127.0.0.1:" + socket.getLocalPort())
+                    .toList();
+        }
+    }
+
+    static List<CacheManager> startMembers(ConcordCachingProvider provider, List<String> addresses, String settings) {
+        List<CompletableFuture<CacheManager>> starts = addresses.stream()
+                .map(address -> URI.create("concord:local?operation-timeout=2s&members=" + String.join(",", addresses)
+                        + "&member=" + address + settings))
+                .map(uri -> CompletableFuture.supplyAsync(
+                        () -> provider.getCacheManager(uri, null), task -> new Thread(task).start()))
+                .toList();
+        return starts.stream().map(CompletableFuture::join).toList();
+    }
+
+    @AfterAll
+    static void stopNodes() {
+        provider.close();
+    }
+
+    ConcordConfiguration.Builder<String, Integer> readThrough() {
+        return JCacheFixture.types().readThrough(new SingletonFactory<>(database));
+    }
+
+    @SuppressWarnings("unchecked") // a class literal has no type arguments
+    void open(Role role, ConcordConfiguration.Builder<String, Integer> configuration) {
+        URI single = URI.create("concord:local?cluster.name=single&operation-timeout=2s");
+        String name = "cache-" + COUNTER.incrementAndGet();
+        CacheManager near = role == Role.SINGLE
+                ? provider.getCacheManager(single, null)
+                : role == Role.MEMBER ? members.get(0) : client;
+        CacheManager far = role == Role.SINGLE
+                ? provider.getCacheManager(single, new ClassLoader(getClass().getClassLoader()) {})
+                : members.get(1);
+        here = near.createCache(name, configuration.build()).unwrap(ConcordCache.class);
+        there = far.createCache(name, configuration.build()).unwrap(ConcordCache.class);
+    }
+
+    /** The entry, without a load. */
+    Integer cached(String key) {
+        return there.getVersioned(key).map(Versioned::value).orElse(null);
+    }
+
+    /** A call on a thread of its own. */
+    static final class Call<T> extends FutureTask<T> {
+        final Thread thread = new Thread(this);
+
+        Call(Callable<T> work) {
+            super(work);
+            thread.start();
+        }
+
+        /** Returns once it waits for another thread that computes its key. */
+        Call<T> waiting() {
+            await().pollDelay(Duration.ZERO)
+                    .pollInterval(Duration.ofMillis(2))
+                    .until(() -> Arrays.stream(thread.getStackTrace())
+                            .anyMatch(frame -> frame.getClassName().endsWith(".Turn")));
+            return this;
+        }
+    }
+
+    /** Holds up a thread until the test releases it. */
+    static final class Gate implements Runnable {
+        private final CountDownLatch reached = new CountDownLatch(1);
+        private final CountDownLatch released = new CountDownLatch(1);
+
+        @Override
+        public void run() {
+            reached.countDown();
+            pass(released);
+        }
+
+        void awaitReached() {
+            pass(reached);
+        }
+
+        void release() {
+            released.countDown();
+        }
+
+        private static void pass(CountDownLatch latch) {
+            try {
+                assertThat(latch.await(30, TimeUnit.SECONDS)).isTrue();
+            } catch (InterruptedException e) {
+                throw new IllegalStateException(e);
+            }
+        }
+    }
+
+    /** Rows, with a hook that runs once: after the next read, or the next write. */
+    static final class Database implements CacheLoader<String, Integer>, CacheWriter<String, Integer> {
+        final Map<String, Integer> rows = new ConcurrentHashMap<>(Map.of("k", 1));
+        final AtomicInteger reads = new AtomicInteger();
+        final AtomicInteger writes = new AtomicInteger();
+        final AtomicReference<Runnable> afterRead = new AtomicReference<>(() -> {});
+        final AtomicReference<Runnable> afterWrite = new AtomicReference<>(() -> {});
+
+        @Override
+        public Integer load(String key) {
+            return loadAll(List.of(key)).get(key);
+        }
+
+        @Override
+        public Map<String, Integer> loadAll(Iterable<? extends String> keys) {
+            Map<String, Integer> found = new HashMap<>();
+            keys.forEach(key -> found.put(key, rows.get(key)));
+            reads.incrementAndGet();
+            afterRead.getAndSet(() -> {}).run();
+            return found;
+        }
+
+        private void written() {
+            writes.incrementAndGet();
+            afterWrite.getAndSet(() -> {}).run();
+        }
+
+        @Override
+        public void write(Cache.Entry<? extends String, ? extends Integer> entry) {
+            writeAll(new ArrayList<>(List.of(entry)));
+        }
+
+        @Override
+        public void writeAll(Collection<Cache.Entry<? extends String, ? extends Integer>> entries) {
+            entries.forEach(entry -> rows.put(entry.getKey(), entry.getValue()));
+            entries.clear();
+            written();
+        }
+
+        @Override
+        public void delete(Object key) {
+            deleteAll(new ArrayList<>(List.of(key)));
+        }
+
+        @Override
+        public void deleteAll(Collection<?> keys) {
+            keys.forEach(rows::remove);
+            keys.clear();
+            written();
+        }
+    }
+}

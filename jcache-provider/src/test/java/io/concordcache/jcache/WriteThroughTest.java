@@ -1,0 +1,158 @@
+package io.concordcache.jcache;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import java.net.URI;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import javax.cache.Cache;
+import javax.cache.CacheManager;
+import javax.cache.configuration.FactoryBuilder.SingletonFactory;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** A writer runs once for each change, and the cache never contradicts it. */
+class WriteThroughTest extends RolesFixture {
+    private void openWithWriter(Role role) {
+        open(role, readThrough().writeThrough(new SingletonFactory<>(database)));
+    }
+
+    private static Integer add(Cache<String, Integer> cache, int amount) {
+        return cache.invoke("k", (entry, arguments) -> {
+            entry.setValue(entry.getValue() + amount);
+            return entry.getValue();
+        });
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aClearDuringTheWriterRepeatsNothing(Role role) {
+        openWithWriter(role);
+        here.put("k", 100);
+        database.afterWrite.set(there::clear);
+        assertThat(add(here, -30)).isEqualTo(70);
+        assertThat(here.get("k")).isEqualTo(70);
+
+        database.afterWrite.set(there::clear);
+        Cache<String, Integer> standard = here;
+        assertThat(standard.replace("k", 70, 71)).isTrue();
+        assertThat(here.get("k")).isEqualTo(71);
+        assertThat(database.writes).hasValue(3);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void anEntryThatExpiresDuringTheWriterGetsTheNewValue(Role role) {
+        openWithWriter(role);
+        here.put("k", 1, Duration.ofMillis(300));
+        database.afterWrite.set(
+                () -> await().pollInterval(Duration.ofMillis(20)).until(() -> !there.containsKey("k")));
+
+        assertThat(add(here, 1)).isEqualTo(2);
+        assertThat(cached("k")).isEqualTo(2);
+        assertThat(database.rows).containsEntry("k", 2);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void incrementsOnTwoNodesAreExactBesideClears(Role role) throws Exception {
+        openWithWriter(role);
+        List<Call<Long>> callers = Stream.of(here, there)
+                .map(cache -> new Call<>(() -> IntStream.range(0, 50)
+                        .filter(i -> {
+                            database.afterWrite.set(cache::clear);
+                            return add(cache, 1) > 0;
+                        })
+                        .count()))
+                .toList();
+
+        assertThat(callers.get(0).get() + callers.get(1).get()).isEqualTo(100);
+        assertThat(database.rows).containsEntry("k", 101);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void bulkWritesHoldTheLocksOfTheirKeys(Role role) throws Exception {
+        openWithWriter(role);
+        for (Runnable bulk :
+                List.<Runnable>of(() -> here.putAll(Map.of("j", 5, "k", 5)), () -> here.removeAll(Set.of("j", "k")))) {
+            Gate gate = new Gate();
+            database.afterWrite.set(gate);
+            CompletableFuture<Void> first = CompletableFuture.runAsync(bulk, task -> new Thread(task).start());
+            gate.awaitReached();
+            Call<Integer> second = new Call<>(() -> there.getAndPut("k", 6));
+            await().pollInterval(Duration.ofMillis(2))
+                    .until(() -> second.isDone()
+                            || Arrays.stream(second.thread.getStackTrace())
+                                    .anyMatch(frame -> frame.getMethodName().equals("pause")));
+            gate.release();
+            first.get();
+            second.get();
+
+            assertThat(cached("k")).isEqualTo(database.rows.get("k")).isEqualTo(6);
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void overlappingBulkWritesEndWithCacheAndDatabaseEqual(Role role) throws Exception {
+        openWithWriter(role);
+        List<String> keys = IntStream.range(0, 600).mapToObj(i -> "key-" + i).toList();
+        AtomicInteger next = new AtomicInteger();
+        List<Call<Boolean>> callers = Stream.of(here, there, here, there)
+                .map(cache -> new Call<>(() -> {
+                    int value = next.incrementAndGet();
+                    cache.putAll(keys.stream().skip(20L * value).collect(Collectors.toMap(key -> key, key -> value)));
+                    return true;
+                }))
+                .toList();
+        for (Call<Boolean> caller : callers) {
+            caller.get();
+        }
+
+        assertThat(keys).allSatisfy(key -> assertThat(cached(key)).isEqualTo(database.rows.get(key)));
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aWriterMayReadItsKeyAndInvalidateCallsNoWriter(Role role) {
+        openWithWriter(role);
+        database.afterWrite.set(() -> assertThat(here.get("k")).isEqualTo(2));
+        here.put("k", 2);
+
+        assertThat(here.invalidate("k")).isTrue();
+        assertThat(cached("k")).isNull();
+        assertThat(database.rows).containsEntry("k", 2);
+    }
+
+    @Test
+    void aStoreThatFailsAfterTheWriterIsNotReportedAsNotApplied() throws Exception {
+        try (ConcordCachingProvider provider = new ConcordCachingProvider()) {
+            List<CacheManager> members = startMembers(provider, freeAddresses().subList(0, 1), "&cluster.name=down");
+            String address = members.get(0).getURI().getSchemeSpecificPart().replaceAll(".*&member=([^&]*).*", "$1");
+            Cache<String, Integer> cache = provider.getCacheManager(
+                            URI.create("concord://" + address + "?cluster.name=down&operation-timeout=1s"), null)
+                    .createCache(
+                            "c",
+                            readThrough()
+                                    .writeThrough(new SingletonFactory<>(database))
+                                    .build());
+            database.afterWrite.set(members.get(0)::close);
+
+            assertThatThrownBy(() -> add(cache, 1)).isInstanceOf(CacheOutcomeUnknownException.class);
+            assertThatThrownBy(() -> add(cache, 1)).isInstanceOf(javax.cache.CacheException.class);
+            assertThat(database.writes).hasValue(1);
+        }
+    }
+}

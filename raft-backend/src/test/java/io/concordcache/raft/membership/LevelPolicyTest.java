@@ -1,0 +1,51 @@
+package io.concordcache.raft.membership;
+
+import static io.concordcache.raft.membership.Answers.A;
+import static io.concordcache.raft.membership.Answers.B;
+import static io.concordcache.raft.membership.Answers.C;
+import static io.concordcache.raft.membership.Answers.D;
+import static io.concordcache.raft.membership.Answers.THREE;
+import static io.concordcache.raft.membership.Answers.answer;
+import static io.concordcache.raft.membership.Answers.peers;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.concordcache.raft.store.Member;
+import io.concordcache.raft.wire.ClusterId;
+import org.junit.jupiter.api.Test;
+
+class LevelPolicyTest {
+    private static Answers member(Member member) {
+        return answer(member).in(0, THREE, D);
+    }
+
+    @Test
+    void theLevelIsRaisedWhenAllMembersSupportIt() {
+        assertThat(LevelPolicy.raise(peers(member(A), member(B), member(C), member(D)), 2))
+                .isNull();
+    }
+
+    @Test
+    void anOlderReplicaBlocksItForGood() {
+        LevelPolicy.Blocked blocked =
+                LevelPolicy.raise(peers(member(A), member(B), member(D).of(null)), 2);
+
+        assertThat(blocked.why()).contains("d=d:1", "upgrade all members");
+        assertThat(blocked.isTransient()).isFalse();
+    }
+
+    @Test
+    void aSilentMemberOrAStrangerAtItsAddressBlocksItForNow() {
+        LevelPolicy.Blocked blocked =
+                LevelPolicy.raise(peers(member(A), member(B), member(C).of(new ClusterId(9, 0))), 2);
+
+        assertThat(blocked.why()).contains("c=c:1", "d=d:1", "start or remove");
+        assertThat(blocked.isTransient()).isTrue();
+    }
+
+    @Test
+    void anOlderMemberJoinsAtLevel1Only() {
+        assertThat(LevelPolicy.joinRefusal(answer(D).of(null).build(), 1)).isNull();
+        assertThat(LevelPolicy.joinRefusal(answer(D).of(null).build(), 2)).contains("feature level 2", "upgrade it");
+        assertThat(LevelPolicy.joinRefusal(answer(D).build(), 2)).isNull();
+    }
+}
