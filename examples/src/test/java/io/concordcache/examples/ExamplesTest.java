@@ -76,6 +76,24 @@ class ExamplesTest {
     }
 
     @Test
+    void staleValueIsStoredOnlyByPlainPut() throws IOException {
+        Stale.show(new PrintStream(printed, true, StandardCharsets.UTF_8));
+        assertThat(printed().lines())
+                .containsExactly(
+                        "With get, then put:",
+                        "  A misses tea, and reads 10 from the database",
+                        "  B changes the row to 12, and removes tea from the cache",
+                        "  A's load ends, and the cache stores its value",
+                        "  B reads 10: STALE",
+                        "",
+                        "With get(key, loader):",
+                        "  A misses coffee, and reads 10 from the database",
+                        "  B changes the row to 12, and removes coffee from the cache",
+                        "  A's load ends, and the cache refuses its value",
+                        "  B reads 12: current");
+    }
+
+    @Test
     void replayCountsExactly() throws IOException {
         assertThat(replay("--trace", trace(true).toString())).isZero();
         // squares end in 0, 1, 4, 5, 6 and 9
