@@ -19,6 +19,15 @@
       <artifactId>infinispan-core</artifactId>
       <version>${infinispan.version}</version>
     </dependency>
+    <dependency>
+      <groupId>org.infinispan</groupId>
+      <artifactId>infinispan-jcache</artifactId>
+      <version>${infinispan.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>javax.cache</groupId>
+      <artifactId>cache-api</artifactId>
+    </dependency>
     <!-- what its classes are annotated with, else javac warns -->
     <dependency>
       <groupId>org.infinispan</groupId>

@@ -230,6 +230,25 @@ final class Cluster implements AutoCloseable {
         return new Done(operations, nanos, batch, latencies);
     }
 
+    /** The answers of all members, each of which is asked when the one before has answered. */
+    List<String> askInTurn(String command) throws FailedException, InterruptedException {
+        List<String> answers = new ArrayList<>();
+        for (Node node : nodes) {
+            answers.add(node.ask(command, SHORT));
+        }
+        return answers;
+    }
+
+    /** The answers of all members to a command that they run together, for about this time. */
+    List<String> askAll(String command, Duration time) throws FailedException, InterruptedException {
+        nodes.forEach(node -> node.tell(command));
+        List<String> answers = new ArrayList<>();
+        for (Node node : nodes) {
+            answers.add(node.answer(SHORT.plus(time)));
+        }
+        return answers;
+    }
+
     private Node node(Place place) throws FailedException, InterruptedException {
         if (place == Place.ANY) {
             return nodes.get(0);

@@ -55,6 +55,7 @@ final class Main implements Callable<Integer> {
     private static final double SCALE_SECONDS = 5;
     private static final double HOT_KEY_SECONDS = 6;
     private static final double SESSIONS_SECONDS = 3;
+    private static final double STALE_SECONDS = 3;
     private static final List<Integer> SIZES = List.of(1, 3, 5, 7);
 
     @Option(names = "--quick", description = "what the targets need, in less than ten minutes; the default")
@@ -106,6 +107,12 @@ final class Main implements Callable<Integer> {
                     "reads and saves of Spring Session on three members, of Concord and Hazelcast, and in a map; each"
                             + " measurement takes three seconds, or --seconds")
     private boolean sessions;
+
+    @Option(
+            names = "--stale",
+            description = "stale reads when slow loads race with removals on three members, of Concord, Hazelcast and"
+                    + " Infinispan; each round takes three seconds, or --seconds")
+    private boolean stale;
 
     @Option(
             names = "--scale",
@@ -182,6 +189,9 @@ final class Main implements Callable<Integer> {
         if (sessions && systems != null) {
             throw bad("--systems does not go with --sessions");
         }
+        if (stale && systems != null && !StaleReads.SYSTEMS.containsAll(systems)) {
+            throw bad("--stale takes the systems " + StaleReads.SYSTEMS + ", not " + systems);
+        }
         if (busy && !fresh) {
             throw bad("--busy goes with --fresh");
         }
@@ -252,7 +262,7 @@ final class Main implements Callable<Integer> {
         }
         Launcher launcher = new Launcher(Path.of(System.getProperty("benchmarks.peers", "peers")), own);
         Consumer<String> progress = System.err::println;
-        if (stalls || costs || fresh || clients || hotKey || sessions || scale) {
+        if (stalls || costs || fresh || clients || hotKey || sessions || stale || scale) {
             return figures(launcher, progress);
         }
         Results results;
@@ -285,6 +295,9 @@ final class Main implements Callable<Integer> {
                 keep("hot-key", new HotKey(launcher, chosen, secondsOr(HOT_KEY_SECONDS), progress).run());
             } else if (sessions) {
                 keep("sessions", new Sessions(launcher, secondsOr(SESSIONS_SECONDS), progress).run());
+            } else if (stale) {
+                List<Candidate> chosen = systems == null ? StaleReads.SYSTEMS : systems;
+                keep("stale", new StaleReads(launcher, chosen, secondsOr(STALE_SECONDS), progress).run());
             } else if (scale) {
                 keep("scale", new Scale(launcher, secondsOr(SCALE_SECONDS), progress).run());
             } else {

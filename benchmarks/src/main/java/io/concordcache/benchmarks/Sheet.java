@@ -26,6 +26,7 @@ public record Sheet(String date, String machine, String command, List<Figure> fi
         PER_SECOND("/s"),
         BYTES("B"),
         TIMES("×"),
+        COUNT("#"),
         NUMBER("1");
 
         private final String symbol;
@@ -40,6 +41,7 @@ public record Sheet(String date, String machine, String command, List<Figure> fi
                 case PER_SECOND -> Figures.rate(value);
                 case BYTES -> Figures.whole(value) + " B";
                 case TIMES -> Figures.digits(value) + "×";
+                case COUNT -> Figures.whole(value);
                 case NUMBER -> value == Math.rint(value) ? Figures.plain(value) : Figures.digits(value);
             };
         }

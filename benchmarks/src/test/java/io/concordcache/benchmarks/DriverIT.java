@@ -81,6 +81,18 @@ class DriverIT {
         assertThat(members()).isEmpty();
     }
 
+    @Test
+    @Tag("long")
+    void findsStaleReadsOnlyWhereLoadsAreNotGuarded() throws Exception {
+        Launcher launcher = new Launcher(Path.of("none"), Cores.SHARED);
+        List<Sheet.Figure> figures = new StaleReads(launcher, List.of(Candidate.CONCORD), 1, said::add).run();
+        assertThat(figures)
+                .filteredOn(figure -> figure.column().contains("stale") && figure.value() > 0)
+                .extracting(Sheet.Figure::row)
+                .containsOnly("Concord, cache-aside with `put`");
+        assertThat(members()).isEmpty();
+    }
+
     /** The tests have the server on their own class path. */
     private static Launcher withServer(Path root) throws IOException {
         Path target = Files.createDirectories(root.resolve("server/target"));

@@ -31,6 +31,7 @@ class MainTest {
                 "--seconds 0         | --seconds takes a number from 0.1 to 600, not 0.0",
                 "--quick --full      | --quick and --full exclude each other",
                 "--busy              | --busy goes with --fresh",
+                "--stale --systems ignite | --stale takes the systems [concord, hazelcast, infinispan], not [ignite]",
                 "--cores 0           | --cores takes a number from 1, not 0",
                 "--cores 9999        | --cores 9999 needs 39996 cores, 9999 for each of 3 members and a client, but there are ",
                 "--costs --cores 9999 | --cores 9999 needs 69993 cores, 9999 for each of 7 members, but there are ",

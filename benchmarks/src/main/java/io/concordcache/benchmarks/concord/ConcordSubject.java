@@ -2,24 +2,27 @@ package io.concordcache.benchmarks.concord;
 
 import io.concordcache.benchmarks.member.Entries;
 import io.concordcache.benchmarks.member.JCacheEntries;
+import io.concordcache.benchmarks.member.JCacheSubject;
 import io.concordcache.benchmarks.member.Seat;
-import io.concordcache.benchmarks.member.Subject;
 import io.concordcache.benchmarks.member.ValueType;
+import io.concordcache.jcache.ConcordCache;
 import io.concordcache.jcache.ConcordConfiguration;
 import io.concordcache.raft.store.ClusterAdmin;
 import java.net.URI;
 import java.util.Arrays;
 import java.util.Objects;
+import java.util.function.Consumer;
 import javax.cache.Cache;
 import javax.cache.CacheManager;
 import javax.cache.Caching;
+import javax.cache.configuration.CompleteConfiguration;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Concord: one member alone with durability memory, or one of a cluster with durability disk; or with that which the property
  * {@code benchmarks.durability} names.
  */
-public final class ConcordSubject implements Subject {
+public final class ConcordSubject implements JCacheSubject {
     static final String PROVIDER = "io.concordcache.jcache.ConcordCachingProvider";
     private static final String DURABILITY = "benchmarks.durability";
     /** How many members vote, where others come later; without it all do. */
@@ -76,6 +79,16 @@ public final class ConcordSubject implements Subject {
                                 ConcordConfiguration.builder(String.class, type)
                                         .unbounded()
                                         .build());
+    }
+
+    @Override
+    public Cache<String, String> open(String name, CompleteConfiguration<String, String> configuration) {
+        return manager().createCache(name, configuration);
+    }
+
+    @Override
+    public Consumer<String> beginLoad(Cache<String, String> cache, String key) {
+        return ((ConcordCache<String, String>) cache).beginLoad(key)::store;
     }
 
     @Override

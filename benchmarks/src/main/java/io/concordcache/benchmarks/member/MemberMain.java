@@ -8,17 +8,22 @@ import java.io.PrintStream;
 import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.logging.LogManager;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** The process of a member or a client: does what it reads, a line for each command, until there is no more. */
 public final class MemberMain {
     private final Subject subject;
     private final Map<ValueType, Entries> caches = new EnumMap<>(ValueType.class);
     private GcLog gcLog;
+    private @Nullable LoadRace race;
 
     private MemberMain(Subject subject, GcLog gcLog) {
         this.subject = subject;
@@ -96,6 +101,7 @@ public final class MemberMain {
                 ((Crowd) subject).hold(Integer.parseInt(words.get(1)), words.get(2));
                 yield "";
             }
+            case "race" -> race(words.subList(1, words.size()));
             case "drops" -> String.valueOf(subject.drops());
             case "role" -> subject.role().name();
             case "heap" -> String.valueOf(usedHeap());
@@ -107,6 +113,25 @@ public final class MemberMain {
                 yield pauses.toLine();
             }
             default -> throw new IllegalArgumentException("no such command: " + line);
+        };
+    }
+
+    private String race(List<String> words) throws Exception {
+        if (words.get(0).equals("open")) {
+            race = new LoadRace((JCacheSubject) subject, Path.of(System.getProperty(LoadRace.DATABASE)));
+            return "";
+        }
+        LoadRace open = Objects.requireNonNull(race, "not open");
+        LoadRace.Form form = LoadRace.Form.valueOf(words.get(1));
+        return switch (words.get(0)) {
+            case "clear" -> {
+                open.clear(form);
+                yield "";
+            }
+            case "run" ->
+                open.run(form, Duration.ofMillis(Long.parseLong(words.get(2)))).toLine();
+            case "stale" -> open.staleRows(form).stream().map(String::valueOf).collect(Collectors.joining(" "));
+            default -> throw new IllegalArgumentException("no such command: race " + words.get(0));
         };
     }
 

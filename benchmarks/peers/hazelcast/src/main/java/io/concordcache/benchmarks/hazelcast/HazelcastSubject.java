@@ -1,5 +1,7 @@
 package io.concordcache.benchmarks.hazelcast;
 
+import com.hazelcast.cache.impl.HazelcastServerCachingProvider;
+import com.hazelcast.config.CacheConfig;
 import com.hazelcast.config.CacheSimpleConfig;
 import com.hazelcast.config.Config;
 import com.hazelcast.config.EvictionPolicy;
@@ -8,16 +10,19 @@ import com.hazelcast.core.Hazelcast;
 import com.hazelcast.core.HazelcastInstance;
 import io.concordcache.benchmarks.member.Entries;
 import io.concordcache.benchmarks.member.JCacheEntries;
+import io.concordcache.benchmarks.member.JCacheSubject;
 import io.concordcache.benchmarks.member.Seat;
-import io.concordcache.benchmarks.member.Subject;
 import io.concordcache.benchmarks.member.ValueType;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.locks.LockSupport;
+import javax.cache.Cache;
+import javax.cache.CacheManager;
+import javax.cache.configuration.CompleteConfiguration;
 import org.jspecify.annotations.Nullable;
 
 /** Hazelcast: an ICache whose entries are on all members up to three, each write acknowledged by all that hold it. */
-public final class HazelcastSubject implements Subject {
+public final class HazelcastSubject implements JCacheSubject {
     static final String CLUSTER = "benchmarks";
     private static final long PATIENCE_NANOS = Duration.ofMinutes(1).toNanos();
 
@@ -65,5 +70,15 @@ public final class HazelcastSubject implements Subject {
         cache.getEvictionConfig().setSize(Integer.MAX_VALUE).setEvictionPolicy(EvictionPolicy.LRU);
         started.getConfig().addCacheConfig(cache); // the same on each member
         return new JCacheEntries(started.getCacheManager().getCache(type.name()));
+    }
+
+    @Override
+    public Cache<String, String> open(String name, CompleteConfiguration<String, String> configuration) {
+        CacheManager manager =
+                new HazelcastServerCachingProvider(Objects.requireNonNull(instance, "not started")).getCacheManager();
+        Cache<String, String> known = manager.getCache(name, String.class, String.class);
+        return known != null
+                ? known
+                : manager.createCache(name, new CacheConfig<>(configuration).setBackupCount(backups));
     }
 }

@@ -1,26 +1,37 @@
 package io.concordcache.benchmarks.infinispan;
 
 import io.concordcache.benchmarks.member.Entries;
+import io.concordcache.benchmarks.member.JCacheSubject;
 import io.concordcache.benchmarks.member.Seat;
-import io.concordcache.benchmarks.member.Subject;
 import io.concordcache.benchmarks.member.ValueType;
+import java.net.URI;
 import java.util.ArrayList;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import javax.cache.Caching;
+import javax.cache.configuration.CompleteConfiguration;
 import org.infinispan.Cache;
 import org.infinispan.commons.marshall.JavaSerializationMarshaller;
 import org.infinispan.configuration.cache.CacheMode;
 import org.infinispan.configuration.cache.Configuration;
 import org.infinispan.configuration.cache.ConfigurationBuilder;
 import org.infinispan.configuration.global.GlobalConfigurationBuilder;
+import org.infinispan.jcache.embedded.ConfigurationAdapter;
+import org.infinispan.jcache.embedded.JCache;
+import org.infinispan.jcache.embedded.JCacheManager;
 import org.infinispan.manager.DefaultCacheManager;
 import org.infinispan.remoting.transport.jgroups.JGroupsTransport;
 import org.jspecify.annotations.Nullable;
 
 /** Infinispan: an embedded cache that is replicated to all members, each write acknowledged by all. */
-public final class InfinispanSubject implements Subject {
+public final class InfinispanSubject implements JCacheSubject {
+    private static final Configuration REPLICATED = new ConfigurationBuilder()
+            .clustering()
+            .cacheMode(CacheMode.REPL_SYNC)
+            .build();
+
     private @Nullable DefaultCacheManager manager;
 
     @Override
@@ -43,13 +54,9 @@ public final class InfinispanSubject implements Subject {
                 .addClasses(ArrayList.class);
         global.jmx().disable();
         global.metrics().gauges(false);
-        Configuration replicated = new ConfigurationBuilder()
-                .clustering()
-                .cacheMode(CacheMode.REPL_SYNC)
-                .build();
         DefaultCacheManager started = new DefaultCacheManager(global.build());
         for (ValueType type : ValueType.values()) {
-            started.defineConfiguration(type.name(), replicated);
+            started.defineConfiguration(type.name(), REPLICATED);
             started.getCache(type.name());
         }
         manager = started;
@@ -58,6 +65,16 @@ public final class InfinispanSubject implements Subject {
     @Override
     public Entries open(ValueType type) {
         return new Replicated(Objects.requireNonNull(manager, "not started").getCache(type.name()));
+    }
+
+    /** The steps of {@code JCacheManager.createCache}, on the running manager and with a replicated base configuration. */
+    @Override
+    public javax.cache.Cache<String, String> open(String name, CompleteConfiguration<String, String> configuration) {
+        DefaultCacheManager started = Objects.requireNonNull(manager, "not started");
+        JCacheManager jcache = new JCacheManager(URI.create(name), started, Caching.getCachingProvider());
+        ConfigurationAdapter<String, String> adapter = ConfigurationAdapter.create(configuration);
+        started.defineConfiguration(name, adapter.build(REPLICATED));
+        return new JCache<>(started.<String, String>getCache(name).getAdvancedCache(), jcache, adapter);
     }
 
     private record Replicated(Cache<String, Object> cache) implements Entries {

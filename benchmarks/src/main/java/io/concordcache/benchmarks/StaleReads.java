@@ -1,0 +1,115 @@
+package io.concordcache.benchmarks;
+
+import io.concordcache.benchmarks.Sheet.Figure;
+import io.concordcache.benchmarks.Sheet.Unit;
+import io.concordcache.benchmarks.member.LoadRace;
+import io.concordcache.benchmarks.member.LoadRace.Counts;
+import io.concordcache.benchmarks.member.LoadRace.Form;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+
+/** Counts the stale reads of {@link LoadRace} on three members of one system after the other. */
+final class StaleReads {
+    static final List<Candidate> SYSTEMS = List.of(Candidate.CONCORD, Candidate.HAZELCAST, Candidate.INFINISPAN);
+
+    private static final int MEMBERS = 3;
+    private static final int WARM_UP_ROUNDS = 3;
+    private static final int ROUNDS = 5;
+
+    private record Round(Counts counts, long staleKeys) {
+        Round plus(Round other) {
+            return new Round(counts.plus(other.counts), staleKeys + other.staleKeys);
+        }
+
+        String summary() {
+            return "%,d of %,d reads and %d keys are stale".formatted(counts.staleReads(), counts.reads(), staleKeys);
+        }
+    }
+
+    private final Launcher launcher;
+    private final List<Candidate> systems;
+    private final Duration time;
+    private final Consumer<String> progress;
+
+    StaleReads(Launcher launcher, List<Candidate> systems, double seconds, Consumer<String> progress) {
+        this.launcher = launcher;
+        this.systems = systems;
+        this.time = Duration.ofMillis(Math.round(seconds * 1000));
+        this.progress = progress;
+    }
+
+    List<Figure> run() throws FailedException, InterruptedException, IOException {
+        List<Figure> figures = new ArrayList<>();
+        for (Candidate system : systems) {
+            Path database = Files.createTempFile("concord-benchmarks-", ".rows");
+            List<String> arguments = List.of("-D" + LoadRace.DATABASE + "=" + database);
+            try (Cluster cluster = Cluster.start(launcher, system, MEMBERS, "1g", arguments)) {
+                cluster.askInTurn("race open");
+                measure(cluster).forEach((row, sum) -> figures.addAll(figures(row, sum)));
+            } finally {
+                Files.delete(database);
+            }
+        }
+        return figures;
+    }
+
+    /** The sums by row of the table. The forms take turns, so that the JVMs are equally warm for all. */
+    private Map<String, Round> measure(Cluster cluster) throws FailedException, InterruptedException {
+        List<Form> forms = cluster.candidate() == Candidate.CONCORD
+                ? List.of(Form.values())
+                : List.of(Form.READ_THROUGH, Form.CACHE_ASIDE);
+        Map<String, Round> sums = new LinkedHashMap<>();
+        for (int i = 0; i < WARM_UP_ROUNDS + ROUNDS; i++) {
+            boolean isWarmUp = i < WARM_UP_ROUNDS;
+            for (Form form : forms) {
+                String row = cluster.candidate().title() + ", " + title(form);
+                Round round = round(cluster, form);
+                progress.accept(row + (isWarmUp ? ", warm-up: " : ": ") + round.summary());
+                if (!isWarmUp) {
+                    sums.merge(row, round, Round::plus);
+                }
+            }
+        }
+        return sums;
+    }
+
+    private List<Figure> figures(String row, Round sum) {
+        double seconds = ROUNDS * time.toMillis() / 1e3;
+        Counts counts = sum.counts();
+        return List.of(
+                new Figure(row, "stale reads", counts.staleReads(), Unit.COUNT),
+                new Figure(row, "all reads", counts.reads(), Unit.COUNT),
+                new Figure(row, "keys left stale", sum.staleKeys(), Unit.COUNT),
+                new Figure(row, "read rate", counts.reads() / seconds, Unit.PER_SECOND),
+                new Figure(row, "removal rate", counts.removals() / seconds, Unit.PER_SECOND));
+    }
+
+    private Round round(Cluster cluster, Form form) throws FailedException, InterruptedException {
+        cluster.askInTurn("race clear " + form);
+        Counts counts = cluster.askAll("race run " + form + " " + time.toMillis(), time).stream()
+                .map(Counts::of)
+                .reduce(Counts.NONE, Counts::plus);
+        long staleKeys = cluster.askInTurn("race stale " + form).stream()
+                .flatMap(rows -> Arrays.stream(rows.split(" ")))
+                .filter(row -> !row.isEmpty())
+                .distinct()
+                .count();
+        return new Round(counts, staleKeys);
+    }
+
+    private static String title(Form form) {
+        return switch (form) {
+            case READ_THROUGH -> "read-through";
+            case CACHE_ASIDE -> "cache-aside with `put`";
+            case GUARDED_CACHE_ASIDE -> "cache-aside with `beginLoad`";
+        };
+    }
+}

@@ -1,0 +1,21 @@
+package io.concordcache.benchmarks.member;
+
+import java.util.function.Consumer;
+import javax.cache.Cache;
+import javax.cache.configuration.CompleteConfiguration;
+
+/** A member that can open a JCache with a given configuration. */
+public interface JCacheSubject extends Subject {
+
+    /** The cache of this name, with each entry on up to three members. Called on one member after the other. */
+    Cache<String, String> open(String name, CompleteConfiguration<String, String> configuration);
+
+    /**
+     * Begins a guarded load of a key; the result takes the loaded value.
+     *
+     * @throws UnsupportedOperationException if the system has no such call
+     */
+    default Consumer<String> beginLoad(Cache<String, String> cache, String key) {
+        throw new UnsupportedOperationException("no guarded loads");
+    }
+}
