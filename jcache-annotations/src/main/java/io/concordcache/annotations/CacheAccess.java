@@ -2,7 +2,7 @@ package io.concordcache.annotations;
 
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
-import java.util.function.Predicate;
+import java.util.function.Function;
 import javax.cache.Cache;
 import javax.cache.annotation.GeneratedCacheKey;
 import javax.cache.configuration.CompleteConfiguration;
@@ -20,10 +20,10 @@ interface CacheAccess {
     /**
      * A value that is being computed.
      *
-     * @param store returns false if the value may be stale, and was not stored
+     * @param prepare takes the value, and returns what stores it; that returns false if the value may be stale, and was not stored
      * @param isCurrent whether the key is absent and has not been written since the computation began
      */
-    record Load(Predicate<Object> store, BooleanSupplier isCurrent) {}
+    record Load(Function<Object, BooleanSupplier> prepare, BooleanSupplier isCurrent) {}
 
     /** Begins a load after a miss. */
     Load beginLoad(GeneratedCacheKey key, Duration snapshotAge);
@@ -35,8 +35,8 @@ interface CacheAccess {
     void invalidate(GeneratedCacheKey key);
 
     /** Stores whatever has happened to the key. */
-    static Predicate<Object> plainPut(Cache<GeneratedCacheKey, Object> cache, GeneratedCacheKey key) {
-        return value -> {
+    static Function<Object, BooleanSupplier> plainPut(Cache<GeneratedCacheKey, Object> cache, GeneratedCacheKey key) {
+        return value -> () -> {
             cache.put(key, value);
             return true;
         };

@@ -5,14 +5,16 @@ import java.io.Serializable;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Method;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
-import java.util.function.Predicate;
+import java.util.function.Supplier;
 import javax.cache.Cache;
 import javax.cache.CacheException;
 import javax.cache.annotation.CacheKeyGenerator;
@@ -243,8 +245,8 @@ public final class CacheMethods implements AutoCloseable {
             private final GeneratedCacheKey key;
             private final Invocation invocation;
 
-            /** Null until the method runs. */
-            private volatile CacheAccess.@Nullable Load load;
+            /** The loads whose keys must be unwritten for a result or failure to be shared; none until the method runs. */
+            private final List<CacheAccess.Load> loads = new CopyOnWriteArrayList<>();
 
             Computation(
                     Parts with,
@@ -271,8 +273,8 @@ public final class CacheMethods implements AutoCloseable {
 
             @Override
             public boolean isCurrent() {
-                CacheAccess.Load begun = load;
-                return begun != null && begun.isCurrent().getAsBoolean();
+                return !loads.isEmpty()
+                        && loads.stream().allMatch(load -> load.isCurrent().getAsBoolean());
             }
 
             @Override
@@ -280,7 +282,7 @@ public final class CacheMethods implements AutoCloseable {
                 TransactionScope transaction = transactions.join();
                 CacheAccess.Load ofResult = begin(cache, transaction);
                 CacheAccess.Load ofException = exceptions == null ? null : begin(exceptions, transaction);
-                load = ofResult;
+                loads.add(ofResult);
                 Object result;
                 try {
                     result = invocation.proceed();
@@ -288,6 +290,7 @@ public final class CacheMethods implements AutoCloseable {
                     if (exceptions != null
                             && ofException != null
                             && method.filter().accepts(e)) {
+                        loads.add(ofException);
                         keepException(with, exceptions, ofException, e);
                     }
                     throw e;
@@ -306,27 +309,37 @@ public final class CacheMethods implements AutoCloseable {
             private CacheAccess.Load begin(Cache<GeneratedCacheKey, ?> into, @Nullable TransactionScope transaction) {
                 CacheAccess access = CacheAccess.of(into);
                 Duration age = transaction == null ? Duration.ZERO : snapshotAge;
-                CacheAccess.Load begun = method.skipGet() ? reload(access, age) : access.beginLoad(key, age);
-                return transaction == null
-                        ? begun
-                        : new CacheAccess.Load(
-                                value -> transaction.store(
-                                        into, key, () -> begun.store().test(value)),
-                                begun.isCurrent());
-            }
-
-            /** Such a method may itself change the source, so what got into the cache beside it may be the older value. */
-            private CacheAccess.Load reload(CacheAccess access, Duration age) {
-                CacheAccess.Load begun = access.beginReload(key, age);
+                CacheAccess.Load begun = method.skipGet() ? access.beginReload(key, age) : access.beginLoad(key, age);
                 return new CacheAccess.Load(
                         value -> {
-                            boolean isStored = begun.store().test(value);
-                            if (!isStored) {
-                                access.invalidate(key);
+                            BooleanSupplier store = begun.prepare().apply(value);
+                            if (method.skipGet()) {
+                                return () -> replace(into, transaction, value, store);
                             }
-                            return isStored;
+                            return transaction == null ? store : () -> transaction.store(into, key, store);
                         },
-                        begun.isCurrent());
+                        () -> (transaction == null || !transaction.isPrivate(into, key))
+                                && begun.isCurrent().getAsBoolean());
+            }
+
+            /** A method with {@code skipGet} may itself change the source, so what got into the cache beside it may be older. */
+            private boolean replace(
+                    Cache<GeneratedCacheKey, ?> into,
+                    @Nullable TransactionScope transaction,
+                    Object value,
+                    BooleanSupplier store) {
+                if (transaction != null && !CacheAccess.writesThrough(into)) {
+                    transaction.changed(into, key, new TransactionScope.Change(value, store));
+                    return true;
+                }
+                boolean isStored = store.getAsBoolean();
+                if (!isStored || transaction != null) {
+                    CacheAccess.of(into).invalidate(key);
+                }
+                if (transaction != null) {
+                    transaction.changed(into, key, TransactionScope.Change.REMOVAL);
+                }
+                return isStored;
             }
         }
 
@@ -348,14 +361,23 @@ public final class CacheMethods implements AutoCloseable {
                                 + ", which cannot be cached; declare CompletionStage, CompletableFuture or Future, and the value"
                                 + " is cached when it is there");
             }
-            var unused = putValue(with, cache, load.store(), result, "its result");
+            var unused =
+                    putValue(with, cache, () -> load.prepare().apply(result).getAsBoolean(), result, "its result");
         }
 
         /** @param store returns whether it has stored the value, as this does */
-        private boolean putValue(Parts with, Cache<?, ?> cache, Predicate<Object> store, Object value, String what) {
-            boolean isStored;
+        private boolean putValue(Parts with, Cache<?, ?> cache, BooleanSupplier store, Object value, String what) {
+            boolean isStored = withValue(with, cache, store::getAsBoolean, value, what);
+            if (isStored) {
+                with.meter.put();
+            }
+            return isStored;
+        }
+
+        /** Does a step that may fail for the value, and says so then. */
+        private <T> T withValue(Parts with, Cache<?, ?> cache, Supplier<T> step, Object value, String what) {
             try {
-                isStored = store.test(value);
+                return step.get();
             } catch (RuntimeException e) {
                 with.meter.error();
                 if (isOfTheValue(e, value)) {
@@ -370,10 +392,6 @@ public final class CacheMethods implements AutoCloseable {
                 }
                 throw e;
             }
-            if (isStored) {
-                with.meter.put();
-            }
-            return isStored;
         }
 
         /** Whether the value is to blame, and not the store. */
@@ -393,7 +411,7 @@ public final class CacheMethods implements AutoCloseable {
         private void keepException(
                 Parts with, Cache<GeneratedCacheKey, Throwable> cache, CacheAccess.Load load, Throwable exception) {
             try {
-                if (load.store().test(exception)) {
+                if (load.prepare().apply(exception).getAsBoolean()) {
                     with.meter.put();
                 }
             } catch (RuntimeException e) {
@@ -435,7 +453,7 @@ public final class CacheMethods implements AutoCloseable {
         }
 
         private void putNow(Parts with, Cache<GeneratedCacheKey, Object> cache, GeneratedCacheKey key, Object value) {
-            var unused = putValue(with, cache, CacheAccess.plainPut(cache, key), value, "its @CacheValue");
+            var unused = putValue(with, cache, CacheAccess.plainPut(cache, key).apply(value), value, "its @CacheValue");
         }
 
         /** Removes the old value now, and returns what stores the new one after the commit. */
@@ -452,14 +470,12 @@ public final class CacheMethods implements AutoCloseable {
                 access.invalidate(key);
                 return () -> false;
             }
-            try {
+            Supplier<BooleanSupplier> prepare = () -> {
                 access.invalidate(key);
-                CacheAccess.Load load = access.beginReload(key, Duration.ZERO);
-                return () -> putValue(with, cache, load.store(), value, "its @CacheValue");
-            } catch (RuntimeException e) {
-                with.meter.error();
-                throw e;
-            }
+                return access.beginReload(key, Duration.ZERO).prepare().apply(value);
+            };
+            BooleanSupplier store = withValue(with, cache, prepare, value, "its @CacheValue");
+            return () -> putValue(with, cache, store, value, "its @CacheValue");
         }
 
         private @Nullable Object remove(Parts with, Call<A> call, Invocation invocation) throws Exception {

@@ -22,13 +22,13 @@ final class ConcordAccess implements CacheAccess {
     @Override
     public Load beginLoad(GeneratedCacheKey key, Duration snapshotAge) {
         var load = cache.beginLoad(key, snapshotAge);
-        return new Load(load::store, load::isCurrent);
+        return new Load(load::prepare, load::isCurrent);
     }
 
     @Override
     public Load beginReload(GeneratedCacheKey key, Duration snapshotAge) {
         var load = cache.beginReload(key, snapshotAge);
-        return new Load(load::store, load::isCurrent);
+        return new Load(load::prepare, load::isCurrent);
     }
 
     @Override

@@ -13,7 +13,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 import javax.cache.Cache;
 import javax.cache.CacheException;
@@ -29,6 +28,9 @@ final class Flights {
     private static final System.Logger LOG = System.getLogger(Flights.class.getName());
     private static final long FIRST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
     private static final long LAST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+
+    /** A call that could use the results of none of so many flights computes for itself. */
+    private static final int MAX_WAITS = 2;
 
     /** Causes may form a cycle. */
     private static final int MAX_CAUSES = 32;
@@ -74,14 +76,14 @@ final class Flights {
 
     /**
      * One computation at a time; those that come meanwhile wait for it, for the deadline at most. One that was under way when a call
-     * came may have read data from before a removal, so its result is taken only from the cache, or after a check.
+     * came may have read data from before a removal, so its result or failure is taken only from the cache, or after a check.
      */
     @Nullable
     Object run(Cache<GeneratedCacheKey, Object> cache, GeneratedCacheKey key, ComputeOnce once, Search search)
             throws Exception {
         Place place = new Place(cache, key);
         long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(once.deadlineMillis());
-        for (boolean beganLater = false; ; beganLater = true) {
+        for (int waits = 0; waits < MAX_WAITS; waits++) {
             Flight mine = new Flight(search);
             Flight other = flights.putIfAbsent(place, mine);
             if (other == null) {
@@ -94,19 +96,24 @@ final class Flights {
                 Object computed = other.result.get(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
                 // The cache's own copy, as a caller that comes later would get it.
                 Object cached = search.look();
-                if (cached != null || beganLater || other.search.isCurrent()) {
+                if (cached != null || other.search.isCurrent()) {
                     return cached == null ? computed : cached;
                 }
             } catch (TimeoutException e) {
                 return search.compute();
             } catch (ExecutionException e) {
-                if (!(e.getCause() instanceof AbandonedException)) {
+                Object cached = search.look();
+                if (cached != null) {
+                    return cached;
+                }
+                if (!(e.getCause() instanceof AbandonedException) && other.search.isCurrent()) {
                     throw asException(e.getCause() == null ? e : e.getCause());
                 }
             } catch (InterruptedException e) {
                 throw interrupted(e);
             }
         }
+        return search.compute();
     }
 
     private @Nullable Object lead(Place place, Flight mine, ComputeOnce once) throws Exception {
@@ -126,7 +133,7 @@ final class Flights {
         }
     }
 
-    /** Removes the flight first, so that any flight which a waiter finds next has begun after that waiter came. */
+    /** Removes the flight first, so that a waiter which goes on does not find it again. */
     private void land(Place place, Flight flight, @Nullable Object result, @Nullable Throwable failure) {
         flights.remove(place, flight);
         if (failure == null) {
@@ -149,16 +156,17 @@ final class Flights {
     CompletionStage<?> runStage(
             Cache<GeneratedCacheKey, Object> cache, GeneratedCacheKey key, ComputeOnce once, Search search)
             throws Exception {
-        return runStage(new Place(cache, key), once, search, other -> other.search.isCurrent());
+        return runStage(new Place(cache, key), once, search, 0);
     }
 
-    /** @param isCurrent whether the result of a flight that this call finds may be taken although the cache does not have it */
-    private CompletionStage<?> runStage(Place place, ComputeOnce once, Search search, Predicate<Flight> isCurrent)
-            throws Exception {
+    /** @param waits for how many flights this call has waited in vain */
+    private CompletionStage<?> runStage(Place place, ComputeOnce once, Search search, int waits) throws Exception {
         Flight mine = new Flight(search);
         Flight other = flights.putIfAbsent(place, mine);
         if (other != null) {
-            return other.isMine() ? stage(search::compute) : follow(place, other, once, search, isCurrent);
+            return other.isMine() || waits >= MAX_WAITS
+                    ? stage(search::compute)
+                    : follow(place, other, once, search, waits);
         }
         CompletionStage<?> stage;
         try {
@@ -176,26 +184,23 @@ final class Flights {
     }
 
     private CompletionStage<@Nullable Object> follow(
-            Place place, Flight leader, ComputeOnce once, Search search, Predicate<Flight> isCurrent) {
-        Callable<@Nullable Object> again = () -> runStage(place, once, search, later -> true);
+            Place place, Flight leader, ComputeOnce once, Search search, int waits) {
         return leader.result
                 .copy()
                 .orTimeout(once.deadlineMillis(), TimeUnit.MILLISECONDS)
                 // Not on the one thread of the JDK that looks after timeouts.
                 .handleAsync((computed, failure) -> stage(() -> {
-                    if (failure == null) {
-                        Object cached = search.look();
-                        return cached != null || isCurrent.test(leader)
-                                ? CompletableFuture.<@Nullable Object>completedFuture(
-                                        cached == null ? computed : cached)
-                                : again.call();
+                    if (!leader.result.isDone()) {
+                        return search.compute();
                     }
-                    if (Completions.unwrapped(failure) instanceof AbandonedException) {
-                        return again.call();
+                    Object cached = search.look();
+                    if (cached != null) {
+                        return CompletableFuture.completedFuture(cached);
                     }
-                    return leader.result.isCompletedExceptionally()
-                            ? CompletableFuture.failedFuture(failure)
-                            : search.compute();
+                    boolean isAbandoned = Completions.unwrapped(failure) instanceof AbandonedException;
+                    return !isAbandoned && leader.search.isCurrent()
+                            ? leader.result.copy()
+                            : runStage(place, once, search, waits + 1);
                 }))
                 .thenCompose(stage -> stage);
     }

@@ -63,9 +63,17 @@ final class TransactionScope {
         return changes.getOrDefault(new Slot(cache, key), emptied.contains(cache) ? Change.REMOVAL : null);
     }
 
-    synchronized void changed(Cache<GeneratedCacheKey, ?> cache, GeneratedCacheKey key, Change change) {
-        if (beginChange()) {
-            changes.put(new Slot(cache, key), change);
+    /** One that comes after the end, with an asynchronous result, is finished at once. */
+    void changed(Cache<GeneratedCacheKey, ?> cache, GeneratedCacheKey key, Change change) {
+        Slot slot = new Slot(cache, key);
+        synchronized (this) {
+            if (beginChange()) {
+                changes.put(slot, change);
+                return;
+            }
+        }
+        if (!isRolledBack()) {
+            finish(slot, change, true);
         }
     }
 
@@ -87,7 +95,7 @@ final class TransactionScope {
     boolean store(Cache<GeneratedCacheKey, ?> cache, GeneratedCacheKey key, BooleanSupplier store) {
         Slot slot = new Slot(cache, key);
         synchronized (this) {
-            if (isRolledBack() || change(cache, key) != null) {
+            if (isPrivate(cache, key)) {
                 return false;
             }
             loaded.add(slot);
@@ -97,6 +105,11 @@ final class TransactionScope {
             slot.invalidate();
         }
         return isStored;
+    }
+
+    /** Whether what the transaction computes for a key must reach no other caller. */
+    synchronized boolean isPrivate(Cache<GeneratedCacheKey, ?> cache, GeneratedCacheKey key) {
+        return isRolledBack() || change(cache, key) != null;
     }
 
     private synchronized boolean isRolledBack() {
@@ -116,7 +129,14 @@ final class TransactionScope {
                 loaded.forEach(slot -> steps.add(() -> attempt(slot.cache, slot::invalidate)));
             }
         }
-        steps.forEach(Runnable::run);
+        boolean wasInterrupted = Thread.interrupted();
+        try {
+            steps.forEach(Runnable::run);
+        } finally {
+            if (wasInterrupted) {
+                Thread.currentThread().interrupt();
+            }
+        }
     }
 
     private static void finish(Slot slot, Change change, boolean isCommitted) {

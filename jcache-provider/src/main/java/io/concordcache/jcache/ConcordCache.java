@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -358,7 +359,7 @@ public sealed class ConcordCache<K, V> implements Cache<K, V> permits TracedCach
 
     /**
      * Runs the processor here, in this thread, and writes what it did if nobody has changed the entry meanwhile; else it
-     * runs again. So it may run more than once, but its effect on the entry counts once; with write-through it runs exactly once. In this JVM one runs at a time for
+     * runs again. So it may run more than once, but its effect on the entry counts once; a writer is called once. In this JVM one runs at a time for
      * a key: a call waits for the others as long as they take, but not for one that waits for this thread, nor longer than
      * twelve operation timeouts.
      */
@@ -472,26 +473,26 @@ public sealed class ConcordCache<K, V> implements Cache<K, V> permits TracedCach
     }
 
     /**
-     * Begins a load that also replaces the present entry. Call it before the source is read. Blocks for a linearizable read.
+     * Begins a load that also replaces the present entry. Call it before the source is read. Blocks for a write, which refuses the loads of the key that are under way.
      *
      * @param sourceAge as for {@link #beginLoad(Object, Duration)}; zero for a source that is current
      */
     public Load<V> beginReload(K key, Duration sourceAge) {
         checkOpen();
         Bytes bytes = binding.key(key);
-        long stamp = open.client.backdated(open.client.currentLoadStamp(bytes), sourceAge);
+        long stamp = open.client.backdated(open.loads.fence(List.of(bytes)), sourceAge);
         return load(key, bytes, stamp, value -> open.loads.replace(Map.of(bytes, value), stamp) > 0);
     }
 
-    private Load<V> load(K key, Bytes bytes, long stamp, Predicate<V> withoutWriter) {
+    private Load<V> load(K key, Bytes bytes, long stamp, Predicate<Bytes> withoutWriter) {
         return new Load<>(
                 value -> {
-                    binding.checkValue(value);
-                    return storeLoaded(
+                    Bytes stored = binding.value(value);
+                    return () -> storeLoaded(
                             key,
                             () -> writes.writesThrough()
-                                    ? writes.writeLoaded(key, value, stamp)
-                                    : withoutWriter.test(value));
+                                    ? writes.writeLoaded(key, value, stored, stamp)
+                                    : withoutWriter.test(stored));
                 },
                 () -> open.client.isAbsentSince(bytes, stamp));
     }

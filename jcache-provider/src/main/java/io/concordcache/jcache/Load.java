@@ -1,7 +1,7 @@
 package io.concordcache.jcache;
 
 import java.util.function.BooleanSupplier;
-import java.util.function.Predicate;
+import java.util.function.Function;
 
 /**
  * A load of one key that the caller performs itself, such as an asynchronous one: begin it, read the source, and {@link #store} the
@@ -10,11 +10,11 @@ import java.util.function.Predicate;
  * @see ConcordCache#beginLoad(Object)
  */
 public final class Load<V> {
-    private final Predicate<V> store;
+    private final Function<V, BooleanSupplier> prepare;
     private final BooleanSupplier isCurrent;
 
-    Load(Predicate<V> store, BooleanSupplier isCurrent) {
-        this.store = store;
+    Load(Function<V, BooleanSupplier> prepare, BooleanSupplier isCurrent) {
+        this.prepare = prepare;
         this.isCurrent = isCurrent;
     }
 
@@ -26,7 +26,16 @@ public final class Load<V> {
      * @return whether it was stored
      */
     public boolean store(V value) {
-        return store.test(value);
+        return prepare(value).getAsBoolean();
+    }
+
+    /**
+     * Serializes the value now, and returns what does the rest of {@link #store} later, as after a commit. Does not block.
+     *
+     * @throws CacheRejectedException if the value cannot be serialized
+     */
+    public BooleanSupplier prepare(V value) {
+        return prepare.apply(value);
     }
 
     /** Whether the key is absent and has not been written since the load began, so that a result of "no value" still holds. */

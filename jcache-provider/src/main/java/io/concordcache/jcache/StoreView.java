@@ -163,8 +163,8 @@ final class StoreView implements CacheStore {
             return renamed(batch, now);
         } else if (command instanceof Command.Clear) {
             return new Command.Clear(now);
-        } else if (command instanceof Command.FenceLoads) {
-            return new Command.FenceLoads(now);
+        } else if (command instanceof Command.FenceLoads fence) {
+            return new Command.FenceLoads(now, fence.keys());
         } else if (command instanceof Command.LockKey lock) {
             return new Command.LockKey(now, lock.key(), lock.ttlMillis());
         } else if (command instanceof Command.UnlockKey unlock) {

@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.Callable;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import javax.cache.Cache;
@@ -170,8 +171,14 @@ class GuardedLoadsTest extends RolesFixture {
     @EnumSource
     void aReloadIsNotRefusedForAnOlderLoad(Role role) throws Exception {
         open(role, readThrough());
+        reloadBeside(() -> there.get("k"));
+        database.rows.put("k", 1);
+        reloadBeside(() -> there.beginReload("k", Duration.ZERO).store(database.load("k")));
+    }
+
+    private void reloadBeside(Callable<Object> olderLoad) throws Exception {
         Gate older = loadIsHeldUp();
-        Call<Integer> first = new Call<>(() -> there.get("k"));
+        Call<Object> first = new Call<>(olderLoad);
         older.awaitReached();
         database.rows.put("k", 2);
         database.afterRead.set(() -> {
@@ -181,6 +188,24 @@ class GuardedLoadsTest extends RolesFixture {
         load(Way.LOAD_ALL_REPLACING);
 
         assertThat(cached("k")).isEqualTo(2);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aFailureFromBeforeTheRemovalIsNotShared(Role role) throws Exception {
+        open(role, readThrough());
+        Gate gate = new Gate();
+        Call<Integer> first = new Call<>(() -> here.get("k", key -> {
+            gate.run();
+            throw new IllegalStateException("no such row");
+        }));
+        gate.awaitReached();
+        there.remove("k");
+        Call<Integer> waiter = new Call<>(() -> here.get("k")).waiting();
+        gate.release();
+
+        assertThatThrownBy(first::get).hasRootCauseMessage("no such row");
+        assertThat(waiter.get()).isEqualTo(1);
     }
 
     @ParameterizedTest

@@ -121,6 +121,14 @@ abstract class RolesFixture {
             thread.start();
         }
 
+        /** Returns once it waits for the replicated lock of a key, or has ended. */
+        void awaitLockOrEnd() {
+            await().pollInterval(Duration.ofMillis(2))
+                    .until(() -> isDone()
+                            || Arrays.stream(thread.getStackTrace())
+                                    .anyMatch(frame -> frame.getMethodName().equals("pause")));
+        }
+
         /** Returns once it waits for another thread that computes its key. */
         Call<T> waiting() {
             await().pollDelay(Duration.ZERO)

@@ -2,11 +2,11 @@ package io.concordcache.jcache;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
 import java.net.URI;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -92,10 +92,7 @@ class WriteThroughTest extends RolesFixture {
             CompletableFuture<Void> first = CompletableFuture.runAsync(bulk, task -> new Thread(task).start());
             gate.awaitReached();
             Call<Integer> second = new Call<>(() -> there.getAndPut("k", 6));
-            await().pollInterval(Duration.ofMillis(2))
-                    .until(() -> second.isDone()
-                            || Arrays.stream(second.thread.getStackTrace())
-                                    .anyMatch(frame -> frame.getMethodName().equals("pause")));
+            second.awaitLockOrEnd();
             gate.release();
             first.get();
             second.get();
@@ -134,6 +131,61 @@ class WriteThroughTest extends RolesFixture {
         assertThat(here.invalidate("k")).isTrue();
         assertThat(cached("k")).isNull();
         assertThat(database.rows).containsEntry("k", 2);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aStaleLoadNeverReachesTheWriter(Role role) throws Exception {
+        openWithWriter(role);
+        assertThat(here.containsKey("k")).isFalse();
+        Load<Integer> load = here.beginLoad("k");
+        there.put("k", 2);
+        Gate gate = new Gate();
+        database.afterWrite.set(gate);
+        Call<Boolean> removal = new Call<>(() -> there.remove("k"));
+        gate.awaitReached();
+        Call<Boolean> store = new Call<>(() -> load.store(1));
+        store.awaitLockOrEnd();
+        gate.release();
+
+        assertThat(List.of(removal.get(), store.get())).containsExactly(true, false);
+        assertThat(database.rows).isEmpty();
+        assertThat(here.containsKey("k")).isFalse();
+        assertThat(here.beginLoad("k").store(3)).isTrue();
+        assertThat(cached("k")).isEqualTo(database.rows.get("k")).isEqualTo(3);
+    }
+
+    @Test
+    void aProcessorThatOutlastsItsLockOverwritesNoLaterWrite() {
+        try (ConcordCachingProvider provider = new ConcordCachingProvider()) {
+            Cache<String, Integer> cache = provider.getCacheManager(
+                            URI.create("concord:local?operation-timeout=300ms"), null)
+                    .createCache(
+                            "c",
+                            readThrough()
+                                    .writeThrough(new SingletonFactory<>(database))
+                                    .build());
+            database.afterRead.set(() -> await().ignoreExceptions().until(() -> {
+                cache.put("k", 100);
+                return true;
+            }));
+
+            assertThat(add(cache, 1)).isEqualTo(101);
+            assertThat(database.rows).containsEntry("k", 101);
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"MEMBER", "CLIENT"})
+    void anInterruptedWriteLeavesNoLockBehind(Role role) {
+        openWithWriter(role);
+        Thread.currentThread().interrupt();
+        var unused = catchThrowable(() -> here.put("k", 2));
+        assertThat(Thread.interrupted()).isTrue();
+        here.put("other", 0); // follows the request for the lock
+
+        there.put("k", 3);
+        assertThat(cached("k")).isEqualTo(3);
     }
 
     @Test

@@ -106,6 +106,9 @@ class StaleResultsTest {
         @CachePut
         public void put(String item, @CacheValue Integer price) {}
 
+        @CachePut(cacheName = "lists")
+        public void putList(String item, @CacheValue int[] prices) {}
+
         @CacheRemove
         public void remove(String item) {}
 
@@ -245,6 +248,64 @@ class StaleResultsTest {
             assertThat(way.call.get()).isEqualTo(before);
             assertThat(waiter.get().get()).isEqualTo(2);
         }
+    }
+
+    @Test
+    void aFailureFromBeforeTheRemovalIsNotShared() throws Exception {
+        AtomicReference<FutureTask<Integer>> waiter = new AtomicReference<>();
+        AFTER_READ.set(() -> {
+            changeRow();
+            waiter.set(waiter(Way.ONCE));
+            throw new IllegalStateException("no such row");
+        });
+
+        assertThatThrownBy(() -> prices.once("tea")).hasMessage("no such row");
+        assertThat(waiter.get().get()).isEqualTo(2);
+    }
+
+    @Test
+    void aResultOfARolledBackTransactionReachesNoWaiter() throws Exception {
+        CompletableFuture<Void> read = new CompletableFuture<>();
+        CompletableFuture<Void> slow = new CompletableFuture<>();
+        AFTER_READ.set(() -> {
+            read.complete(null);
+            slow.join();
+        });
+        COMMITTED.set(99);
+        transactions.begin();
+        var unused = prices.onceLater("tea");
+        read.join();
+        COMMITTED.set(1);
+        rollBack();
+        CompletionStage<Integer> waiter = prices.onceLater("tea");
+        slow.complete(null);
+
+        assertThat(waiter).succeedsWithin(Duration.ofSeconds(10)).isEqualTo(1);
+    }
+
+    @Test
+    void aSkipGetResultIsTheLastChangeOfItsTransaction() throws Exception {
+        Change.PUT.begin();
+        OWN_VIEW.set(3);
+        assertThat(prices.fresh("tea")).isEqualTo(3);
+        assertThat(cached()).isNull();
+        commit();
+
+        assertThat(cached()).isEqualTo(3);
+    }
+
+    @Test
+    void aPutInATransactionCachesTheValueAsItWasAtTheCall() throws Exception {
+        Cache<GeneratedCacheKey, int[]> lists = manager.createCache(
+                "lists",
+                new MutableConfiguration<GeneratedCacheKey, int[]>().setTypes(GeneratedCacheKey.class, int[].class));
+        int[] list = {1};
+        transactions.begin();
+        prices.putList("tea", list);
+        list[0] = 2;
+        transactions.commit();
+
+        assertThat(lists.get(MethodKey.of("tea"))).containsExactly(1);
     }
 
     @Test

@@ -105,12 +105,6 @@ public final class CacheClient {
         return stamp == Stamp.ZERO ? Stamp.ZERO : Math.max(stamp, token);
     }
 
-    /** A load stamp that is not behind any acknowledged write of this key. Costs a linearizable read. */
-    public long currentLoadStamp(Bytes key) {
-        var unused = this.<@Nullable Entry>call(() -> store.get(cacheId, key, ReadLevel.LINEARIZABLE));
-        return loadStamp();
-    }
-
     /** The load stamp of a load that began so long before now, and no later than this stamp. */
     public long backdated(long stamp, Duration age) {
         if (age.isNegative()) {
@@ -130,19 +124,19 @@ public final class CacheClient {
     }
 
     /** A write that changes nothing and needs no role to write; held if a load that began at the stamp would be stored. */
-    Command.Write absenceCheck(Bytes key, long stamp) {
+    Command.Write absenceCheck(Bytes key, long stamp, long token) {
         return new Command.Write(
                 cacheId,
                 key,
                 absentSince(stamp),
                 new Mutation.Touch(Expiry.BY_RULE),
                 Command.Returning.VALUE_BEFORE,
-                0);
+                token);
     }
 
     /** Whether a load of the key that began at the stamp would be stored now. */
     public boolean isAbsentSince(Bytes key, long stamp) {
-        return tryWrites(List.of(absenceCheck(key, stamp))).get(0).held();
+        return tryWrites(List.of(absenceCheck(key, stamp, 0))).get(0).held();
     }
 
     /** Runs a bounded step whose result others depend on, even if the thread was interrupted before; the flag stays set. */
@@ -436,7 +430,27 @@ public final class CacheClient {
 
     /** As {@link #lock}, for so long at most, and without waiting for who has it. */
     Outcome tryLock(Bytes key, long millis) {
-        return existing(execute(new Command.LockKey(cacheId, key, millis)));
+        Command lock = new Command.LockKey(cacheId, key, millis);
+        CompletableFuture<List<Outcome>> asked = submit(lock);
+        Outcome outcome;
+        try {
+            outcome = await(asked);
+        } catch (RuntimeException e) {
+            unlockIfGranted(key, asked);
+            throw e;
+        }
+        return outcome.status() == Outcome.Status.NO_CACHE
+                ? existing(execute(lock))
+                : outcome; // which may create it again
+    }
+
+    /** Releases a lock that nobody waits for any more, as after an interrupt. */
+    void unlockIfGranted(Bytes key, CompletableFuture<List<Outcome>> asked) {
+        var unused = asked.thenAccept(outcomes -> {
+            if (outcomes.get(0).held()) {
+                unlock(key, outcomes.get(0).afterVersion());
+            }
+        });
     }
 
     /** Gives a lock back; if that fails it ends by itself. */

@@ -1,7 +1,6 @@
 package io.concordcache.jcache.operation;
 
 import io.concordcache.raft.core.Bytes;
-import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Outcome;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -71,13 +70,12 @@ final class ClusterTurns {
             return () -> {};
         }
         Bytes name = lockName("turn", key);
-        Command.LockKey lock = new Command.LockKey(client.cacheId(), name, lasts.toMillis());
         long came = System.nanoTime();
         long pause = FIRST_PAUSE_NANOS;
         while (client.getFromReplica(key) == null
                 && System.nanoTime() - came < lasts.toNanos()
                 && !Thread.currentThread().isInterrupted()) {
-            Outcome outcome = client.execute(lock);
+            Outcome outcome = client.tryLock(name, lasts.toMillis());
             if (outcome.held()) {
                 return () -> client.unlock(name, outcome.afterVersion());
             }

@@ -23,10 +23,15 @@ final class Decider {
      *
      * @param mutation null to leave the entry as it is
      * @param isLoad whether the mutation only caches what was read from elsewhere, so that the result stands without it
+     * @param writer to be run once before the mutation, by {@link WriteThrough}; null for none
      */
-    record Decision<R>(@Nullable Mutation mutation, R result, boolean isLoad) {
+    record Decision<R>(
+            @Nullable Mutation mutation,
+            R result,
+            boolean isLoad,
+            @Nullable Runnable writer) {
         Decision(@Nullable Mutation mutation, R result) {
-            this(mutation, result, false);
+            this(mutation, result, false, null);
         }
 
         static <R> Decision<R> leave(R result) {

@@ -15,6 +15,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import javax.cache.CacheException;
+import javax.cache.integration.CacheLoaderException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -264,7 +265,8 @@ public final class KeyLocks {
         /** Shares a failure with the waiters, unless an interrupt of this thread may have caused it. */
         void failed(CacheException failure) {
             if (!Failures.isOfInterrupt(failure)) {
-                lock.loaded(new Loaded(null, failure, Long.MAX_VALUE));
+                lock.loaded(
+                        new Loaded(null, failure, failure instanceof CacheLoaderException ? covered : Long.MAX_VALUE));
             }
         }
 

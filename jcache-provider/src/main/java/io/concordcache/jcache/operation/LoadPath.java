@@ -5,6 +5,7 @@ import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Command.Returning;
 import io.concordcache.raft.core.Condition;
 import io.concordcache.raft.core.Entry;
+import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.core.Mutation;
 import io.concordcache.raft.core.Outcome;
 import io.concordcache.raft.core.Stamp;
@@ -72,6 +73,7 @@ public final class LoadPath<K, V> {
             return meanwhile.as(binding);
         }
         Bytes key = visit.key();
+        boolean isFailureShared = true;
         try (ClusterTurns.Pass turn = reads.turns().enter(key)) {
             visit.coverArrivals();
             Entry there = client.getFromReplica(key);
@@ -83,7 +85,13 @@ public final class LoadPath<K, V> {
             visit.load();
             long stamp = client.loadStamp();
             long started = System.nanoTime();
-            V loaded = loader.get();
+            V loaded;
+            try {
+                loaded = loader.get();
+            } catch (CacheException e) {
+                isFailureShared = !visit.hasNewArrivals() || isCurrent(visit, stamp, e);
+                throw e;
+            }
             reads.turns().took(System.nanoTime() - started);
             Command.Write write = toWrite(visit, loaded, stamp);
             V winner = write == null
@@ -91,8 +99,21 @@ public final class LoadPath<K, V> {
                     : settle(visit, write, client.tryWrites(List.of(write)).get(0));
             return winner == null ? loaded : winner;
         } catch (CacheException e) {
-            visit.failed(e);
+            if (isFailureShared) {
+                visit.failed(e);
+            }
             throw e;
+        }
+    }
+
+    /** A loader may throw for a row that is missing, and those who came after its insertion must not hear that. */
+    private boolean isCurrent(KeyLocks.Visit visit, long stamp, CacheException failure) {
+        try {
+            visit.coverArrivals();
+            return client.isAbsentSince(visit.key(), stamp);
+        } catch (CacheException e) {
+            failure.addSuppressed(e);
+            return true; // the waiters would fail too
         }
     }
 
@@ -105,14 +126,15 @@ public final class LoadPath<K, V> {
             visit.loaded(null);
             return null;
         }
-        Command.Write write =
-                loaded == null ? client.absenceCheck(visit.key(), stamp) : guarded(visit.key(), loaded, stamp);
+        Command.Write write = loaded == null
+                ? client.absenceCheck(visit.key(), stamp, 0)
+                : guarded(visit.key(), binding.value(loaded), stamp);
         visit.coverArrivals();
         return write;
     }
 
-    private Command.Write guarded(Bytes key, V value, long stamp) {
-        Mutation put = new Mutation.Put(binding.value(value), expiry.forCreation());
+    private Command.Write guarded(Bytes key, Bytes value, long stamp) {
+        Mutation put = new Mutation.Put(value, expiry.forCreation());
         return new Command.Write(client.cacheId(), key, CacheClient.absentSince(stamp), put, Returning.VALUE_BEFORE, 0);
     }
 
@@ -213,7 +235,7 @@ public final class LoadPath<K, V> {
             if (missing.containsKey(key)) {
                 found.put(key, value);
             } else {
-                writes.add(guarded(key, value, stamp)); // a loader may bring more than it was asked for
+                writes.add(guarded(key, binding.value(value), stamp)); // a loader may bring more than it was asked for
             }
         });
         List<Outcome> outcomes = client.tryWrites(writes);
@@ -268,7 +290,8 @@ public final class LoadPath<K, V> {
         }
         long stamp = client.loadStamp();
         List<Command.Write> writes = new ArrayList<>();
-        byBytes(loaderAndWriter.loadAll(wanted)).forEach((key, value) -> writes.add(guarded(key, value, stamp)));
+        byBytes(loaderAndWriter.loadAll(wanted))
+                .forEach((key, value) -> writes.add(guarded(key, binding.value(value), stamp)));
         List<Outcome> outcomes = client.tryWrites(writes);
         for (int i = 0; i < writes.size(); i++) {
             count(writes.get(i), outcomes.get(i));
@@ -280,19 +303,29 @@ public final class LoadPath<K, V> {
         if (!loaderAndWriter.hasLoader() || keys.isEmpty()) {
             return;
         }
-        List<Bytes> bytes = keys.stream().map(binding::key).distinct().toList();
-        if (client.loadStamp() != Stamp.ZERO) {
-            // Or a load that is under way could store an older value first, and this one would be refused for it.
-            var unused = client.tryWrites(bytes.stream()
-                    .map(key -> new Command.Write(client.cacheId(), key, Condition.ABSENT, Mutation.REMOVE))
-                    .toList());
-        }
-        long stamp = client.currentLoadStamp(bytes.get(0));
-        var unused = replace(byBytes(loaderAndWriter.loadAll(new ArrayList<>(keys))), stamp);
+        long stamp = fence(keys.stream().map(binding::key).toList());
+        Map<Bytes, Bytes> values = new LinkedHashMap<>();
+        loaderAndWriter
+                .loadAll(new ArrayList<>(keys))
+                .forEach((key, value) -> values.put(binding.key(key), binding.value(value)));
+        var unused = replace(values, stamp);
+    }
+
+    /**
+     * Refuses the loads of these keys that are under way: one could store an older value first, and a reload would be refused for
+     * it. Returns the stamp for the reload.
+     */
+    public long fence(List<Bytes> keys) {
+        return client.loadStamp() == Stamp.ZERO
+                ? Stamp.ZERO
+                : Math.max(
+                        1,
+                        client.execute(new Command.FenceLoads(client.cacheId(), keys))
+                                .afterVersion());
     }
 
     /** Stores a value if its key has no entry and was not written after the stamp. Returns whether it did. */
-    public boolean store(Bytes key, V value, long stamp) {
+    public boolean store(Bytes key, Bytes value, long stamp) {
         Command.Write write = guarded(key, value, stamp);
         Outcome outcome = client.tryWrites(List.of(write)).get(0);
         Bytes before = outcome.beforeValue();
@@ -305,19 +338,15 @@ public final class LoadPath<K, V> {
     }
 
     /** Stores values whose keys were not written after the stamp, also over entries. Returns how many it stored. */
-    public int replace(Map<Bytes, V> values, long stamp) {
+    public int replace(Map<Bytes, Bytes> values, long stamp) {
         List<Bytes> keys = List.copyOf(values.keySet());
-        List<@Nullable Entry> there = keys.isEmpty() ? List.of() : client.getAll(keys);
+        List<@Nullable Entry> there = expiry.isAsked() && !keys.isEmpty() ? client.getAll(keys) : null;
+        Condition when = stamp == Stamp.ZERO ? Condition.ANY : new Condition.UnwrittenSince(stamp);
         List<Command.Write> writes = new ArrayList<>();
         for (int i = 0; i < keys.size(); i++) {
-            Entry entry = there.get(i);
-            Bytes value = binding.value(Objects.requireNonNull(values.get(keys.get(i))));
-            Condition when = stamp == Stamp.ZERO
-                    ? Condition.ANY
-                    : entry != null && entry.version() <= stamp
-                            ? new Condition.VersionIs(entry.version())
-                            : new Condition.AbsentSince(stamp);
-            Mutation put = new Mutation.Put(value, entry == null ? expiry.forCreation() : expiry.forUpdate());
+            Expiry life =
+                    there == null ? expiry.forAny() : there.get(i) == null ? expiry.forCreation() : expiry.forUpdate();
+            Mutation put = new Mutation.Put(Objects.requireNonNull(values.get(keys.get(i))), life);
             writes.add(new Command.Write(client.cacheId(), keys.get(i), when, put));
         }
         // An entry that is to be replaced must not outlast a lock.

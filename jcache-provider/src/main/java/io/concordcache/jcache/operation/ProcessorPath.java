@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Runs entry processors (JSR-107 chapter 7) in this JVM: on a copy of the value, whose net effect is then written if
- * nobody has changed the entry meanwhile. Else it runs again, so a processor should have no effect but on its entry. With a writer it runs once.
+ * nobody has changed the entry meanwhile. Else it runs again, so a processor should have no effect but on its entry. A writer is called once.
  */
 public final class ProcessorPath<K, V> {
     private final Binding<K, V> binding;
@@ -87,22 +87,23 @@ public final class ProcessorPath<K, V> {
             case LOAD -> new Mutation.Put(binding.value(entry.newValue()), expiry.forCreation());
             case CREATE, UPDATE -> {
                 Bytes value = binding.value(entry.newValue());
-                if (loaderAndWriter.writesThrough()) {
-                    loaderAndWriter.write(new ConcordEntry<>(key, entry.newValue()));
-                }
                 Expiry life = seen == null
                         ? expiry.forCreation()
                         : entry.wasRead() ? expiry.forUpdateAfterAccess() : expiry.forUpdate();
                 yield new Mutation.Put(value, life);
             }
-            case REMOVE -> {
-                if (loaderAndWriter.writesThrough()) {
-                    loaderAndWriter.delete(key);
-                }
-                yield Mutation.REMOVE;
-            }
+            case REMOVE -> Mutation.REMOVE;
         };
-        return new Decision<>(mutation, new Run<>(result, entry.action(), seen), entry.action() == Action.LOAD);
+        Runnable writer = switch (entry.action()) {
+            case NONE, ACCESS, LOAD -> null;
+            case CREATE, UPDATE -> () -> loaderAndWriter.write(new ConcordEntry<>(key, entry.newValue()));
+            case REMOVE -> () -> loaderAndWriter.delete(key);
+        };
+        return new Decision<>(
+                mutation,
+                new Run<>(result, entry.action(), seen),
+                entry.action() == Action.LOAD,
+                loaderAndWriter.writesThrough() ? writer : null);
     }
 
     private static <K, V, T> T process(

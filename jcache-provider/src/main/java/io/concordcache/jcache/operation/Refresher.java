@@ -17,13 +17,14 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Refresh-ahead for one cache: reloads old entries in the background when they are hit. A result replaces only the version that
- * was hit, so it can neither resurrect a removed key nor overwrite a newer value. Thread-safe.
+ * Refresh-ahead for one cache: reloads old entries in the background when they are hit. A result is guarded as a load is,
+ * or at feature level 1 by the version that was hit, so it can neither resurrect a removed key nor overwrite a newer value. Thread-safe.
  */
 public final class Refresher<K, V> {
     private static final Logger LOG = Log.of(Refresher.class);
@@ -71,12 +72,12 @@ public final class Refresher<K, V> {
     public ReadPath.HitListener<K> with(Function<? super K, ? extends @Nullable V> loader) {
         return (key, bytes, version) -> {
             if (client.nowMillis() - Stamp.millis(version) >= afterMillis) {
-                start(bytes, version, () -> reload(key, bytes, version, loader));
+                start(bytes, version, when -> reload(key, bytes, when, loader));
             }
         };
     }
 
-    private void start(Bytes key, long version, Runnable reload) {
+    private void start(Bytes key, long version, Consumer<Condition> reload) {
         if (running.size() >= MAX_RUNNING || Objects.equals(backedOff.get(key), version) || !running.add(key)) {
             return;
         }
@@ -93,7 +94,7 @@ public final class Refresher<K, V> {
         }
     }
 
-    private void refresh(Bytes key, long version, Runnable reload) {
+    private void refresh(Bytes key, long version, Consumer<Condition> reload) {
         Bytes name = ClusterTurns.lockName("refresh", key);
         try {
             Outcome lock = client.tryLock(name, client.lockMillis());
@@ -102,9 +103,13 @@ public final class Refresher<K, V> {
                 return;
             }
             try {
+                long stamp = client.loadStamp(lock.afterVersion());
                 Entry now = client.getFromReplica(key);
                 if (now != null && now.version() == version) {
-                    reload.run();
+                    reload.accept(
+                            stamp == Stamp.ZERO
+                                    ? new Condition.VersionIs(version)
+                                    : new Condition.UnwrittenSince(stamp));
                 }
             } finally {
                 client.unlock(name, lock.afterVersion());
@@ -122,13 +127,13 @@ public final class Refresher<K, V> {
         }
     }
 
-    private void reload(K key, Bytes bytes, long version, Function<? super K, ? extends @Nullable V> loader) {
+    private void reload(K key, Bytes bytes, Condition when, Function<? super K, ? extends @Nullable V> loader) {
         V value = LoaderAndWriter.<K, V>load(key, loader);
         if (!binding.key(key).equals(bytes)) {
             return; // the caller has changed the key object since
         }
         Mutation result = value == null ? Mutation.REMOVE : new Mutation.Put(binding.value(value), expiry.forRefresh());
-        Command.Write write = new Command.Write(client.cacheId(), bytes, new Condition.VersionIs(version), result);
+        Command.Write write = new Command.Write(client.cacheId(), bytes, when, result);
         boolean isStored = client.tryWrites(List.of(write)).get(0).held();
         (isStored ? client.loads().refreshes : client.loads().refused).increment();
         isFailing = false;

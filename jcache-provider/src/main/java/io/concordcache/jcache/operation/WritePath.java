@@ -223,22 +223,8 @@ public final class WritePath<K, V> {
     }
 
     /** Gives the writer a value that the caller has loaded, and stores it, unless the key was written after the stamp. */
-    public boolean writeLoaded(K key, V value, long stamp) {
-        Bytes bytes = binding.key(key);
-        Bytes stored = binding.value(value);
-        boolean isStale =
-                stamp != Stamp.ZERO && client.getFromReplica(bytes) == null && !client.isAbsentSince(bytes, stamp);
-        boolean isWritten = !isStale
-                && exclusively(bytes, stamp, seen -> {
-                            if (seen != null && stamp != Stamp.ZERO && seen.version() > stamp) {
-                                return null;
-                            }
-                            writeThrough(key, value);
-                            return put(seen, stored, null);
-                        })
-                        .applied();
-        client.loads().refused.add(isWritten ? 0 : 1);
-        return isWritten;
+    public boolean writeLoaded(K key, V value, Bytes stored, long stamp) {
+        return writeThrough.putLoaded(binding.key(key), stored, stamp, () -> writeThrough(key, value));
     }
 
     /** Moves the deadline of an entry. */
@@ -288,14 +274,8 @@ public final class WritePath<K, V> {
     }
 
     private Written exclusively(Bytes key, Function<@Nullable Seen, @Nullable Mutation> then) {
-        return exclusively(key, Long.MAX_VALUE, then);
-    }
-
-    private Written exclusively(Bytes key, long loadedAt, Function<@Nullable Seen, @Nullable Mutation> then) {
         return written(locks.briefly(
-                client.cacheId(),
-                key,
-                () -> writeThrough.decide(key, loadedAt, seen -> new Decision<>(then.apply(seen), seen))));
+                client.cacheId(), key, () -> writeThrough.decide(key, seen -> new Decision<>(then.apply(seen), seen))));
     }
 
     private static Written written(Decided<@Nullable Seen> decided) {
@@ -305,7 +285,7 @@ public final class WritePath<K, V> {
     /** Lets a decision run that may take long, under the lock of the key if the writer may take part. */
     <R> Decided<R> compute(Bytes key, Function<@Nullable Seen, Decision<R>> decision) {
         return loaderAndWriter.writesThrough()
-                ? locks.inTurn(client.cacheId(), key, () -> writeThrough.decide(key, Long.MAX_VALUE, decision))
+                ? locks.inTurn(client.cacheId(), key, () -> writeThrough.decide(key, decision))
                 : decider.compute(key, decision);
     }
 

@@ -12,6 +12,8 @@ import io.concordcache.raft.core.Condition;
 import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.core.Mutation;
 import io.concordcache.raft.core.Outcome;
+import io.concordcache.raft.core.Stamp;
+import io.concordcache.raft.store.StoreUnavailableException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -20,6 +22,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import javax.cache.CacheException;
 import org.jspecify.annotations.Nullable;
@@ -31,6 +34,8 @@ import org.jspecify.annotations.Nullable;
 final class WriteThrough {
     /** So many locks are requested at a time. */
     private static final int LOCK_CHUNK = 256;
+
+    private static final int MAX_RUNS = 3;
 
     private final CacheClient client;
     private final ExpiryDecisions expiry;
@@ -48,36 +53,71 @@ final class WriteThrough {
      */
     record Lock(Bytes key, long token, long version, long stamp) {}
 
-    private Lock lock(Bytes key, Outcome granted) {
+    private Lock granted(Bytes key, Outcome granted) {
         return new Lock(key, granted.afterVersion(), granted.beforeVersion(), client.loadStamp(granted.afterVersion()));
     }
 
     /**
-     * Lets a decision run that calls the writer if it changes the entry.
-     *
-     * @param loadedAt the stamp of a load whose value is written; {@link Long#MAX_VALUE} for none
+     * Lets a decision run that calls the writer, or names it, if it changes the entry. One that has used up half of its lock takes it
+     * again before the writer that it names, and runs again if the entry has changed.
      */
-    <R> Decided<R> decide(Bytes key, long loadedAt, Function<@Nullable Seen, Decision<R>> decision) {
-        Outcome granted = client.lock(key);
-        Lock lock = new Lock(
-                key,
-                granted.afterVersion(),
-                granted.beforeVersion(),
-                Math.min(loadedAt, client.loadStamp(granted.afterVersion())));
-        Seen seen = Seen.of(granted);
+    <R> Decided<R> decide(Bytes key, Function<@Nullable Seen, Decision<R>> decision) {
         try (Locks held = new Locks()) {
-            held.locks.put(key, lock);
-            Decision<R> made = decision.apply(seen);
-            Mutation mutation = made.mutation();
-            if (mutation == null) {
-                return Decided.left(made.result(), seen);
+            Outcome granted = held.lock(key);
+            for (int run = 1; ; run++) {
+                long began = System.nanoTime();
+                Seen seen = Seen.of(granted);
+                Decision<R> made = decision.apply(seen);
+                Mutation mutation = made.mutation();
+                if (mutation == null) {
+                    return Decided.left(made.result(), seen);
+                }
+                if (made.isLoad()) {
+                    return held.load(held.of(key), mutation, made.result(), seen);
+                }
+                Runnable writer = made.writer();
+                if (writer != null
+                        && TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - began) > client.lockMillis() / 2) {
+                    Lock before = held.of(key);
+                    held.close();
+                    granted = held.lock(key);
+                    if (!held.isUnwrittenSince(key, before.version, before.stamp)) {
+                        requireAnotherRun(run);
+                        continue;
+                    }
+                }
+                if (writer != null) {
+                    writer.run();
+                }
+                long version = held.commit(Map.of(key, mutation)).get(0).afterVersion();
+                return Decided.written(
+                        made.result(),
+                        new Outcome(Outcome.Status.HELD, granted.beforeVersion(), granted.beforeValue(), version));
             }
-            if (made.isLoad()) {
-                return held.load(lock, mutation, made.result(), seen);
+        }
+    }
+
+    private void requireAnotherRun(int runs) {
+        if (runs >= MAX_RUNS) {
+            throw new CacheUnavailableException(
+                    "cache '" + client.cacheName() + "': not applied: the processor outlasted the lock of its key "
+                            + runs + " times while others changed it; make it faster, or raise operation-timeout",
+                    new StoreUnavailableException("other clients keep changing the key"));
+        }
+    }
+
+    /** Calls the writer and puts a loaded value, unless the key was written after the stamp. Returns whether it did. */
+    boolean putLoaded(Bytes key, Bytes value, long stamp, Runnable writer) {
+        try (Locks held = new Locks()) {
+            long version = held.lock(key).beforeVersion();
+            if (stamp != Stamp.ZERO && (version > stamp || !held.isUnwrittenSince(key, version, stamp))) {
+                client.loads().refused.increment();
+                return false;
             }
-            long version = held.commit(Map.of(key, mutation)).get(0).afterVersion();
-            return Decided.written(
-                    made.result(), new Outcome(Outcome.Status.HELD, lock.version, granted.beforeValue(), version));
+            writer.run();
+            var unused = held.commit(
+                    Map.of(key, new Mutation.Put(value, version == 0 ? expiry.forCreation() : expiry.forUpdate())));
+            return true;
         }
     }
 
@@ -114,24 +154,32 @@ final class WriteThrough {
                     if (!outcome.held()) {
                         break;
                     }
-                    locks.put(keys.get(next), lock(keys.get(next), outcome));
+                    locks.put(keys.get(next), granted(keys.get(next), outcome));
                 }
             } finally {
                 for (int i = next; i < keys.size(); i++) {
-                    releaseIfGranted(keys.get(i), asked.get(i));
+                    client.unlockIfGranted(keys.get(i), asked.get(i));
                 }
             }
             if (next < keys.size()) {
-                locks.put(keys.get(next), lock(keys.get(next), client.lock(keys.get(next))));
+                var unused = lock(keys.get(next));
             }
         }
 
-        private void releaseIfGranted(Bytes key, CompletableFuture<List<Outcome>> asked) {
-            var unused = asked.thenAccept(outcomes -> {
-                if (outcomes.get(0).held()) {
-                    client.unlock(key, outcomes.get(0).afterVersion());
-                }
-            });
+        private Outcome lock(Bytes key) {
+            Outcome outcome = client.lock(key);
+            locks.put(key, granted(key, outcome));
+            return outcome;
+        }
+
+        /** Whether a locked key still has this version; if that is 0, whether it has had none since the stamp. */
+        private boolean isUnwrittenSince(Bytes key, long version, long stamp) {
+            Lock lock = of(key);
+            return lock.version == version
+                    && (version != 0
+                            || stamp == Stamp.ZERO
+                            || client.write(client.absenceCheck(key, stamp, lock.token))
+                                    .held());
         }
 
         boolean existed(Bytes key) {

@@ -31,7 +31,7 @@ final class CacheData {
         /** An entry expires then. */
         void deadline(long millis);
 
-        /** The key has no entry now, and was last written at this stamp. */
+        /** The key counts as written at this stamp, and no entry says so. */
         void absent(Bytes key, long written);
 
         /** Whether a key without an entry has certainly not been written after this stamp. */
@@ -94,11 +94,11 @@ final class CacheData {
         Entry before = live(key, stamp, changes);
         long beforeVersion = before == null ? 0 : before.version();
         Bytes returned = before == null || write.returning() == Command.Returning.NOTHING ? null : before.value();
-        if (!write.when().holds(before)
-                || (write.when() instanceof Condition.AbsentSince since && isWrittenSince(key, since.stamp()))) {
+        if (!write.when().holds(before) || isStale(key, write.when())) {
             return new Outcome(Outcome.Status.FAILED, beforeVersion, returned, beforeVersion);
         }
-        if (write.lock() != 0) {
+        boolean isCheck = write.when() instanceof Condition.AbsentSince && write.then() instanceof Mutation.Touch;
+        if (write.lock() != 0 && !isCheck) {
             locks.remove(key);
         }
         Entry after = write.then().applyTo(before, info.definition().expiry(), stamp);
@@ -114,14 +114,22 @@ final class CacheData {
         return new Outcome(Outcome.Status.HELD, beforeVersion, returned, after == null ? 0 : after.version());
     }
 
+    private boolean isStale(Bytes key, Condition when) {
+        return (when instanceof Condition.AbsentSince absent && isWrittenSince(key, absent.stamp()))
+                || (when instanceof Condition.UnwrittenSince unwritten && isWrittenSince(key, unwritten.stamp()));
+    }
+
     private boolean isWrittenSince(Bytes key, long stamp) {
         return !owner.isUnwrittenSince(key, stamp)
                 || (guard == null ? stamp < info.id() : guard.isHeld(key) || !guard.isNewer(key, stamp + 1));
     }
 
-    Outcome fenceLoads(long stamp) {
-        guard().clear(stamp);
-        return new Outcome(Outcome.Status.HELD, 0, null, 0);
+    Outcome fenceLoads(List<Bytes> keys, long stamp) {
+        if (keys.isEmpty()) {
+            guard().clear(stamp);
+        }
+        keys.forEach(key -> owner.absent(key, stamp));
+        return new Outcome(Outcome.Status.HELD, 0, null, stamp);
     }
 
     /** A new value that ends at once has been there all the same: an update, then the end of the new value. */

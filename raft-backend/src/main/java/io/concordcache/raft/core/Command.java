@@ -65,7 +65,9 @@ public sealed interface Command {
 
         @Override
         public int level() {
-            return when instanceof Condition.AbsentSince ? FeatureLevel.GUARDED_LOADS : FeatureLevel.INITIAL;
+            return when instanceof Condition.AbsentSince || when instanceof Condition.UnwrittenSince
+                    ? FeatureLevel.GUARDED_LOADS
+                    : FeatureLevel.INITIAL;
         }
 
         @Override
@@ -173,8 +175,21 @@ public sealed interface Command {
         }
     }
 
-    /** Refuses all loads into a cache that began before this command, and keeps the entries. */
-    record FenceLoads(long cacheId) implements Command {
+    /**
+     * Refuses the loads that began before this command, and keeps the entries. Its stamp is the {@code afterVersion}.
+     *
+     * @param keys empty for all keys of the cache
+     */
+    record FenceLoads(long cacheId, List<Bytes> keys) implements Command {
+        public FenceLoads {
+            keys = List.copyOf(keys);
+        }
+
+        /** For all keys. */
+        public FenceLoads(long cacheId) {
+            this(cacheId, List.of());
+        }
+
         @Override
         public int level() {
             return FeatureLevel.GUARDED_LOADS;
@@ -188,13 +203,16 @@ public sealed interface Command {
         @Override
         public List<Outcome> applyTo(CacheState state, long stamp, List<Change> changes) {
             CacheData cache = state.data(cacheId);
-            return List.of(cache == null ? Outcome.NO_CACHE : cache.fenceLoads(stamp));
+            return List.of(cache == null ? Outcome.NO_CACHE : cache.fenceLoads(keys, stamp));
         }
 
         /** So that a miss on any node comes with a stamp after this one. */
         @Override
         public void touches(Touched touched) {
-            touched.cache(cacheId);
+            if (keys.isEmpty()) {
+                touched.cache(cacheId);
+            }
+            keys.forEach(key -> touched.key(cacheId, key));
         }
     }
 

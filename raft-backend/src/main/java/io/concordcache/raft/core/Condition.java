@@ -34,6 +34,7 @@ public sealed interface Condition {
     /**
      * The key has no entry, and has not been written, removed or cleared after this stamp. It guards a value that was read from
      * elsewhere, and needs {@link FeatureLevel#GUARDED_LOADS}. {@link #holds} judges the entry only; the cache judges the past.
+     * With a {@link Mutation.Touch} it is a mere check, which keeps the lock of the key.
      *
      * @param stamp one that had been applied before the value was read
      */
@@ -41,6 +42,14 @@ public sealed interface Condition {
         @Override
         public boolean holds(@Nullable Entry current) {
             return current == null;
+        }
+    }
+
+    /** As {@link AbsentSince} for a load that may replace an entry: one that was written by this stamp does not count. */
+    record UnwrittenSince(long stamp) implements Condition {
+        @Override
+        public boolean holds(@Nullable Entry current) {
+            return current == null || current.version() <= stamp;
         }
     }
 

@@ -10,7 +10,7 @@ public final class FeatureLevel {
     /** What releases 0.1.0 and 0.2.0 read and write. */
     public static final int INITIAL = 1;
 
-    /** Adds {@link Condition.AbsentSince} and {@link Command.FenceLoads}; key locks survive a {@link Command.Clear}. */
+    /** Adds {@link Condition.AbsentSince}, {@link Condition.UnwrittenSince} and {@link Command.FenceLoads}; key locks survive a {@link Command.Clear}. */
     public static final int GUARDED_LOADS = 2;
 
     /** The highest level that this release supports. */

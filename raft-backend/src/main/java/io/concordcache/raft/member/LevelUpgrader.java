@@ -11,10 +11,13 @@ import io.concordcache.raft.store.StoreUnavailableException;
 import io.concordcache.raft.wire.CommandCodec;
 import io.concordcache.raft.wire.Response;
 import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
-import java.util.concurrent.locks.ReadWriteLock;
-import java.util.concurrent.locks.ReentrantReadWriteLock;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** On the leader: raises the feature level, and keeps members out that lack it. {@link LevelPolicy} decides. Thread-safe. */
@@ -24,8 +27,11 @@ final class LevelUpgrader {
     private final @Nullable MembershipMonitor monitor;
     private final Duration timeout;
 
-    /** Admissions share it, and exclude a raise. */
-    private final ReadWriteLock admissions = new ReentrantReadWriteLock();
+    /** No admission begins during a raise. */
+    private final Lock lock = new ReentrantLock();
+
+    /** Admissions that have not ended, whether anybody still waits for them or not. */
+    private final Set<CompletableFuture<?>> admissions = ConcurrentHashMap.newKeySet();
 
     /** The highest level that was sent to the log; it may be applied even if no answer came. */
     private volatile int proposed = FeatureLevel.INITIAL;
@@ -53,17 +59,27 @@ final class LevelUpgrader {
         if (level() >= target) {
             return;
         }
-        locked(admissions.writeLock(), "not finalized: a member is being added; try again", () -> {
+        var unusedLevel = locked(() -> {
             if (level() < target) {
                 requireSupport(target);
+                int before = proposed;
                 proposed = target;
                 Command command = new Command.SetLevel(target);
-                var unused = Answers.await(commit.submit(command, CommandCodec.sizeBound(command)), timeout);
+                try {
+                    var unused = Answers.await(commit.submit(command, CommandCodec.sizeBound(command)), timeout);
+                } catch (StoreUnavailableException e) {
+                    proposed = before; // it is in no log
+                    throw e;
+                }
             }
+            return target;
         });
     }
 
     private void requireSupport(int target) {
+        if (!admissions.isEmpty()) {
+            throw new StoreUnavailableException("not finalized: a member is being added; try again");
+        }
         LevelPolicy.Blocked blocked =
                 monitor == null ? null : LevelPolicy.raise(monitor.discover().peers(), target);
         if (blocked != null) {
@@ -74,9 +90,9 @@ final class LevelUpgrader {
         }
     }
 
-    /** Runs the admission of a member, if it supports the level. */
-    void admit(Response.Here joining, Runnable admission) {
-        locked(admissions.readLock(), "not added: the feature level is being raised; try again", () -> {
+    /** Begins the admission of a member, if it supports the level. */
+    CompletableFuture<?> admit(Response.Here joining, Supplier<CompletableFuture<?>> admission) {
+        return locked(() -> {
             if (!replica.isLeading()
                     && joining.maxLevel() < FeatureLevel.LATEST) { // the log may hold a level that is not applied
                 throw new StoreUnavailableException("not added: this member has just begun to lead; try again");
@@ -85,21 +101,24 @@ final class LevelUpgrader {
             if (refusal != null) {
                 throw new RequestRejectedException(Reason.NO_CLUSTER, refusal);
             }
-            admission.run();
+            CompletableFuture<?> begun = admission.get();
+            admissions.add(begun);
+            var unused = begun.whenComplete((done, failure) -> admissions.remove(begun));
+            return begun;
         });
     }
 
-    private void locked(Lock lock, String busy, Runnable action) {
+    private <T> T locked(Supplier<T> action) {
         try {
             if (!lock.tryLock(timeout.toMillis(), TimeUnit.MILLISECONDS)) {
-                throw new StoreUnavailableException(busy);
+                throw new StoreUnavailableException("not done: the feature level is being raised; try again");
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new StoreUnavailableException("not done: interrupted", e);
         }
         try {
-            action.run();
+            return action.get();
         } finally {
             lock.unlock();
         }

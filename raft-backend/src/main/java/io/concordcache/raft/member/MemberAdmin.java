@@ -251,7 +251,7 @@ final class MemberAdmin implements ClusterAdmin {
             clients.callBackAll(); // one that was alone granted leases of which others know nothing, and may soon lead
             // without it
         }
-        levels.admit(here, () -> change(member.change(now, next), "added"));
+        change(levels.admit(here, () -> member.change(now, next)), "added");
     }
 
     private boolean isRunning(Member member) {

@@ -197,7 +197,8 @@ public final class CommandCodec {
         ABSENT,
         PRESENT,
         VERSION_IS,
-        ABSENT_SINCE
+        ABSENT_SINCE,
+        UNWRITTEN_SINCE
     }
 
     private enum MutationTag {
@@ -280,6 +281,7 @@ public final class CommandCodec {
         } else if (command instanceof Command.FenceLoads fence) {
             Tags.write(out, CommandTag.FENCE_LOADS);
             out.writeLong(fence.cacheId());
+            FieldCodec.writeList(out, fence.keys(), ByteWriter::writeBytes);
         } else {
             throw new IllegalStateException("a command without a codec: " + command.getClass());
         }
@@ -310,7 +312,7 @@ public final class CommandCodec {
             case SOFT_UNLOCK -> new Command.SoftUnlock(readLockId(in), readFills(in), readSlots(in));
             case PUT_FROM_LOAD -> new Command.PutFromLoad(readSlot(in), in.readLong(), in.readBytes());
             case SET_LEVEL -> new Command.SetLevel(in.readByte());
-            case FENCE_LOADS -> new Command.FenceLoads(in.readLong());
+            case FENCE_LOADS -> new Command.FenceLoads(in.readLong(), FieldCodec.readList(in, ByteReader::readBytes));
             case INVALIDATE -> new Command.Invalidate(readSlot(in));
         };
     }
@@ -419,6 +421,9 @@ public final class CommandCodec {
         } else if (condition instanceof Condition.AbsentSince since) {
             Tags.write(out, ConditionTag.ABSENT_SINCE);
             out.writeLong(since.stamp());
+        } else if (condition instanceof Condition.UnwrittenSince since) {
+            Tags.write(out, ConditionTag.UNWRITTEN_SINCE);
+            out.writeLong(since.stamp());
         } else {
             throw new IllegalStateException("a condition without a codec: " + condition.getClass());
         }
@@ -430,6 +435,7 @@ public final class CommandCodec {
             case ABSENT -> Condition.ABSENT;
             case PRESENT -> Condition.PRESENT;
             case ABSENT_SINCE -> new Condition.AbsentSince(in.readLong());
+            case UNWRITTEN_SINCE -> new Condition.UnwrittenSince(in.readLong());
             case VERSION_IS -> new Condition.VersionIs(in.readLong());
         };
     }

@@ -43,6 +43,7 @@ final class Shapes {
         all.put(Condition.Absent.class, Arbitraries.just(Condition.ABSENT));
         all.put(Condition.Present.class, Arbitraries.just(Condition.PRESENT));
         all.put(Condition.AbsentSince.class, Arbitraries.longs().map(Condition.AbsentSince::new));
+        all.put(Condition.UnwrittenSince.class, Arbitraries.longs().map(Condition.UnwrittenSince::new));
         all.put(Condition.VersionIs.class, Arbitraries.longs().map(Condition.VersionIs::new));
         return all;
     }
@@ -67,7 +68,9 @@ final class Shapes {
         all.put(Command.Clear.class, ids.map(Command.Clear::new));
         all.put(Command.CreateCache.class, definitions().map(Command.CreateCache::new));
         all.put(Command.DestroyCache.class, ids.map(Command.DestroyCache::new));
-        all.put(Command.FenceLoads.class, ids.map(Command.FenceLoads::new));
+        all.put(
+                Command.FenceLoads.class,
+                Combinators.combine(ids, bytes().list().ofMaxSize(3)).as(Command.FenceLoads::new));
         all.put(Command.SetLevel.class, Arbitraries.just(new Command.SetLevel(2)));
         all.put(Command.Tick.class, Arbitraries.just(new Command.Tick()));
         all.put(
