@@ -1,5 +1,6 @@
 package io.concordcache.faults;
 
+import io.concordcache.jcache.ConcordCache;
 import io.concordcache.jcache.ConcordCachingProvider;
 import io.concordcache.raft.cluster.Child;
 import io.concordcache.raft.cluster.Skew;
@@ -172,6 +173,8 @@ final class Node {
                 case "probe" -> probe();
                 case "status" -> status();
                 case "cluster-id" -> "id " + store.admin().status().id();
+                case "feature-level" -> "level " + store.admin().status().featureLevel();
+                case "late-load" -> lateLoad();
                 case "members" ->
                     "members "
                             + store.admin().status().members().stream()
@@ -278,6 +281,22 @@ final class Node {
     private String status() {
         ClusterStatus status = store.admin().status();
         return status.leader() + " " + status.term();
+    }
+
+    /** Loads a key that is removed meanwhile, and one that is not: {@code refused} if only the latter is stored. */
+    private String lateLoad() {
+        ConcordCache<String, String> cache = (ConcordCache<String, String>) caches.jcache("late-load");
+        String removed = arguments.session + "k" + singles.incrementAndGet();
+        String untouched = removed + "u";
+        var unused = cache.get(removed, key -> {
+            cache.remove(key);
+            return "stale";
+        });
+        unused = cache.get(untouched, key -> "current");
+        if (!cache.containsKey(untouched)) {
+            return "failed to store an undisturbed load";
+        }
+        return cache.containsKey(removed) ? "stored" : "refused";
     }
 
     /** Makes the log longer, and nothing else by much. */

@@ -2,6 +2,7 @@ package io.concordcache.faults;
 
 import io.concordcache.raft.cluster.Commands;
 import io.concordcache.raft.cluster.Disks;
+import io.concordcache.raft.core.FeatureLevel;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A cluster of the previous release under load that becomes one of this release, member by member, with ways back, changes
  * of the lead between the releases and snapshots taken over from one to the other; a client of each release all the while.
- * All that members and clients answer is judged. The class paths of the releases come as properties {@code upgrade.*}.
+ * In the end the upgrade is finalized. All that members and clients answer is judged. The class paths of the releases come as properties {@code upgrade.*}.
  */
 final class Upgrade {
     private static final int WORKERS = 3;
@@ -48,6 +49,7 @@ final class Upgrade {
     private final Judge judge;
     private final List<String> wrong = new ArrayList<>();
     private String step = "start";
+    private int level = FeatureLevel.INITIAL;
 
     private Upgrade(int members, long seconds, int rate, long seed) throws IOException {
         this.count = members;
@@ -122,6 +124,12 @@ final class Upgrade {
     }
 
     private void steps() throws IOException {
+        roll();
+        finalizeUpgrade();
+        end();
+    }
+
+    private void roll() throws IOException {
         List<String> members = nodes.members();
         for (String id : members) {
             use(id, true);
@@ -140,6 +148,7 @@ final class Upgrade {
         step(first + " is of this release, and took a snapshot of " + last + ", which is not");
         lead(first);
         step(first + " leads members of the previous release");
+        checkFinalizeIsRefused();
         commandLines();
         lag(last, true);
         step(last + " is of the previous release, and took a snapshot of " + first + ", which is not");
@@ -156,13 +165,94 @@ final class Upgrade {
         lead(last);
         restart(first, true, false);
         step(first + " is of the previous release again, alone");
+        checkFinalizeIsRefused();
         lead(first);
         step("and leads members of this release");
+        checkFinalizeIsRefused();
         checkClusterId(clusterId);
         restart(first, false, false);
         step("all members of this release; a client of each release");
         checkClusterId(clusterId);
+    }
 
+    private void finalizeUpgrade() throws IOException {
+        String clusterId = awaitClusterId();
+        awaitLateLoads("stored");
+        concord("current", "upgrade", "finalize", "--yes");
+        level = FeatureLevel.LATEST;
+        step("finalized: feature level " + level);
+        awaitLateLoads("refused");
+        commandLines();
+
+        String first = nodes.members().get(0);
+        String second = nodes.members().get(1);
+        String last = nodes.members().get(count - 1);
+        lag(last, false);
+        lead(last);
+        step(last + " took a snapshot of level " + level + ", and leads");
+        restart(second, false, true);
+        step(second + " was killed, and has restarted");
+        rollBackTooLate(first);
+        step(first + " is of this release again");
+        awaitLateLoads("refused");
+        checkClusterId(clusterId);
+    }
+
+    private void checkFinalizeIsRefused() {
+        try {
+            Commands.run(commandLine("current", "upgrade", "finalize", "--yes"));
+            throw new Injector.WrongException("finalized although a member runs the previous release");
+        } catch (IllegalStateException e) {
+            String said = e.getMessage().substring(e.getMessage().indexOf(": ") + 2);
+            System.out.println("finalize is refused: " + said);
+            if (!said.contains("upgrade all members first")) {
+                wrong("the refusal does not name the remedy: " + said);
+            }
+        }
+    }
+
+    /** A member of the previous release may refuse to start, or start and fail; it must not serve. It is upgraded again. */
+    private void rollBackTooLate(String id) {
+        String unused = nodes.ask(id, "stop");
+        nodes.end(id);
+        use(id, true);
+        String said = Injector.said(nodes.start(id));
+        System.out.println(id + " was rolled back too late: " + said);
+        long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis);
+        while (said.equals("up") && nodes.isAlive(id) && System.nanoTime() - end < 0) {
+            if (said(id, "probe").equals("ok") || said(id, "fill 1 1").equals("ok")) {
+                throw new Injector.WrongException(id + " serves at a feature level that its release lacks");
+            }
+        }
+        await(
+                "the others write without " + id,
+                () -> said(OLD_CLIENT, "fill 1 1").equals("ok") ? "" : null);
+        restart(id, false, true);
+    }
+
+    /** Waits until a load whose key is removed meanwhile has this outcome at each process of this release. */
+    private void awaitLateLoads(String expected) {
+        for (String id : nodes.all()) {
+            if (!old.contains(id)) {
+                await(
+                        "a late load at " + id + " is " + expected,
+                        () -> said(id, "late-load").equals(expected) ? "" : null);
+            }
+        }
+    }
+
+    /** The level never falls, so a process that reports one too high fails this, too. */
+    private void awaitLevel() {
+        for (String id : nodes.all()) {
+            if (!old.contains(id)) {
+                await(
+                        id + " reports feature level " + level,
+                        () -> said(id, "feature-level").equals("level " + level) ? "" : null);
+            }
+        }
+    }
+
+    private void end() {
         for (String id : nodes.all()) {
             String said = nodes.ask(id, "stop");
             if (!said.equals("ok")) {
@@ -221,6 +311,7 @@ final class Upgrade {
         if (!judge.findings().isEmpty()) {
             throw new Injector.WrongException("what was read is wrong");
         }
+        awaitLevel();
     }
 
     private <T> T await(String what, Supplier<@Nullable T> asked) {
@@ -340,21 +431,28 @@ final class Upgrade {
     }
 
     private String concord(String release, String... words) {
+        try {
+            return Commands.run(commandLine(release, words));
+        } catch (IllegalStateException e) {
+            wrong("concord of the " + release + " release: " + e.getMessage());
+            return "";
+        }
+    }
+
+    private List<String> commandLine(String release, String... words) {
         List<String> line = new ArrayList<>(nodes.network().in(nodes.host(OLD_CLIENT)));
+        line.addAll(List.of(
+                "nice", "-n", "-10")); // on a saturated machine the starts of these JVMs would take most of the run
         line.addAll(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-XX:TieredStopAtLevel=1",
+                "-XX:+UseSerialGC",
                 "-cp",
                 commands.get(release),
                 "io.concordcache.server.Main"));
         line.addAll(List.of(words));
         line.addAll(List.of("--servers", servers(), "--timeout", COMMAND_SECONDS + "s"));
-        try {
-            return Commands.run(line);
-        } catch (IllegalStateException e) {
-            wrong("concord of the " + release + " release: " + e.getMessage());
-            return "";
-        }
+        return line;
     }
 
     private String servers() {
