@@ -33,6 +33,11 @@
       <artifactId>concord-hibernate-region</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>io.concordcache</groupId>
+      <artifactId>concord-jcache-annotations</artifactId>
+      <scope>test</scope>
+    </dependency>
     <!-- Only for the build order: the operator mode runs the server's distribution. -->
     <dependency>
       <groupId>io.concordcache</groupId>
@@ -55,6 +60,11 @@
     <dependency>
       <groupId>com.h2database</groupId>
       <artifactId>h2</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.postgresql</groupId>
+      <artifactId>postgresql</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -1,5 +1,6 @@
 package io.concordcache.faults;
 
+import io.concordcache.faults.loads.Application;
 import io.concordcache.jcache.ConcordCache;
 import io.concordcache.jcache.ConcordCachingProvider;
 import io.concordcache.raft.cluster.Child;
@@ -28,6 +29,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -111,6 +113,7 @@ final class Node {
     }
 
     private final Arguments arguments;
+    private final CacheManager manager;
     private final CacheStore store;
     private final Caches caches;
     private final Keys keys;
@@ -123,6 +126,7 @@ final class Node {
 
     private Node(Arguments arguments, CacheManager manager) {
         this.arguments = arguments;
+        this.manager = manager;
         this.caches = new Caches(manager);
         this.store = caches.store();
         this.keys = new Keys(arguments.baseNanos, arguments.processes);
@@ -169,6 +173,7 @@ final class Node {
         try {
             return switch (words[1]) {
                 case "load" -> load(Integer.parseInt(words[2]), Long.parseLong(words[3]));
+                case "application" -> application(words[2], Path.of(words[3]));
                 case "stop" -> stop();
                 case "probe" -> probe();
                 case "status" -> status();
@@ -253,6 +258,15 @@ final class Node {
             thread.start();
         }
         return "ok";
+    }
+
+    private String application(String database, Path ledger) {
+        try {
+            Application.start(manager, database, ledger);
+            return "ok";
+        } catch (SQLException e) {
+            return "failed " + e.getMessage().replace('\n', ' ');
+        }
     }
 
     private synchronized String stop() {

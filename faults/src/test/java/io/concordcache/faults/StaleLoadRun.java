@@ -1,0 +1,148 @@
+package io.concordcache.faults;
+
+import io.concordcache.faults.loads.Ledger;
+import io.concordcache.hibernate.stress.PostgreSql;
+import io.concordcache.raft.cluster.Child;
+import io.concordcache.raft.cluster.Commands;
+import io.concordcache.raft.cluster.Disks;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+
+/** Three members and a client under faults, each with an application of {@code faults.loads}, and their PostgreSQL server. */
+final class StaleLoadRun implements AutoCloseable {
+    private static final List<Fault.Kind> KINDS = List.of(
+            Fault.Kind.KILL_LEADER,
+            Fault.Kind.KILL_FOLLOWER,
+            Fault.Kind.KILL_CLIENT,
+            Fault.Kind.STOP_LEADER,
+            Fault.Kind.STOP_FOLLOWER,
+            Fault.Kind.CUT_LEADER,
+            Fault.Kind.CUT_FOLLOWER,
+            Fault.Kind.CUT_CLIENT,
+            Fault.Kind.CUT_IN,
+            Fault.Kind.CUT_OUT,
+            Fault.Kind.TRANSFER,
+            Fault.Kind.LAG);
+    private static final long RECOVERY_SECONDS = 60;
+    /** Added to the rest between faults, since most faults stall all callers. */
+    private static final long REST_MILLIS = 3_000;
+
+    private final Plan plan;
+    private final Nodes nodes;
+    private final Injector injector;
+    private final Path ledgerFile;
+    private final Ledger ledger;
+    private final String url;
+    private final Child database;
+    private final Thread shutdownHook = new Thread(this::end, "end");
+    private final Set<String> sessionsWithApplication = new HashSet<>();
+
+    /** @param databaseDirectory empty, and within reach of the user {@code postgres} */
+    StaleLoadRun(Path output, Path databaseDirectory, long seed) throws IOException {
+        Commands.check();
+        if (!PostgreSql.isInstalled()) {
+            throw new IllegalStateException("this test needs PostgreSQL (Debian: apt-get install postgresql)");
+        }
+        Disks.delete(output);
+        Path work = Files.createDirectories(output.resolve("work"));
+        Path logs = output.resolve("logs");
+        this.plan = new Plan(seed, KINDS, Mode.QUICK.longestMillis(), Mode.QUICK.longestStopMillis());
+        this.ledgerFile = work.resolve("ledger");
+        this.ledger = new Ledger(ledgerFile);
+        this.nodes = new Nodes(work, logs, 3, 1, 1, seed, Canary.NONE, System.nanoTime());
+        this.injector = new Injector(nodes, (from, until) -> {});
+        int host = nodes.otherHosts().get(0);
+        String address = nodes.network().member(host).host();
+        List<String> command = new ArrayList<>(nodes.network().in(host));
+        command.addAll(PostgreSql.command(address, databaseDirectory));
+        this.url = PostgreSql.url(address);
+        this.database = Child.start(command, logs.resolve("database.log"), Map.of());
+        Runtime.getRuntime().addShutdownHook(shutdownHook);
+    }
+
+    Ledger ledger() {
+        return ledger;
+    }
+
+    /** Starts the cluster, and the applications once it has this feature level. */
+    void start(int level) {
+        for (String id : nodes.members()) {
+            nodes.set(id, "read-lease", ReadLease.SHORT.text());
+            nodes.set(id, "feature-level", String.valueOf(level));
+        }
+        injector.restart(nodes.members());
+        injector.restart(nodes.clients());
+        nodes.all().forEach(id -> awaitAnswer(id, "feature-level", "level " + level));
+        awaitApplications();
+    }
+
+    /** Injects one fault after the other until the condition holds or the time is over; returns how long that took. */
+    Duration injectUntil(BooleanSupplier isDone, Duration limit) throws IOException {
+        long start = System.nanoTime();
+        while (!isDone.getAsBoolean() && since(start).compareTo(limit) < 0) {
+            Fault fault = plan.next();
+            Injector.pause(REST_MILLIS + fault.restMillis());
+            String target = injector.inject(fault, unused -> {}).target();
+            awaitApplications();
+            System.out.printf(
+                    "%4d s %,10d reads  fault %d: %s %s%n",
+                    since(start).toSeconds(),
+                    ledger.total(Ledger.Count.READS),
+                    fault.number(),
+                    fault.kind().text(),
+                    target);
+        }
+        return since(start);
+    }
+
+    private static Duration since(long nanos) {
+        return Duration.ofNanos(System.nanoTime() - nanos);
+    }
+
+    /** Waits until all processes serve, and starts the application in those that are new. */
+    private void awaitApplications() {
+        for (String id : nodes.all()) {
+            awaitAnswer(id, "probe", "ok");
+            if (sessionsWithApplication.add(nodes.session(id))) {
+                awaitAnswer(id, "application " + url + " " + ledgerFile, "ok");
+            }
+        }
+    }
+
+    private void awaitAnswer(String id, String command, String expected) {
+        String[] said = {""};
+        try {
+            Injector.await(id + " answers " + command, RECOVERY_SECONDS, () -> {
+                said[0] = nodes.ask(id, command);
+                return said[0].equals(expected) ? expected : null;
+            });
+        } catch (Injector.WrongException e) {
+            throw new Injector.WrongException(e.getMessage() + "; it said: " + said[0]);
+        }
+    }
+
+    /** Ends all processes, and prints the counters. */
+    @Override
+    public void close() {
+        Runtime.getRuntime().removeShutdownHook(shutdownHook);
+        end();
+    }
+
+    private void end() {
+        try {
+            nodes.killAll();
+            System.out.println(ledger.table());
+            database.end();
+        } finally {
+            nodes.close();
+        }
+    }
+}

@@ -1,0 +1,56 @@
+package io.concordcache.faults.loads;
+
+import java.util.Locale;
+import java.util.function.Function;
+import javax.cache.CacheManager;
+
+/** The load paths under test. Each has a cache and rows of its own, so a stale read names its path. A new path needs a constant. */
+public enum LoadPath {
+    GET(CacheReaders::get),
+    GET_ALL(CacheReaders::getAll),
+    LOAD_ALL(CacheReaders::loadAll),
+    INVOKE(CacheReaders::invoke),
+    GET_WITH_LOADER(CacheReaders::getWithLoader),
+    REFRESH_AHEAD(CacheReaders::refreshAhead),
+    MIXED(CacheReaders::mixed),
+    CACHE_RESULT(context -> MethodReaders.of(context, "plain")),
+    COMPUTE_ONCE(context -> MethodReaders.of(context, "once")),
+    COMPUTE_ONCE_IN_CLUSTER(context -> MethodReaders.of(context, "onceInCluster")),
+    CACHE_RESULT_ASYNC(context -> MethodReaders.of(context, "plainAsync")),
+    COMPUTE_ONCE_ASYNC(context -> MethodReaders.of(context, "onceAsync"));
+
+    /** Few, so that loads and removals of a row often overlap. */
+    static final int ROWS = 8;
+
+    /**
+     * What a reader is made of.
+     *
+     * @param name for its cache
+     * @param loader the slow read of a row's version from the database
+     */
+    record Context(CacheManager manager, String name, Function<Integer, Long> loader) {}
+
+    @SuppressWarnings("ImmutableEnumChecker") // the functions have no state
+    private final Function<Context, Reader<?>> factory;
+
+    LoadPath(Function<Context, Reader<?>> factory) {
+        this.factory = factory;
+    }
+
+    Reader<?> open(CacheManager manager, Function<Integer, Long> loader) {
+        return factory.apply(new Context(manager, text(), loader));
+    }
+
+    /** The id of one of its rows, from 0 to {@link #ROWS}, among the rows of all paths. */
+    int row(int index) {
+        return ordinal() * ROWS + index;
+    }
+
+    static int allRows() {
+        return values().length * ROWS;
+    }
+
+    public String text() {
+        return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+}
