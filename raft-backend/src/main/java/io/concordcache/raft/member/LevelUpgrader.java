@@ -11,10 +11,9 @@ import io.concordcache.raft.store.StoreUnavailableException;
 import io.concordcache.raft.wire.CommandCodec;
 import io.concordcache.raft.wire.Response;
 import java.time.Duration;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
@@ -31,7 +30,7 @@ final class LevelUpgrader {
     private final Lock lock = new ReentrantLock();
 
     /** Admissions that have not ended, whether anybody still waits for them or not. */
-    private final Set<CompletableFuture<?>> admissions = ConcurrentHashMap.newKeySet();
+    private final AtomicInteger admissions = new AtomicInteger();
 
     /** The highest level that was sent to the log; it may be applied even if no answer came. */
     private volatile int proposed = FeatureLevel.INITIAL;
@@ -77,7 +76,7 @@ final class LevelUpgrader {
     }
 
     private void requireSupport(int target) {
-        if (!admissions.isEmpty()) {
+        if (admissions.get() > 0) {
             throw new StoreUnavailableException("not finalized: a member is being added; try again");
         }
         LevelPolicy.Blocked blocked =
@@ -102,8 +101,8 @@ final class LevelUpgrader {
                 throw new RequestRejectedException(Reason.NO_CLUSTER, refusal);
             }
             CompletableFuture<?> begun = admission.get();
-            admissions.add(begun);
-            var unused = begun.whenComplete((done, failure) -> admissions.remove(begun));
+            admissions.incrementAndGet();
+            var unused = begun.whenComplete((done, failure) -> admissions.decrementAndGet());
             return begun;
         });
     }

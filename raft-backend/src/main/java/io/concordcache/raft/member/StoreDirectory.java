@@ -36,6 +36,7 @@ final class StoreDirectory implements AutoCloseable {
     private static final long MIN_SHARED_MEMORY = 512L << 20;
     private static final String HELD = "io.concordcache.held.";
     private static final String LOCK_FILE = "concord.lock";
+    private static final int CREATE_ATTEMPTS = 5;
     private static final String TEMPORARY_PREFIX = "concord-memory-";
     private static final String COPY_PREFIX = "copy-";
     private static final String COPY_SUFFIX = ".tmp";
@@ -206,12 +207,7 @@ final class StoreDirectory implements AutoCloseable {
         Path parent = enoughSharedMemory() ? SHARED_MEMORY : Path.of(System.getProperty("java.io.tmpdir"));
         try {
             removeLeftovers(parent);
-            Path path = Files.createTempDirectory(parent, TEMPORARY_PREFIX);
-            Lock lock = lock(path);
-            if (lock == null) {
-                throw new StartException("the new directory " + path + " is locked already");
-            }
-            StoreDirectory directory = new StoreDirectory(path, lock, true, !inCluster);
+            StoreDirectory directory = lockNew(parent, inCluster);
             if (directory.removeAtExit != null) {
                 Runtime.getRuntime().addShutdownHook(directory.removeAtExit);
             }
@@ -219,6 +215,21 @@ final class StoreDirectory implements AutoCloseable {
         } catch (IOException e) {
             throw new StartException("no temporary directory can be made in " + parent + ": " + reason(e), e);
         }
+    }
+
+    /** Another process that starts now may take a directory for a leftover, between the creation of its lock file and the lock. */
+    private static StoreDirectory lockNew(Path parent, boolean inCluster) throws IOException {
+        for (int attempt = 0; attempt < CREATE_ATTEMPTS; attempt++) {
+            Path path = Files.createTempDirectory(parent, TEMPORARY_PREFIX);
+            Lock lock = lock(path);
+            if (lock != null && Files.exists(path.resolve(LOCK_FILE))) {
+                return new StoreDirectory(path, lock, true, !inCluster);
+            }
+            if (lock != null) {
+                lock.close();
+            }
+        }
+        throw new IOException("other processes keep removing the new directories");
     }
 
     private static boolean enoughSharedMemory() {
