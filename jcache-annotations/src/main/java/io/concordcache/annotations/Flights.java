@@ -183,6 +183,7 @@ final class Flights {
                 .thenApply(value -> value); // a caller that cancels must not keep the flight from landing
     }
 
+    @SuppressWarnings("FutureReturnValueIgnored") // it is returned
     private CompletionStage<@Nullable Object> follow(
             Place place, Flight leader, ComputeOnce once, Search search, int waits) {
         return leader.result

@@ -21,6 +21,7 @@ final class JtaTransactions implements Transactions {
     }
 
     /** By the registry that is a bean, else by that in JNDI; {@link Transactions#NONE} without either. */
+    @SuppressWarnings("BanJNDI") // a constant name, which the container resolves locally
     static Transactions find(Instance<Object> beans) {
         Instance<TransactionSynchronizationRegistry> found = beans.select(TransactionSynchronizationRegistry.class);
         if (!found.isUnsatisfied()) {
