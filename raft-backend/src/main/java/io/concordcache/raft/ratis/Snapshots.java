@@ -8,6 +8,7 @@ import io.concordcache.raft.ratis.log.DurableFiles;
 import io.concordcache.raft.settings.Durability;
 import io.concordcache.raft.settings.MemberSettings;
 import io.concordcache.raft.store.StartException;
+import io.concordcache.raft.wire.CorruptDataException;
 import io.concordcache.raft.wire.SnapshotCodec;
 import java.io.BufferedOutputStream;
 import java.io.File;
@@ -93,8 +94,10 @@ final class Snapshots {
         }
         Path file = latest.getFile().getPath();
         if (SnapshotCodec.isTooNew(file)) {
-            throw new StartException("the snapshot " + file + " is of a feature level above " + FeatureLevel.LATEST
-                    + ", the highest that this release supports; start the newer release again. Nothing was changed");
+            throw new StartException(
+                    "the snapshot " + file + " is of a feature level above " + FeatureLevel.LATEST
+                            + ", the highest that this release supports; start the newer release again. Nothing was changed",
+                    new CorruptDataException("a newer snapshot format"));
         }
         CacheMachine machine = SnapshotCodec.read(file, settings.clusterName());
         lastIndex = latest.getIndex();

@@ -88,7 +88,7 @@ class BadSnapshotsIT extends FilesFixture {
     }
 
     @ParameterizedTest
-    @EnumSource
+    @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "OF_A_NEWER_FORMAT")
     @DisplayName("Rows 23 to 26: a member alone does not start from a damaged or foreign snapshot")
     void aDamagedSnapshotIsRefusedAlone(Damage damage) throws IOException {
         stopped(alone(50));
@@ -97,7 +97,7 @@ class BadSnapshotsIT extends FilesFixture {
     }
 
     @ParameterizedTest
-    @EnumSource
+    @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "OF_A_NEWER_FORMAT")
     @DisplayName("Rows 23 to 26: one of three members takes the snapshot of another in place of its damaged one")
     void aDamagedSnapshotIsFetchedFromOthers(Damage damage) throws Exception {
         try (LocalCluster cluster = LocalCluster.start(3, settings -> snapshotsEach(settings, 50))) {
@@ -124,6 +124,14 @@ class BadSnapshotsIT extends FilesFixture {
             cluster.stop(victim);
             assertFilled(cluster.startMember(member), ENTRIES + 1);
         }
+    }
+
+    @Test
+    @DisplayName("Row 26: a snapshot of a newer release is refused, and not taken for damage")
+    void aSnapshotOfANewerReleaseIsRefused() throws IOException {
+        stopped(alone(50));
+        Damage.OF_A_NEWER_FORMAT.apply(directory());
+        refuses(alone(50), "snapshot.", "feature level above 2", "start the newer release");
     }
 
     @Test
