@@ -58,21 +58,27 @@ final class LevelUpgrader {
         if (level() >= target) {
             return;
         }
-        var unusedLevel = locked(() -> {
+        acquire();
+        try {
             if (level() < target) {
                 requireSupport(target);
-                int before = proposed;
-                proposed = target;
-                Command command = new Command.SetLevel(target);
-                try {
-                    var unused = Answers.await(commit.submit(command, CommandCodec.sizeBound(command)), timeout);
-                } catch (StoreUnavailableException e) {
-                    proposed = before; // it is in no log
-                    throw e;
-                }
+                propose(target);
             }
-            return target;
-        });
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private void propose(int target) {
+        int before = proposed;
+        proposed = target;
+        Command command = new Command.SetLevel(target);
+        try {
+            var unused = Answers.await(commit.submit(command, CommandCodec.sizeBound(command)), timeout);
+        } catch (StoreUnavailableException e) {
+            proposed = before; // it is in no log
+            throw e;
+        }
     }
 
     private void requireSupport(int target) {
@@ -91,7 +97,8 @@ final class LevelUpgrader {
 
     /** Begins the admission of a member, if it supports the level. */
     CompletableFuture<?> admit(Response.Here joining, Supplier<CompletableFuture<?>> admission) {
-        return locked(() -> {
+        acquire();
+        try {
             if (!replica.isLeading()
                     && joining.maxLevel() < FeatureLevel.LATEST) { // the log may hold a level that is not applied
                 throw new StoreUnavailableException("not added: this member has just begun to lead; try again");
@@ -104,10 +111,12 @@ final class LevelUpgrader {
             admissions.incrementAndGet();
             var unused = begun.whenComplete((done, failure) -> admissions.decrementAndGet());
             return begun;
-        });
+        } finally {
+            lock.unlock();
+        }
     }
 
-    private <T> T locked(Supplier<T> action) {
+    private void acquire() {
         try {
             if (!lock.tryLock(timeout.toMillis(), TimeUnit.MILLISECONDS)) {
                 throw new StoreUnavailableException("not done: the feature level is being raised; try again");
@@ -115,11 +124,6 @@ final class LevelUpgrader {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new StoreUnavailableException("not done: interrupted", e);
-        }
-        try {
-            return action.get();
-        } finally {
-            lock.unlock();
         }
     }
 }
