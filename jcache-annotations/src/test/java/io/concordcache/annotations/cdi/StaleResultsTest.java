@@ -18,8 +18,13 @@ import jakarta.enterprise.inject.se.SeContainer;
 import jakarta.transaction.Transaction;
 import jakarta.transaction.TransactionManager;
 import jakarta.transaction.TransactionSynchronizationRegistry;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.URI;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.FutureTask;
@@ -44,7 +49,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Annotated methods beside concurrent changes and inside JTA transactions, on Concord. */
+/** Annotated methods beside concurrent changes and inside JTA transactions, on a Concord client. */
 @Timeout(60)
 class StaleResultsTest {
     private static final AtomicReference<Runnable> AFTER_READ = new AtomicReference<>();
@@ -142,14 +147,15 @@ class StaleResultsTest {
     }
 
     @BeforeAll
-    static void startContainer() {
+    static void startContainer() throws IOException {
         for (String store : new String[] {null, "communicationStore", "stateStore"}) {
             BeanPopulator.getNamedInstance(ObjectStoreEnvironmentBean.class, store)
                     .setObjectStoreType(VolatileStore.class.getName());
         }
         transactions = com.arjuna.ats.jta.TransactionManager.transactionManager();
         provider = new ConcordCachingProvider();
-        manager = provider.getCacheManager();
+        URI uri = startServer();
+        manager = provider.getCacheManager(uri, null);
         Managers.use(manager);
         container = Container.WELD.start(Prices.class, Managers.class, Registry.class);
         prices = container.select(Prices.class).get();
@@ -157,6 +163,17 @@ class StaleResultsTest {
                 "prices",
                 new MutableConfiguration<GeneratedCacheKey, Integer>()
                         .setTypes(GeneratedCacheKey.class, Integer.class));
+    }
+
+    /** Returns the URI of a client of it. */
+    private static URI startServer() throws IOException {
+        String address;
+        try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            address = "127.0.0.1:" + free.getLocalPort();
+        }
+        var unused =
+                provider.getCacheManager(URI.create("concord:local?members=" + address + "&member=" + address), null);
+        return URI.create("concord://" + address);
     }
 
     @AfterAll
@@ -421,6 +438,40 @@ class StaleResultsTest {
         transactions.commit();
 
         assertThat(cached()).isNull();
+    }
+
+    @Test
+    void aCommitOnAnInterruptedThreadStillRemoves() throws Exception {
+        Change.REMOVE_ALL.begin();
+        assertThat(elsewhere(() -> prices.plain("tea"))).isEqualTo(1);
+        Thread.currentThread().interrupt();
+        commit();
+
+        assertThat(Thread.interrupted()).isTrue();
+        assertThat(cached()).isNull();
+    }
+
+    @Test
+    void aWaiterTakesNoResultOfASecondRefusedFlight() throws Exception {
+        AtomicReference<FutureTask<Integer>> first = new AtomicReference<>();
+        AtomicReference<FutureTask<Integer>> second = new AtomicReference<>();
+        CompletableFuture<Void> bothWait = new CompletableFuture<>();
+        AFTER_READ.set(() -> {
+            changeRow();
+            first.set(waiter(Way.ONCE));
+            second.set(waiter(Way.ONCE));
+            AFTER_READ.set(() -> {
+                bothWait.join();
+                COMMITTED.set(3);
+                prices.remove("tea");
+            });
+        });
+        assertThat(prices.once("tea")).isEqualTo(1);
+        await().during(Duration.ofMillis(200))
+                .until(() -> !first.get().isDone() && !second.get().isDone());
+        bothWait.complete(null);
+
+        assertThat(List.of(first.get().get(), second.get().get())).containsExactlyInAnyOrder(2, 3);
     }
 
     @Test

@@ -58,6 +58,22 @@ class KeyLocksTest {
         assertThat(hanging.get(20, TimeUnit.SECONDS)).isEqualTo("hung");
     }
 
+    /** The value was stored, and may have been removed before the late visit began. */
+    @Test
+    void aResultIsNotSharedWithAVisitThatBeganAfterItsWriteWasSent() {
+        KeyLocks locks = new KeyLocks(Duration.ofSeconds(5));
+        try (KeyLocks.Visit loader = locks.visit(1, Bytes.EMPTY);
+                KeyLocks.Visit early = locks.visit(1, Bytes.EMPTY)) {
+            loader.coverArrivals();
+            try (KeyLocks.Visit late = locks.visit(1, Bytes.EMPTY)) {
+                loader.loaded(Bytes.EMPTY);
+
+                assertThat(early.loadedMeanwhile()).isNotNull();
+                assertThat(late.loadedMeanwhile()).isNull();
+            }
+        }
+    }
+
     @Test
     void aPlainWriteWaitsBriefly() {
         KeyLocks locks = new KeyLocks(Duration.ofMinutes(1));
