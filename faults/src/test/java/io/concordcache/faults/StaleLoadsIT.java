@@ -46,7 +46,8 @@ class StaleLoadsIT {
         for (LoadPath path : LoadPath.values()) {
             long reads = ledger.get(path, Count.READS);
             long loads = ledger.get(path, Count.LOADS);
-            assertThat(loads).as("loads of " + path.text()).isBetween(reads / 200, reads / 2);
+            // Removals cause the loads; how many hits come between them depends on the machine.
+            assertThat(loads).as("loads of " + path.text()).isBetween(ledger.get(path, Count.REMOVALS) / 2, reads / 2);
             assertThat(ledger.get(path, Count.REFUSED))
                     .as("refusals of " + path.text())
                     .isPositive();
