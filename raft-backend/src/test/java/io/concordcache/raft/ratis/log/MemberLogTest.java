@@ -3,6 +3,7 @@ package io.concordcache.raft.ratis.log;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import java.nio.file.NoSuchFileException;
 import io.concordcache.raft.fuzz.SampleSize;
 import io.concordcache.raft.settings.Durability;
 import java.io.Closeable;
@@ -323,7 +324,8 @@ class MemberLogTest {
             List<String> before = segmentNames();
             release.complete(null);
             assertThat(before).containsExactly("log_inprogress_0", "log_inprogress_4");
-            await().untilAsserted(() -> assertThat(segmentNames()).containsExactly("log_0-3", "log_inprogress_4"));
+            await().ignoreException(NoSuchFileException.class) // renamed while the directory is listed
+                    .untilAsserted(() -> assertThat(segmentNames()).containsExactly("log_0-3", "log_inprogress_4"));
         }
     }
 
