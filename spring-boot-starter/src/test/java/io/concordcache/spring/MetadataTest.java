@@ -81,6 +81,16 @@ class MetadataTest {
                 "Whether Hibernate's second-level cache is in the store of the application.",
                 "false");
         add(
+                "concord.annotations.on-unavailable",
+                "java.lang.String",
+                "What a cached method does while the store is unavailable. Allowed: run-method or fail.",
+                json("run-method"));
+        add(
+                "concord.session.namespace",
+                "java.lang.String",
+                "Keeps the HTTP sessions of this application apart from those of others in the same cluster.",
+                null);
+        add(
                 "management.health.concord.enabled",
                 "java.lang.Boolean",
                 "Whether to enable the health check of the Concord store.",

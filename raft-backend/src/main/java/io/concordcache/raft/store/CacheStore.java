@@ -97,6 +97,23 @@ public interface CacheStore extends AutoCloseable {
     }
 
     /**
+     * Why this node cannot reach a quorum; null unless it has failed to for a whole operation timeout. In an outage writes and
+     * linearizable reads fail at once, until a background probe finds that the quorum is back. Does not block.
+     */
+    default @Nullable String outage() {
+        return null;
+    }
+
+    /**
+     * Calls the listener after each begin and end of an {@link #outage}.
+     *
+     * @param listener runs on the thread of the probe, and must not block
+     */
+    default Subscription onOutageChange(Runnable listener) {
+        return () -> {};
+    }
+
+    /**
      * Tells a store whose members are elsewhere that their log began anew, as that of a server does which keeps nothing: what
      * was seen of it before counts no more. Others do nothing.
      */

@@ -1,0 +1,135 @@
+package io.concordcache.jcache;
+
+import io.concordcache.raft.store.RequestRejectedException;
+import java.util.Objects;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import javax.cache.Cache;
+import javax.cache.CacheException;
+import javax.cache.CacheManager;
+import javax.cache.configuration.Configuration;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A cache by name, for code that keeps it as long as the application runs. The handle opens the cache at first use, and again after
+ * it was closed or destroyed; it creates the cache if the store has none. Thread-safe.
+ */
+public final class CacheHandle<K, V> {
+    private final CacheManager manager;
+    private final String name;
+    private final Supplier<? extends Configuration<K, V>> configuration;
+    private final Consumer<ConcordCache<K, V>> onOpen;
+
+    private volatile @Nullable ConcordCache<K, V> current;
+
+    /** Of the cache as it was opened first, perhaps by other code. Guarded by this. */
+    private @Nullable Configuration<K, V> first;
+
+    /**
+     * Does not block, and does not use the store.
+     *
+     * @param manager of Concord
+     * @param configuration asked unless the manager has the cache open already. A cache of other types in the store is opened as it is
+     */
+    public CacheHandle(CacheManager manager, String name, Supplier<? extends Configuration<K, V>> configuration) {
+        this(manager, name, configuration, cache -> {});
+    }
+
+    /**
+     * As {@link #CacheHandle(CacheManager, String, Supplier)}, with an action for each cache that is opened.
+     *
+     * @param onOpen runs before the handle uses the cache, to register listeners for example; again at the next use if it throws
+     */
+    public CacheHandle(
+            CacheManager manager,
+            String name,
+            Supplier<? extends Configuration<K, V>> configuration,
+            Consumer<ConcordCache<K, V>> onOpen) {
+        this.manager = Objects.requireNonNull(manager, "the cache manager is null");
+        this.name = Objects.requireNonNull(name, "the cache name is null");
+        this.configuration = Objects.requireNonNull(configuration, "the configuration is null");
+        this.onOpen = Objects.requireNonNull(onOpen, "the action is null");
+    }
+
+    /** The name of the cache. */
+    public String name() {
+        return name;
+    }
+
+    /**
+     * The open cache; blocks if it has to be opened. It may have been destroyed without this node knowing yet, so prefer {@link #call}.
+     *
+     * @throws CacheException if it cannot be opened, {@link CacheUnavailableException} in an outage
+     * @throws IllegalStateException if the manager is closed
+     */
+    public ConcordCache<K, V> get() {
+        ConcordCache<K, V> cache = current;
+        return cache == null || cache.isClosed() ? open() : cache;
+    }
+
+    /**
+     * Applies an operation to the open cache, and once more to a new cache if that one turns out to be closed or destroyed. Blocks
+     * and fails as {@link #get} and the operation do.
+     */
+    public <T extends @Nullable Object> T call(Function<ConcordCache<K, V>, T> operation) {
+        ConcordCache<K, V> cache = get();
+        try {
+            return operation.apply(cache);
+        } catch (IllegalStateException e) {
+            if (manager.isClosed() || !(cache.isClosed() || isDestroyed(e))) {
+                throw e;
+            }
+            cache.close();
+            return operation.apply(get());
+        }
+    }
+
+    private static boolean isDestroyed(IllegalStateException failure) {
+        return failure.getCause() instanceof RequestRejectedException rejected
+                && rejected.reason() == RequestRejectedException.Reason.NO_SUCH_CACHE;
+    }
+
+    @SuppressWarnings("unchecked") // a class literal has no type arguments
+    private synchronized ConcordCache<K, V> open() {
+        ConcordCache<K, V> known = current;
+        if (known != null && !known.isClosed()) {
+            return known;
+        }
+        ConcordCache<K, V> opened = find().unwrap(ConcordCache.class);
+        if (first == null) {
+            first = opened.getConfiguration(ConcordConfiguration.class);
+        }
+        onOpen.accept(opened);
+        current = opened;
+        return opened;
+    }
+
+    /** Creates the cache even if another node has, because statistics, loaders and listeners are configured on each node. */
+    private Cache<K, V> find() {
+        Cache<K, V> open = isOpenInManager() ? manager.getCache(name) : null;
+        if (open != null) {
+            return open;
+        }
+        try {
+            return manager.createCache(name, first == null ? configuration.get() : first);
+        } catch (CacheUnavailableException | CacheOutcomeUnknownException e) {
+            throw e;
+        } catch (CacheException e) {
+            Cache<K, V> other = manager.getCache(name);
+            if (other == null) {
+                throw e;
+            }
+            return other;
+        }
+    }
+
+    private boolean isOpenInManager() {
+        for (String open : manager.getCacheNames()) {
+            if (open.equals(name)) {
+                return true;
+            }
+        }
+        return false;
+    }
+}
