@@ -36,6 +36,7 @@ class ReadmeTest {
             "docs/annotations.md",
             "docs/hibernate.md",
             "docs/frameworks.md",
+            "docs/sessions.md",
             "docs/uses.md",
             "docs/admin.md");
 
