@@ -18,6 +18,8 @@
     <module.name>io.concordcache.spring</module.name>
     <!-- what the newest Spring Boot brings -->
     <spring-boot.spring.version>7.1.0</spring-boot.spring.version>
+    <spring-boot.reactor.version>3.9.0</spring-boot.reactor.version>
+    <blockhound.version>1.0.17.RELEASE</blockhound.version>
   </properties>
 
   <dependencyManagement>
@@ -83,6 +85,16 @@
     <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-starter-actuator</artifactId>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.projectreactor</groupId>
+      <artifactId>reactor-core</artifactId>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework</groupId>
+      <artifactId>spring-tx</artifactId>
       <scope>provided</scope>
     </dependency>
     <!-- by which sessions are in the store, too -->
@@ -169,6 +181,38 @@
       <artifactId>assertj-core</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>org.awaitility</groupId>
+      <artifactId>awaitility</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.projectreactor.tools</groupId>
+      <artifactId>blockhound</artifactId>
+      <version>${blockhound.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <!-- A second JCache provider and region factory change what Spring Boot and Hibernate choose: only the execution
+         other-caches has them. -->
+    <dependency>
+      <groupId>org.ehcache</groupId>
+      <artifactId>ehcache</artifactId>
+      <version>${ehcache.version}</version>
+      <classifier>jakarta</classifier>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>org.hibernate.orm</groupId>
+      <artifactId>hibernate-jcache</artifactId>
+      <version>${hibernate.oldest.version}</version>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <profiles>
@@ -200,6 +244,32 @@
           <execution>
             <id>default-test</id>
             <configuration>
+              <excludes>
+                <exclude>**/*$*</exclude>
+                <exclude>**/migration/*</exclude>
+              </excludes>
+              <classpathDependencyExcludes>
+                <classpathDependencyExclude>org.springframework.boot:spring-boot-cache</classpathDependencyExclude>
+                <classpathDependencyExclude>org.springframework.boot:spring-boot-health</classpathDependencyExclude>
+                <classpathDependencyExclude>org.springframework.boot:spring-boot-hibernate</classpathDependencyExclude>
+                <classpathDependencyExclude>org.ehcache:*</classpathDependencyExclude>
+                <classpathDependencyExclude>org.hibernate.orm:hibernate-jcache</classpathDependencyExclude>
+              </classpathDependencyExcludes>
+            </configuration>
+          </execution>
+          <!-- the package migration, with Ehcache and hibernate-jcache on the class path -->
+          <execution>
+            <id>other-caches</id>
+            <goals>
+              <goal>test</goal>
+            </goals>
+            <phase>test</phase>
+            <configuration>
+              <skip>${test.other-versions.skip}</skip>
+              <groups>any() | none()</groups>
+              <includes>
+                <include>**/migration/*Test.java</include>
+              </includes>
               <classpathDependencyExcludes>
                 <classpathDependencyExclude>org.springframework.boot:spring-boot-cache</classpathDependencyExclude>
                 <classpathDependencyExclude>org.springframework.boot:spring-boot-health</classpathDependencyExclude>
@@ -221,6 +291,7 @@
               <excludes>
                 <!-- has nothing of Spring Boot -->
                 <exclude>**/ThreeMembersTest.java</exclude>
+                <exclude>**/migration/*</exclude>
               </excludes>
               <classpathDependencyExcludes>
                 <classpathDependencyExclude>org.springframework.boot:*</classpathDependencyExclude>
@@ -232,6 +303,8 @@
                 <classpathDependencyExclude>org.hibernate.orm:*</classpathDependencyExclude>
                 <classpathDependencyExclude>jakarta.persistence:*</classpathDependencyExclude>
                 <classpathDependencyExclude>io.micrometer:*</classpathDependencyExclude>
+                <classpathDependencyExclude>io.projectreactor:reactor-core</classpathDependencyExclude>
+                <classpathDependencyExclude>org.ehcache:*</classpathDependencyExclude>
                 <classpathDependencyExclude>com.fasterxml:*</classpathDependencyExclude>
                 <classpathDependencyExclude>com.zaxxer:*</classpathDependencyExclude>
                 <classpathDependencyExclude>jakarta.annotation:*</classpathDependencyExclude>
@@ -283,6 +356,11 @@
                   <groupId>org.springframework</groupId>
                   <artifactId>spring-test</artifactId>
                   <version>${spring-boot.spring.version}</version>
+                </additionalClasspathDependency>
+                <additionalClasspathDependency>
+                  <groupId>io.projectreactor</groupId>
+                  <artifactId>reactor-core</artifactId>
+                  <version>${spring-boot.reactor.version}</version>
                 </additionalClasspathDependency>
               </additionalClasspathDependencies>
             </configuration>
