@@ -18,8 +18,11 @@ import java.util.stream.Collectors;
  * @param snapshotAge how old the database snapshot of a transaction may be, for isolation levels above read committed. A result
  *     that is computed in a transaction is not cached if its key was written within that time: property {@code
  *     snapshot-age-millis}, 0 or more; default 0
+ * @param onUnavailable what a {@code @CacheResult} method does while Concord's store does not answer: property {@code on-unavailable},
+ *     {@code run-method} or {@code fail}; default {@code run-method}
  */
-public record AnnotationSettings(CreateCaches createCaches, boolean statistics, Duration snapshotAge) {
+public record AnnotationSettings(
+        CreateCaches createCaches, boolean statistics, Duration snapshotAge, OnUnavailable onUnavailable) {
     /** What the names of system properties begin with. */
     public static final String PREFIX = "jcache.annotations.";
 
@@ -27,6 +30,8 @@ public record AnnotationSettings(CreateCaches createCaches, boolean statistics, 
     private static final String STATISTICS = PREFIX + "statistics";
 
     private static final String SNAPSHOT_AGE = PREFIX + "snapshot-age-millis";
+
+    private static final String ON_UNAVAILABLE = PREFIX + "on-unavailable";
 
     /** Without any property. */
     public static final AnnotationSettings DEFAULTS = new AnnotationSettings(CreateCaches.GENERATED, false);
@@ -41,12 +46,26 @@ public record AnnotationSettings(CreateCaches createCaches, boolean statistics, 
         ALL
     }
 
-    /** Checks that there is a choice, and that the age is not negative. */
+    /** What becomes of a {@code @CacheResult} call in an outage. Puts and removals fail in either case. */
+    public enum OnUnavailable {
+        /** The method runs, and its result is not cached. */
+        RUN_METHOD,
+        /** The call throws. */
+        FAIL
+    }
+
+    /** Checks that each choice is made, and that the age is not negative. */
     public AnnotationSettings {
         Objects.requireNonNull(createCaches, "createCaches is null");
+        Objects.requireNonNull(onUnavailable, "onUnavailable is null");
         if (snapshotAge.isNegative()) {
             throw new IllegalArgumentException("snapshotAge must not be negative: " + snapshotAge);
         }
+    }
+
+    /** Settings with which methods run in an outage. */
+    public AnnotationSettings(CreateCaches createCaches, boolean statistics, Duration snapshotAge) {
+        this(createCaches, statistics, snapshotAge, OnUnavailable.RUN_METHOD);
     }
 
     /** Settings for transactions that read committed data. */
@@ -61,7 +80,7 @@ public record AnnotationSettings(CreateCaches createCaches, boolean statistics, 
      *     says what is
      */
     public static AnnotationSettings from(Properties properties) {
-        List<String> known = List.of(CREATE_CACHES, STATISTICS, SNAPSHOT_AGE);
+        List<String> known = List.of(CREATE_CACHES, STATISTICS, SNAPSHOT_AGE, ON_UNAVAILABLE);
         for (String name : properties.stringPropertyNames()) {
             if (name.startsWith(PREFIX) && !known.contains(name)) {
                 throw new IllegalArgumentException(
@@ -71,7 +90,17 @@ public record AnnotationSettings(CreateCaches createCaches, boolean statistics, 
         return new AnnotationSettings(
                 createCaches(properties.getProperty(CREATE_CACHES, "generated")),
                 statistics(properties.getProperty(STATISTICS, "false")),
-                snapshotAge(properties.getProperty(SNAPSHOT_AGE, "0")));
+                snapshotAge(properties.getProperty(SNAPSHOT_AGE, "0")),
+                onUnavailable(properties.getProperty(ON_UNAVAILABLE, "run-method")));
+    }
+
+    private static OnUnavailable onUnavailable(String text) {
+        return switch (text) {
+            case "run-method" -> OnUnavailable.RUN_METHOD;
+            case "fail" -> OnUnavailable.FAIL;
+            default ->
+                throw new IllegalArgumentException(ON_UNAVAILABLE + " is '" + text + "'; it can be run-method or fail");
+        };
     }
 
     private static Duration snapshotAge(String text) {

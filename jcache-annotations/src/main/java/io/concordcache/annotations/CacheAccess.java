@@ -6,6 +6,7 @@ import java.util.function.Function;
 import javax.cache.Cache;
 import javax.cache.annotation.GeneratedCacheKey;
 import javax.cache.configuration.CompleteConfiguration;
+import org.jspecify.annotations.Nullable;
 
 /** What annotated methods need of a cache beyond JSR-107. Concord guards loads; with other providers they are plain puts. */
 interface CacheAccess {
@@ -33,6 +34,27 @@ interface CacheAccess {
 
     /** Removes an entry without calling a writer; does nothing if that is impossible. */
     void invalidate(GeneratedCacheKey key);
+
+    /** Whether Concord's store did not answer. Failures of other providers do not say. */
+    static boolean isOutage(Throwable failure) {
+        return Standard.HAS_CONCORD && ConcordAccess.isOutage(failure);
+    }
+
+    /**
+     * Runs a change of the cache. If an outage fails it, the stale entry is removed when the store is back.
+     *
+     * @param key null for a change of all entries
+     */
+    static void change(Cache<GeneratedCacheKey, ?> cache, @Nullable GeneratedCacheKey key, Runnable change) {
+        try {
+            change.run();
+        } catch (RuntimeException e) {
+            if (isOutage(e)) {
+                ConcordAccess.invalidateLater(cache, key);
+            }
+            throw e;
+        }
+    }
 
     /** Stores whatever has happened to the key. */
     static Function<Object, BooleanSupplier> plainPut(Cache<GeneratedCacheKey, Object> cache, GeneratedCacheKey key) {

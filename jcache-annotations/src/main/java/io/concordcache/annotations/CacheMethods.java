@@ -39,6 +39,7 @@ public final class CacheMethods implements AutoCloseable {
     private final Flights flights = new Flights();
     private final TransactionScopes transactions;
     private final Duration snapshotAge;
+    private final OutagePolicy outages;
     private final Map<Class<?>, Map<Method, Prepared<?>>> prepared = new ConcurrentHashMap<>();
 
     /**
@@ -49,6 +50,7 @@ public final class CacheMethods implements AutoCloseable {
         this.components = components;
         this.transactions = new TransactionScopes(components);
         this.snapshotAge = settings.snapshotAge();
+        this.outages = new OutagePolicy(settings.onUnavailable());
         this.namedCaches = new NamedCaches(components::cacheManager, settings.createCaches());
         this.counters = meters == null && settings.statistics() ? new MethodCounters() : null;
         this.meters = meters != null ? meters : counters != null ? counters : method -> MethodMeter.NONE;
@@ -98,6 +100,22 @@ public final class CacheMethods implements AutoCloseable {
         Prepared<?> other = prepared.computeIfAbsent(type, each -> new ConcurrentHashMap<>())
                 .putIfAbsent(method, made);
         return other == null ? made : other;
+    }
+
+    /** Knows whether the method has been called. */
+    private static final class TrackedInvocation implements Invocation {
+        private final Invocation invocation;
+        private volatile boolean hasRun;
+
+        TrackedInvocation(Invocation invocation) {
+            this.invocation = invocation;
+        }
+
+        @Override
+        public @Nullable Object proceed() throws Exception {
+            hasRun = true;
+            return invocation.proceed();
+        }
     }
 
     /** A method with all that its annotations name. */
@@ -199,8 +217,35 @@ public final class CacheMethods implements AutoCloseable {
 
         // @CacheResult
 
+        /** Only a failure from before the method runs leads here to running it; {@code skipGet} writes, and fails as a put. */
         private @Nullable Object result(Parts with, Call<A> call, Invocation invocation) throws Exception {
             GeneratedCacheKey key = key(with, call);
+            if (method.skipGet()) {
+                return result(with, call, key, invocation);
+            }
+            TrackedInvocation tracked = new TrackedInvocation(invocation);
+            Object result;
+            try {
+                result = result(with, call, key, tracked);
+            } catch (CacheException e) {
+                if (tracked.hasRun || !outages.tolerates(e, with.meter)) {
+                    throw e;
+                }
+                return invocation.proceed();
+            }
+            if (tracked.hasRun || method.once() == null || !method.isAsynchronous() || result == null) {
+                return result;
+            }
+            CompletionStage<?> following = (CompletionStage<?>) result;
+            return Flights.stage(() -> following)
+                    .exceptionallyCompose(
+                            failure -> !tracked.hasRun && outages.tolerates(Completions.unwrapped(failure), with.meter)
+                                    ? Flights.stage(invocation::proceed)
+                                    : CompletableFuture.failedFuture(failure));
+        }
+
+        private @Nullable Object result(Parts with, Call<A> call, GeneratedCacheKey key, Invocation invocation)
+                throws Exception {
             Cache<GeneratedCacheKey, Object> cache = cache(with.resolver, call);
             Cache<GeneratedCacheKey, Throwable> exceptions =
                     with.exceptionResolver == null ? null : cache(with.exceptionResolver, call);
@@ -230,7 +275,9 @@ public final class CacheMethods implements AutoCloseable {
 
         private <V> @Nullable V cached(Parts with, Cache<GeneratedCacheKey, V> cache, GeneratedCacheKey key) {
             try {
-                return cache.get(key);
+                V value = cache.get(key);
+                outages.cacheAnswered();
+                return value;
             } catch (RuntimeException e) {
                 with.meter.error();
                 throw e;
@@ -316,10 +363,22 @@ public final class CacheMethods implements AutoCloseable {
                             if (method.skipGet()) {
                                 return () -> replace(into, transaction, value, store);
                             }
-                            return transaction == null ? store : () -> transaction.store(into, key, store);
+                            return () -> storeOrSkip(
+                                    transaction == null ? store : () -> transaction.store(into, key, store));
                         },
                         () -> (transaction == null || !transaction.isPrivate(into, key))
                                 && begun.isCurrent().getAsBoolean());
+            }
+
+            private boolean storeOrSkip(BooleanSupplier store) {
+                try {
+                    return store.getAsBoolean();
+                } catch (CacheException e) {
+                    if (outages.tolerates(e, with.meter)) {
+                        return false;
+                    }
+                    throw e;
+                }
             }
 
             /** A method with {@code skipGet} may itself change the source, so what got into the cache beside it may be older. */
@@ -332,14 +391,17 @@ public final class CacheMethods implements AutoCloseable {
                     transaction.changed(into, key, new TransactionScope.Change(value, store));
                     return true;
                 }
-                boolean isStored = store.getAsBoolean();
-                if (!isStored || transaction != null) {
-                    CacheAccess.of(into).invalidate(key);
-                }
+                AtomicBoolean isStored = new AtomicBoolean();
+                CacheAccess.change(into, key, () -> {
+                    isStored.set(store.getAsBoolean());
+                    if (!isStored.get() || transaction != null) {
+                        CacheAccess.of(into).invalidate(key);
+                    }
+                });
                 if (transaction != null) {
                     transaction.changed(into, key, TransactionScope.Change.REMOVAL);
                 }
-                return isStored;
+                return isStored.get();
             }
         }
 
@@ -442,7 +504,7 @@ public final class CacheMethods implements AutoCloseable {
                 }
                 TransactionScope transaction = transactions.join();
                 if (transaction == null) {
-                    putNow(with, cache, key, value);
+                    CacheAccess.change(cache, key, () -> putNow(with, cache, key, value));
                 } else {
                     transaction.changed(
                             cache,
@@ -486,7 +548,7 @@ public final class CacheMethods implements AutoCloseable {
                 if (transaction != null) {
                     transaction.changed(cache, key, TransactionScope.Change.REMOVAL);
                 }
-                counted(with, () -> cache.remove(key));
+                counted(with, () -> CacheAccess.change(cache, key, () -> cache.remove(key)));
             });
         }
 
@@ -497,7 +559,7 @@ public final class CacheMethods implements AutoCloseable {
                 if (transaction != null) {
                     transaction.emptied(cache);
                 }
-                counted(with, cache::removeAll);
+                counted(with, () -> CacheAccess.change(cache, null, cache::removeAll));
             });
         }
 

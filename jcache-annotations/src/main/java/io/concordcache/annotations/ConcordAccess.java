@@ -1,6 +1,7 @@
 package io.concordcache.annotations;
 
 import io.concordcache.jcache.ConcordCache;
+import io.concordcache.jcache.DeferredInvalidations;
 import java.time.Duration;
 import javax.cache.Cache;
 import javax.cache.annotation.GeneratedCacheKey;
@@ -17,6 +18,22 @@ final class ConcordAccess implements CacheAccess {
     /** Null for a cache of another provider. */
     static @Nullable CacheAccess of(Cache<GeneratedCacheKey, Object> cache) {
         return cache instanceof ConcordCache<GeneratedCacheKey, Object> concord ? new ConcordAccess(concord) : null;
+    }
+
+    static boolean isOutage(Throwable failure) {
+        return DeferredInvalidations.isTransient(failure);
+    }
+
+    /** @param key null for all entries */
+    static void invalidateLater(Cache<GeneratedCacheKey, ?> cache, @Nullable GeneratedCacheKey key) {
+        if (cache instanceof ConcordCache) {
+            DeferredInvalidations deferred = cache.getCacheManager().unwrap(DeferredInvalidations.class);
+            if (key == null) {
+                deferred.clear(cache.getName());
+            } else {
+                deferred.invalidate(cache.getName(), key);
+            }
+        }
     }
 
     @Override

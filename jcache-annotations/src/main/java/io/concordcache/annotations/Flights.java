@@ -208,7 +208,7 @@ final class Flights {
 
     /** The stage that a call returns; one with its exception if it throws, or with null for null. */
     @SuppressWarnings("unchecked") // values are objects
-    private static CompletionStage<@Nullable Object> stage(Callable<@Nullable Object> call) {
+    static CompletionStage<@Nullable Object> stage(Callable<@Nullable Object> call) {
         try {
             Object stage = call.call();
             return stage == null ? CompletableFuture.completedFuture(null) : (CompletionStage<@Nullable Object>) stage;

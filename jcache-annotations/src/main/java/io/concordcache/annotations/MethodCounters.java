@@ -73,6 +73,7 @@ final class MethodCounters implements MethodMeters, AutoCloseable {
         private final LongAdder removals = new LongAdder();
         private final LongAdder nullResults = new LongAdder();
         private final LongAdder errors = new LongAdder();
+        private final LongAdder fallbacks = new LongAdder();
 
         Counter(String method, String cacheName) {
             this.method = method;
@@ -107,6 +108,16 @@ final class MethodCounters implements MethodMeters, AutoCloseable {
         @Override
         public void error() {
             errors.increment();
+        }
+
+        @Override
+        public void fallback() {
+            fallbacks.increment();
+        }
+
+        @Override
+        public long getFallbacks() {
+            return fallbacks.sum();
         }
 
         @Override

@@ -22,4 +22,7 @@ public interface MethodMeter {
 
     /** A cache failed; the call may have failed with it. */
     default void error() {}
+
+    /** A call went on without its cache, because the store was unavailable. */
+    default void fallback() {}
 }

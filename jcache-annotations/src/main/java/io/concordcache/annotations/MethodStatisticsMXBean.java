@@ -25,4 +25,9 @@ public interface MethodStatisticsMXBean {
 
     /** Failures of a cache. */
     long getErrors();
+
+    /** Calls that went on without their cache, because the store was unavailable. */
+    default long getFallbacks() {
+        return 0;
+    }
 }

@@ -122,11 +122,11 @@ final class TransactionScope {
         synchronized (this) {
             committed = isCommitted;
             emptied.forEach(cache -> steps.add(
-                    () -> attempt(cache, CacheAccess.writesThrough(cache) ? cache::clear : cache::removeAll)));
+                    () -> attempt(cache, null, CacheAccess.writesThrough(cache) ? cache::clear : cache::removeAll)));
             changes.forEach((slot, change) ->
-                    steps.add(() -> attempt(slot.cache, () -> finish(slot, change, isCommitted))));
+                    steps.add(() -> attempt(slot.cache, slot.key, () -> finish(slot, change, isCommitted))));
             if (!isCommitted) {
-                loaded.forEach(slot -> steps.add(() -> attempt(slot.cache, slot::invalidate)));
+                loaded.forEach(slot -> steps.add(() -> attempt(slot.cache, slot.key, slot::invalidate)));
             }
         }
         boolean wasInterrupted = Thread.interrupted();
@@ -150,15 +150,15 @@ final class TransactionScope {
         }
     }
 
-    private static void attempt(Cache<?, ?> cache, Runnable step) {
+    private static void attempt(Cache<GeneratedCacheKey, ?> cache, @Nullable GeneratedCacheKey key, Runnable step) {
         try {
-            step.run();
+            CacheAccess.change(cache, key, step);
         } catch (RuntimeException e) {
             LOG.log(
                     System.Logger.Level.ERROR,
                     "The cache '" + cache.getName()
-                            + "' could not be updated after a transaction ended. If it was unreachable, it may"
-                            + " hold a stale entry until that expires; clear it",
+                            + "' could not be updated after a transaction ended, and may hold a stale entry"
+                            + (CacheAccess.isOutage(e) ? " until a retry removes it" : "; clear it"),
                     e);
         }
     }

@@ -68,6 +68,7 @@ public sealed class ConcordCache<K, V> implements Cache<K, V> permits TracedCach
     private static final Logger LOG = Log.of(ConcordCache.class);
 
     private final ConcordCacheManager manager;
+    private final DeferredInvalidations deferred;
     private final String name;
     private final OpenCache<K, V> open;
     private final Binding<K, V> binding;
@@ -82,6 +83,7 @@ public sealed class ConcordCache<K, V> implements Cache<K, V> permits TracedCach
             ConcordConfiguration<K, V> configuration,
             UserObjects<K, V> objects) {
         this.manager = manager;
+        this.deferred = manager.deferred();
         this.name = info.definition().name();
         open = new OpenCache<>(this, manager, info, configuration, objects);
         binding = open.binding;
@@ -96,8 +98,10 @@ public sealed class ConcordCache<K, V> implements Cache<K, V> permits TracedCach
         return open;
     }
 
+    /** Also sends the invalidations that have failed before, so it may block. */
     private void checkOpen() {
         open.checkOpen();
+        deferred.flush(name);
     }
 
     // Reading
@@ -159,7 +163,7 @@ public sealed class ConcordCache<K, V> implements Cache<K, V> permits TracedCach
     @Override
     public void loadAll(
             Set<? extends K> keys, boolean replaceExistingValues, @Nullable CompletionListener completionListener) {
-        checkOpen();
+        open.checkOpen();
         Objects.requireNonNull(keys, "the set of keys is null");
         Set<K> copy = new HashSet<>(keys);
         copy.forEach(key -> Objects.requireNonNull(key, "a key is null"));
@@ -418,7 +422,7 @@ public sealed class ConcordCache<K, V> implements Cache<K, V> permits TracedCach
 
     @Override
     public void deregisterCacheEntryListener(CacheEntryListenerConfiguration<K, V> listenerConfiguration) {
-        checkOpen();
+        open.checkOpen();
         Objects.requireNonNull(listenerConfiguration, "the listener configuration is null");
         open.closeAll(events.deregister(listenerConfiguration).iterator());
     }
@@ -466,9 +470,20 @@ public sealed class ConcordCache<K, V> implements Cache<K, V> permits TracedCach
      * @throws IllegalArgumentException if it is negative
      */
     public Load<V> beginLoad(K key, Duration sourceAge) {
-        checkOpen();
+        return beginLoadAt(key, open.client.backdated(open.client.loadStamp(), sourceAge));
+    }
+
+    /** As {@link #beginLoad(Object)} for a source that may show the data of this moment: refused if the key was written since. */
+    public Load<V> beginLoadSince(K key, LoadMark mark) {
+        long now = open.client.loadStamp();
+        // Both are safe. A client's stamp may lag by seconds, and the clock has only milliseconds.
+        long then = Math.max(mark.stampOf(manager.node().store()), open.client.backdated(now, mark.age()));
+        return beginLoadAt(key, Math.min(now, then));
+    }
+
+    private Load<V> beginLoadAt(K key, long stamp) {
+        open.checkOpen();
         Bytes bytes = binding.key(key);
-        long stamp = open.client.backdated(open.client.loadStamp(), sourceAge);
         return load(key, bytes, stamp, value -> open.loads.store(bytes, value, stamp));
     }
 
@@ -608,7 +623,7 @@ public sealed class ConcordCache<K, V> implements Cache<K, V> permits TracedCach
     }
 
     private <T extends @Nullable Object> CompletionStage<T> later(Supplier<T> call) {
-        checkOpen();
+        open.checkOpen();
         try {
             return CompletableFuture.supplyAsync(call, executor());
         } catch (RejectedExecutionException e) {

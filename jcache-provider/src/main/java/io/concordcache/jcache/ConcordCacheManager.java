@@ -62,6 +62,7 @@ public final class ConcordCacheManager implements CacheManager, StoreHolder {
     private final Remains remains;
     private final Map<String, OpenCache<?, ?>> caches = new ConcurrentHashMap<>();
     private final AtomicBoolean closed = new AtomicBoolean();
+    private final DeferredInvalidations deferred = new DeferredInvalidations(this);
 
     ConcordCacheManager(
             ConcordCachingProvider provider,
@@ -108,6 +109,16 @@ public final class ConcordCacheManager implements CacheManager, StoreHolder {
 
     Nodes.Node node() {
         return opening.node();
+    }
+
+    DeferredInvalidations deferred() {
+        return deferred;
+    }
+
+    /** This moment, for loads from a source that goes on showing it. Does not block, and sends no message. */
+    public LoadMark mark() {
+        Nodes.Node open = opening.nodeNow();
+        return new LoadMark(open == null ? null : open.store());
     }
 
     private Watch watch() {
@@ -207,6 +218,12 @@ public final class ConcordCacheManager implements CacheManager, StoreHolder {
     /** The caches that are open here now. */
     List<OpenCache<?, ?>> openCaches() {
         return List.copyOf(caches.values());
+    }
+
+    /** Null unless it is open here. */
+    @Nullable
+    OpenCache<?, ?> openCache(String cacheName) {
+        return caches.get(cacheName);
     }
 
     /** Whether a cache of this name is open; one that another node destroyed is closed by the way. */
@@ -388,6 +405,7 @@ public final class ConcordCacheManager implements CacheManager, StoreHolder {
         if (!closed.compareAndSet(false, true)) {
             return;
         }
+        deferred.close();
         caches.values().forEach(OpenCache::close);
         Nodes.Node open = opening.nodeNow();
         if (open != null) {
@@ -403,7 +421,7 @@ public final class ConcordCacheManager implements CacheManager, StoreHolder {
     }
 
     /**
-     * This manager as a type that it has, its {@link StoreHolder}, and the {@link ClusterAdmin} of its cluster. A container that
+     * This manager as a type that it has, its {@link StoreHolder}, its {@link DeferredInvalidations}, and the {@link ClusterAdmin} of its cluster. A container that
      * puts a proxy before its beans, as Weld does, answers with the proxy where a method returns the bean itself; the holder
      * is another object, so it can be had there too.
      *
@@ -414,6 +432,9 @@ public final class ConcordCacheManager implements CacheManager, StoreHolder {
         if (type.equals(StoreHolder.class)) {
             StoreHolder holder = () -> store();
             return type.cast(holder);
+        }
+        if (type.equals(DeferredInvalidations.class)) {
+            return type.cast(deferred);
         }
         if (type.isInstance(this)) {
             return type.cast(this);

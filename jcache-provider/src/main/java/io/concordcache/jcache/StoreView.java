@@ -431,6 +431,16 @@ final class StoreView implements CacheStore {
     }
 
     @Override
+    public @Nullable String outage() {
+        return store.outage();
+    }
+
+    @Override
+    public Subscription onOutageChange(Runnable listener) {
+        return store.onOutageChange(listener);
+    }
+
+    @Override
     public long nowMillis() {
         return store.nowMillis();
     }

@@ -314,6 +314,12 @@ public final class ConcordMetrics implements MeterBinder, AutoCloseable {
                     null,
                     tags,
                     () -> sample().metrics.commit().queued()));
+            own.add(gauge(
+                    "concord.outage",
+                    "1 while this process reaches no quorum and its calls fail at once, else 0",
+                    null,
+                    tags,
+                    () -> store.outage() == null ? 0 : 1));
         }
 
         private double member(ToDoubleFunction<MemberMetrics> of) {

@@ -218,6 +218,14 @@ public final class WritePath<K, V> {
                 .existed();
     }
 
+    /** As {@link #invalidate} for several keys, some at a time. */
+    public void invalidateAll(Collection<?> keys) {
+        List<Bytes> all = keys.stream().map(binding::key).toList();
+        for (int from = 0; from < all.size(); from += CHUNK) {
+            var unused = drop(all.subList(from, Math.min(all.size(), from + CHUNK)));
+        }
+    }
+
     public boolean writesThrough() {
         return loaderAndWriter.writesThrough();
     }

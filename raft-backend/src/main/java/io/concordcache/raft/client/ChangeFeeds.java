@@ -33,6 +33,9 @@ final class ChangeFeeds {
     private static final Logger LOG = Log.of(ChangeFeeds.class);
     private static final long LOOK_MILLIS = 200;
 
+    /** Between attempts to reconnect in an outage; there is a feed for each open cache. */
+    private static final long OUTAGE_PAUSE_MILLIS = 200;
+
     private final Servers servers;
     private final Channels channels;
     private final Reads reads;
@@ -252,7 +255,8 @@ final class ChangeFeeds {
             interruptedBefore = opened.isDone();
             servers.next(asked);
             try {
-                var unused = scheduler.schedule(this::open, Servers.PAUSE_MILLIS, TimeUnit.MILLISECONDS);
+                long pause = servers.isInOutage() ? OUTAGE_PAUSE_MILLIS : Servers.PAUSE_MILLIS;
+                var unused = scheduler.schedule(this::open, pause, TimeUnit.MILLISECONDS);
             } catch (RejectedExecutionException e) {
                 ended = true; // the store is closing
             }

@@ -1,5 +1,6 @@
 package io.concordcache.raft.client;
 
+import io.concordcache.raft.commit.CircuitBreaker;
 import io.concordcache.raft.commit.GroupCommit;
 import io.concordcache.raft.commit.StoreLog;
 import io.concordcache.raft.commit.Threads;
@@ -17,6 +18,7 @@ import io.concordcache.raft.log.EngineLog;
 import io.concordcache.raft.ratis.link.Channels;
 import io.concordcache.raft.ratis.link.LinkCompression;
 import io.concordcache.raft.ratis.link.RatisVersion;
+import io.concordcache.raft.ratis.link.RefusedLinkException;
 import io.concordcache.raft.ratis.link.Replies;
 import io.concordcache.raft.settings.ClientSettings;
 import io.concordcache.raft.store.Answers;
@@ -79,6 +81,7 @@ public final class ClientStore implements CacheStore {
     private final ClientSettings settings;
     private final @Nullable Tls tls;
     private final Channels channels;
+    private final CircuitBreaker breaker;
     private final Servers servers;
     private final ScheduledExecutorService scheduler;
     private final GroupCommit commit;
@@ -97,9 +100,10 @@ public final class ClientStore implements CacheStore {
     private final StoreLog log = new StoreLog(System::nanoTime);
 
     /**
-     * Connects to a cluster and waits until it serves.
+     * Connects to a cluster and waits until it serves. With {@link ClientSettings#startWithoutServers} it returns after the operation
+     * timeout in any case, in an {@link #outage}.
      *
-     * @throws StartException if no server answers in time, or they are of another cluster
+     * @throws StartException if no server answers in time, or they are of another cluster or refuse this client
      */
     public static ClientStore connect(ClientSettings settings) {
         RatisVersion.warnOnMismatch();
@@ -119,6 +123,16 @@ public final class ClientStore implements CacheStore {
             store.close();
             throw new StartException("cannot use the servers " + settings.servers() + ": " + e.getMessage(), e);
         } catch (StoreException e) {
+            if (settings.startWithoutServers()
+                    && !RefusedLinkException.isCauseOf(e)
+                    && !Thread.currentThread().isInterrupted()) {
+                store.learnEachMember();
+                store.log.waits(
+                        "a client of cluster '" + settings.clusterName() + "'",
+                        "for the servers " + settings.servers());
+                store.breaker.open(String.valueOf(e.getMessage()));
+                return store;
+            }
             store.close();
             throw new StartException(
                     "no server of " + settings.servers() + " serves the cluster '" + settings.clusterName()
@@ -132,7 +146,8 @@ public final class ClientStore implements CacheStore {
         TlsSettings secured = settings.tls();
         tls = secured == null ? null : Tls.open(secured);
         channels = new Channels(settings.clusterName(), LinkCompression.OFF, tls, settings.token(), traces);
-        servers = new Servers(settings.servers(), channels, this::checkOpen);
+        breaker = new CircuitBreaker(settings.operationTimeout(), this::probe);
+        servers = new Servers(settings.servers(), channels, this::checkOpen, breaker);
         admin = new ClientAdmin(servers, channels, settings.operationTimeout());
         scheduler = Executors.newSingleThreadScheduledExecutor(Threads.daemon("concord-client-timer"));
         commit = new GroupCommit(
@@ -140,7 +155,8 @@ public final class ClientStore implements CacheStore {
                 scheduler,
                 settings.operationTimeout(),
                 settings.limits().commandBytes(),
-                traces);
+                traces,
+                breaker);
         writes = new Writes(commit, settings.limits(), settings.operationTimeout(), observers);
         reads = new Reads(servers, settings.operationTimeout());
         servers.onNewCluster(reads::beganAnew);
@@ -169,6 +185,10 @@ public final class ClientStore implements CacheStore {
                 servers.lost();
             }
         };
+    }
+
+    private CircuitBreaker.Probe probe() {
+        return new ServerProbe(servers, channels, Servers.attempt(settings.operationTimeout()));
     }
 
     private void learnEachMember() {
@@ -239,10 +259,18 @@ public final class ClientStore implements CacheStore {
                 : new NearReader(cacheId, near, servers, channels, reads, joined, feeds, lease);
     }
 
+    /** Checks that a read of this level may begin, and returns the same check for while it waits. */
+    private Runnable availability(ReadLevel level) {
+        long began = System.nanoTime();
+        servers.checkAvailable(level, began);
+        return () -> servers.checkAvailable(level, began);
+    }
+
     /** All keys are fetched at once. */
     @Override
     public Iterator<Bytes> keys(long cacheId, ReadLevel level) {
         checkOpen();
+        Runnable checkAvailable = availability(level);
         List<Bytes> all = new ArrayList<>();
         CompletableFuture<@Nullable StoreException> end = new CompletableFuture<>();
         Member asked = servers.current();
@@ -266,7 +294,10 @@ public final class ClientStore implements CacheStore {
         stream[0].more(2);
         StoreException failure;
         try {
-            failure = end.get(settings.operationTimeout().toMillis(), TimeUnit.MILLISECONDS);
+            failure = CircuitBreaker.<@Nullable StoreException>poll(
+                    end, settings.operationTimeout().toNanos(), checkAvailable);
+        } catch (StoreUnavailableException e) {
+            failure = e;
         } catch (TimeoutException | ExecutionException e) {
             failure = new StoreUnavailableException("not read: the keys did not come in time from " + asked, e);
         } catch (InterruptedException e) {
@@ -325,7 +356,8 @@ public final class ClientStore implements CacheStore {
     }
 
     private List<Response.SizedCache> sizedCaches() {
-        if (servers.ask(new Request.Caches(), settings.operationTimeout()) instanceof Response.CacheList list) {
+        if (servers.read(new Request.Caches(), ReadLevel.LINEARIZABLE, settings.operationTimeout())
+                instanceof Response.CacheList list) {
             reads.seen(list.index());
             reads.clock().observed(list.nowMillis());
             return list.caches();
@@ -359,7 +391,17 @@ public final class ClientStore implements CacheStore {
     /** Leaves time to fail over to a second member, as a read would. */
     @Override
     public void checkLinearizableRead(Duration timeout) {
-        var unused = servers.ask(new Request.Fence(), timeout, timeout.dividedBy(2));
+        var unused = servers.read(new Request.Fence(), ReadLevel.LINEARIZABLE, timeout, timeout.dividedBy(2));
+    }
+
+    @Override
+    public @Nullable String outage() {
+        return breaker.outage();
+    }
+
+    @Override
+    public Subscription onOutageChange(Runnable listener) {
+        return breaker.onChange(listener);
     }
 
     @Override
@@ -375,9 +417,14 @@ public final class ClientStore implements CacheStore {
     @Override
     public Subscription subscribe(long cacheId, ChangeListener listener) {
         checkOpen();
+        Runnable checkAvailable = availability(ReadLevel.EVENTUAL);
         ChangeFeeds.Feed feed = feeds.open(cacheId, listener, null);
         try {
-            var unused = feed.opened().get(settings.operationTimeout().toMillis(), TimeUnit.MILLISECONDS);
+            var unused = CircuitBreaker.poll(
+                    feed.opened(), settings.operationTimeout().toNanos(), checkAvailable);
+        } catch (StoreUnavailableException e) {
+            feed.close();
+            throw e;
         } catch (ExecutionException | TimeoutException e) {
             feed.close();
             throw e.getCause() instanceof StoreException failure
@@ -454,6 +501,7 @@ public final class ClientStore implements CacheStore {
             return;
         }
         log.ended();
+        breaker.close();
         commit.close();
         if (lease != null) {
             lease.close();

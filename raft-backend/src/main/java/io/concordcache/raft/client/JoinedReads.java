@@ -1,5 +1,6 @@
 package io.concordcache.raft.client;
 
+import io.concordcache.raft.commit.CircuitBreaker;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.Entry;
 import io.concordcache.raft.lease.SubLeases;
@@ -16,7 +17,6 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
@@ -79,12 +79,14 @@ final class JoinedReads {
     Found read(long cacheId, Bytes key, long lease) {
         servers.checkOpen();
         long began = System.nanoTime();
+        Runnable checkAvailable = () -> servers.checkAvailable(ReadLevel.LINEARIZABLE, began);
+        checkAvailable.run();
         Wanted wanted = new Wanted(cacheId, key, lease);
         synchronized (waiting) {
             waiting.add(wanted);
         }
         sendNext();
-        Found found = await(wanted);
+        Found found = await(wanted, checkAvailable);
         if (found != null) {
             return found;
         }
@@ -97,9 +99,9 @@ final class JoinedReads {
                 false);
     }
 
-    private @Nullable Found await(Wanted wanted) {
+    private @Nullable Found await(Wanted wanted, Runnable checkAvailable) {
         try {
-            return wanted.get(patience.toMillis(), TimeUnit.MILLISECONDS);
+            return CircuitBreaker.<@Nullable Found>poll(wanted, patience.toNanos(), checkAvailable);
         } catch (ExecutionException | TimeoutException e) {
             return null;
         } catch (InterruptedException e) {

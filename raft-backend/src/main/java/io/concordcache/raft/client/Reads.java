@@ -41,7 +41,8 @@ final class Reads {
 
     /** As well, in this time. */
     Response.Entries read(long cacheId, List<Bytes> keys, ReadLevel level, Duration timeout) {
-        return answered(servers.ask(new Request.Read(cacheId, keys, level, minIndex(level)), timeout), keys.size());
+        return answered(
+                servers.read(new Request.Read(cacheId, keys, level, minIndex(level)), level, timeout), keys.size());
     }
 
     private Response.Entries answered(Response response, int keys) {

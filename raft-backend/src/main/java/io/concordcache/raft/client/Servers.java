@@ -1,11 +1,13 @@
 package io.concordcache.raft.client;
 
+import io.concordcache.raft.commit.CircuitBreaker;
 import io.concordcache.raft.log.Log;
 import io.concordcache.raft.ratis.link.Channels;
 import io.concordcache.raft.ratis.link.RefusedLinkException;
 import io.concordcache.raft.ratis.link.Replies;
 import io.concordcache.raft.store.Answers;
 import io.concordcache.raft.store.Member;
+import io.concordcache.raft.store.ReadLevel;
 import io.concordcache.raft.store.StoreException;
 import io.concordcache.raft.store.StoreUnavailableException;
 import io.concordcache.raft.wire.ClusterId;
@@ -41,12 +43,16 @@ final class Servers {
     private static final Duration LEARN_TIMEOUT = Duration.ofSeconds(1);
     private static final long LEARN_AGAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
+    /** In an outage a member counts as reachable for so long after an answer; they are asked several times a second then. */
+    private static final long REACHABLE_NANOS = TimeUnit.SECONDS.toNanos(1);
+
     /** A list that nobody has confirmed for so long may be of a cluster that is no more. */
     static final Duration STALE = Duration.ofSeconds(10);
 
     private final List<Member> named;
     private final Channels channels;
     private final Runnable checkOpen;
+    private final CircuitBreaker breaker;
     private final AtomicInteger turn = new AtomicInteger();
     private final AtomicLong learnAgain = new AtomicLong(System.nanoTime());
     /** Of the newest list of members. Guarded by this. */
@@ -62,8 +68,17 @@ final class Servers {
     private volatile List<Member> known;
     private volatile @Nullable Member leader;
 
-    /** @param checkOpen throws when the store is closed */
+    /** When any member last answered a probe, with or without a quorum. */
+    private volatile long answeredAt = System.nanoTime() - REACHABLE_NANOS;
+
+    /** Without a circuit breaker. */
     Servers(List<Member> named, Channels channels, Runnable checkOpen) {
+        this(named, channels, checkOpen, CircuitBreaker.disabled());
+    }
+
+    /** @param checkOpen throws when the store is closed */
+    Servers(List<Member> named, Channels channels, Runnable checkOpen, CircuitBreaker breaker) {
+        this.breaker = breaker;
         this.named = named;
         this.known = named;
         this.channels = channels;
@@ -94,6 +109,7 @@ final class Servers {
      * confirms what is known here; another cluster also when it has taken over most addresses.
      */
     synchronized void heard(Response.Here here, long now) {
+        answeredAt = now;
         ClusterId id = here.clusterId();
         boolean isOther = !id.matches(clusterId);
         boolean isDoubtful = isOther
@@ -164,7 +180,7 @@ final class Servers {
     }
 
     /** One does not serve this client: asks all members, those of the settings too, whose names may stand for new members. */
-    private void learnFromAll() {
+    void learnFromAll() {
         long due = learnAgain.get();
         long now = System.nanoTime();
         if (now - due < 0 || !learnAgain.compareAndSet(due, now + LEARN_AGAIN_NANOS)) {
@@ -213,6 +229,15 @@ final class Servers {
         learnFromAll();
     }
 
+    /** The probe has found a quorum through this member; after an outage the others may still be silent. */
+    void quorumAt(Member member) {
+        int index = known.indexOf(member);
+        if (index >= 0 && breaker.outage() != null) {
+            turn.set(index);
+            leader = null;
+        }
+    }
+
     /** No answer came to an entry of the log. */
     void failed(Member asked) {
         leader = null;
@@ -234,13 +259,45 @@ final class Servers {
         }
     }
 
-    /** Asks one member after the other until one answers, or the time is over. */
+    /** Whether calls fail at once now. */
+    boolean isInOutage() {
+        return breaker.outage() != null;
+    }
+
+    /**
+     * For a read of this level that began at this {@link System#nanoTime}, before and while it waits.
+     *
+     * @throws StoreUnavailableException in an outage, unless the level needs no quorum and some member answers
+     */
+    void checkAvailable(ReadLevel level, long beganNanos) {
+        breaker.waitingSince(beganNanos);
+        if (level == ReadLevel.LINEARIZABLE || System.nanoTime() - answeredAt > REACHABLE_NANOS) {
+            breaker.check();
+        }
+    }
+
+    /** How long one member is waited for in a call that may take so long. */
+    static Duration attempt(Duration timeout) {
+        return Duration.ofMillis(Math.max(ATTEMPT_MILLIS, timeout.toMillis() / 2));
+    }
+
+    /** Asks one member after the other until one answers, or the time is over. Also in an outage: it is for administration. */
     Response ask(Request request, Duration timeout) {
-        return ask(request, timeout, Duration.ofMillis(Math.max(ATTEMPT_MILLIS, timeout.toMillis() / 2)));
+        return ask(request, timeout, attempt(timeout), () -> {});
+    }
+
+    /** As {@link #ask(Request, Duration)} for a read of this level, which fails as {@link #checkAvailable} does. */
+    Response read(Request request, ReadLevel level, Duration timeout) {
+        return read(request, level, timeout, attempt(timeout));
     }
 
     /** @param attempt how long to wait for one member before asking the next */
-    Response ask(Request request, Duration timeout, Duration attempt) {
+    Response read(Request request, ReadLevel level, Duration timeout, Duration attempt) {
+        long began = System.nanoTime();
+        return ask(request, timeout, attempt, () -> checkAvailable(level, began));
+    }
+
+    private Response ask(Request request, Duration timeout, Duration attempt, Runnable checkAvailable) {
         long deadline = System.nanoTime() + timeout.toNanos();
         StoreException last = null;
         int refused = 0;
@@ -256,11 +313,14 @@ final class Servers {
                                 "not done: no member answered within " + timeout.toMillis() + " ms")
                         : Answers.rethrown(last);
             }
+            checkAvailable.run();
             Member asked = current();
             try {
                 long patience = Math.min(left, attempt.toMillis());
-                Response response = channels.call(asked, request, Duration.ofMillis(patience))
-                        .get(patience + ATTEMPT_MILLIS, TimeUnit.MILLISECONDS);
+                Response response = CircuitBreaker.poll(
+                        channels.call(asked, request, Duration.ofMillis(patience)),
+                        TimeUnit.MILLISECONDS.toNanos(patience + ATTEMPT_MILLIS),
+                        checkAvailable);
                 StoreException failure = Replies.failure(response);
                 if (failure == null) {
                     return response;

@@ -69,6 +69,7 @@ public final class GroupCommit implements AutoCloseable {
     private final String timeoutText;
     private final long maxBytes;
     private final Traces traces;
+    private final CircuitBreaker breaker;
 
     private final Deque<Batch.Pending> queue = new ArrayDeque<>();
     private final Linger linger = new Linger();
@@ -98,6 +99,18 @@ public final class GroupCommit implements AutoCloseable {
 
     public GroupCommit(
             Log log, ScheduledExecutorService scheduler, Duration operationTimeout, long maxBytes, Traces traces) {
+        this(log, scheduler, operationTimeout, maxBytes, traces, CircuitBreaker.disabled());
+    }
+
+    /** @param breaker hears of slow commands; while it is open, commands neither queue nor wait */
+    public GroupCommit(
+            Log log,
+            ScheduledExecutorService scheduler,
+            Duration operationTimeout,
+            long maxBytes,
+            Traces traces,
+            CircuitBreaker breaker) {
+        this.breaker = breaker;
         this.traces = traces;
         this.log = log;
         this.scheduler = scheduler;
@@ -160,6 +173,7 @@ public final class GroupCommit implements AutoCloseable {
     /**
      * Queues a command of at most {@code size} bytes; completes on the thread that applies the log.
      *
+     * @throws StoreUnavailableException in an outage
      * @throws IllegalArgumentException for a {@link Command.Register}, which is sent from here alone
      */
     public CompletableFuture<List<Outcome>> submit(Command command, long size) {
@@ -172,6 +186,7 @@ public final class GroupCommit implements AutoCloseable {
             throw new IllegalArgumentException("the store registers by itself");
         }
         StackRoom.require();
+        breaker.check();
         long now = System.nanoTime();
         Batch.Pending pending = new Batch.Pending(command, size, now + timeoutNanos, traces.here(), succession);
         Batch next;
@@ -451,6 +466,8 @@ public final class GroupCommit implements AutoCloseable {
         List<Batch.Pending> queuedTooLong = new ArrayList<>();
         Batch current;
         Throwable lastFailure;
+        Batch.Pending oldest;
+        long due = breaker.outage() == null ? now : now + timeoutNanos; // in an outage all are late
         synchronized (this) {
             hasStoodStill = now - lastSweep > STOOD_STILL_NANOS && !hasStoodStill;
             lastSweep = now;
@@ -459,7 +476,7 @@ public final class GroupCommit implements AutoCloseable {
             }
             for (Iterator<Batch.Pending> all = queue.iterator(); all.hasNext(); ) {
                 Batch.Pending pending = all.next();
-                if (!pending.isLate(now)) {
+                if (!pending.isLate(due)) {
                     break; // in order of arrival, so the others are not late either
                 }
                 all.remove();
@@ -468,11 +485,15 @@ public final class GroupCommit implements AutoCloseable {
             }
             current = inFlight;
             lastFailure = current == null ? null : current.lastFailure;
+            oldest = current == null || current.members.isEmpty() ? queue.peek() : current.members.get(0);
+        }
+        if (oldest != null) {
+            breaker.waitingSince(oldest.deadlineNanos - timeoutNanos);
         }
         queuedTooLong.forEach(pending -> pending.completeExceptionally(new StoreUnavailableException(
                 "not applied: the log took nothing in within " + timeoutText + because(lastFailure), lastFailure)));
         if (current != null) {
-            giveUpIfLate(current, now);
+            giveUpIfLate(current, due);
         }
     }
 

@@ -45,7 +45,7 @@ public final class Writes {
     private CompletableFuture<List<Outcome>> send(Command.Write write, Succession succession) {
         try {
             return commit.submit(write, checkedSize(write), succession);
-        } catch (RequestRejectedException e) {
+        } catch (RequestRejectedException | StoreUnavailableException e) {
             succession.breakOff();
             return CompletableFuture.failedFuture(e);
         }
@@ -55,7 +55,7 @@ public final class Writes {
         try {
             long size = checkedSize(command);
             return size <= commandBytes() ? commit.submit(command, size) : submitInParts(command);
-        } catch (RequestRejectedException e) {
+        } catch (RequestRejectedException | StoreUnavailableException e) {
             return CompletableFuture.failedFuture(e);
         }
     }

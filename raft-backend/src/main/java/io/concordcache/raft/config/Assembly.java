@@ -62,7 +62,8 @@ final class Assembly {
             SettingTable.TLS_KEYSTORE_PASSWORD,
             SettingTable.TLS_TRUST);
 
-    private static final List<Setting<?>> CLIENTS_ONLY = List.of(SettingTable.TOKEN_FILE, SettingTable.TOKEN);
+    private static final List<Setting<?>> CLIENTS_ONLY =
+            List.of(SettingTable.TOKEN_FILE, SettingTable.TOKEN, SettingTable.START_WITHOUT_SERVERS);
 
     /** Where a password may stand: URIs and files are logged and copied, arguments of a process seen by all. */
     private static final Set<Origin.Source> PRIVATE = Set.of(Origin.Source.ENVIRONMENT, Origin.Source.PROPERTIES);
@@ -117,7 +118,8 @@ final class Assembly {
                 token(tls),
                 required(SettingTable.OPERATION_TIMEOUT),
                 sizes(),
-                required(SettingTable.READ_LEASE));
+                required(SettingTable.READ_LEASE),
+                required(SettingTable.START_WITHOUT_SERVERS));
     }
 
     private SizeLimits sizes() {
@@ -303,7 +305,7 @@ final class Assembly {
     private MemberSettings member() {
         for (Setting<?> setting : CLIENTS_ONLY) {
             refuse(
-                    value(setting) == null
+                    Objects.equals(value(setting), setting.defaultValue())
                             ? null
                             : setting.key() + " is for clients, but no servers are named; remove it",
                     setting,

@@ -280,6 +280,13 @@ final class SettingTable {
             "The servers of a cluster that this JVM uses as a client, without being a member; the same as a URI of the"
                     + " form `concord://host:port,host:port`. Some are enough, the others are learnt from them.");
 
+    static final Setting<Boolean> START_WITHOUT_SERVERS = Setting.of(
+            "start-without-servers",
+            ValueType.bool(),
+            false,
+            "Whether a client starts although no server answers within `operation-timeout`. Its calls then fail at once, as in"
+                    + " any outage, until it has connected. Servers that refuse the client still fail the start.");
+
     static final Setting<Duration> OPERATION_TIMEOUT = Setting.of(
                     "operation-timeout",
                     ValueType.duration(Duration.ofMillis(100), Duration.ofDays(1)),
@@ -553,6 +560,7 @@ final class SettingTable {
             MEMBER,
             JOIN,
             SERVERS,
+            START_WITHOUT_SERVERS,
             OPERATION_TIMEOUT,
             READ_LEASE,
             FEATURE_LEVEL,

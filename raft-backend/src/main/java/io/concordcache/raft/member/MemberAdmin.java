@@ -76,6 +76,11 @@ final class MemberAdmin implements ClusterAdmin {
 
     @Override
     public ClusterStatus status() {
+        return status(STATUS_TIMEOUT);
+    }
+
+    @Override
+    public ClusterStatus status(Duration timeout) {
         Response.Here own = monitor.here(null);
         List<Member> all = own.all();
         Map<String, CompletableFuture<MemberStatus>> asked = new LinkedHashMap<>();
@@ -84,7 +89,11 @@ final class MemberAdmin implements ClusterAdmin {
                     member.id(),
                     member.id().equals(cluster.self().id())
                             ? CompletableFuture.completedFuture(own.status())
-                            : statusOf(member, own));
+                            : statusOf(member, own)
+                                    .completeOnTimeout(
+                                            MemberStatus.unreachable(member, noAnswer(timeout)),
+                                            timeout.toNanos(),
+                                            TimeUnit.NANOSECONDS));
         }
         for (Member replicating : own.replicas()) {
             asked.computeIfPresent(
@@ -116,7 +125,11 @@ final class MemberAdmin implements ClusterAdmin {
                                 member,
                                 failure instanceof NotSentException
                                         ? String.valueOf(failure.getMessage())
-                                        : "no answer within " + STATUS_TIMEOUT.toMillis() + " ms"));
+                                        : noAnswer(STATUS_TIMEOUT)));
+    }
+
+    private static String noAnswer(Duration timeout) {
+        return "no answer within " + timeout.toMillis() + " ms";
     }
 
     /** An address may have been reused; a new incarnation of the member is shown in its place. */

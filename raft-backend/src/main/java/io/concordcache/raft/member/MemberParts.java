@@ -1,6 +1,7 @@
 package io.concordcache.raft.member;
 
 import io.concordcache.raft.access.Access;
+import io.concordcache.raft.commit.CircuitBreaker;
 import io.concordcache.raft.commit.GroupCommit;
 import io.concordcache.raft.commit.LeaderClock;
 import io.concordcache.raft.commit.StoreLog;
@@ -139,8 +140,8 @@ final class MemberParts {
         replica = new Replica(settings, directory.path(), clock, clients, snapshotWriter, new Starter(), new News());
 
         writer = new LogWriter(cluster, replica::stateMachine, replica::memberOrNull, forwarding, observers, traces);
-        commit = groupCommit();
-        upkeep = groupCommit();
+        commit = groupCommit(users.breaker());
+        upkeep = groupCommit(CircuitBreaker.disabled());
         writes = new Writes(commit, settings.limits(), settings.operationTimeout(), observers);
         ticker = new Ticker(clock, scheduler, upkeep);
 
@@ -157,7 +158,7 @@ final class MemberParts {
                 scheduler,
                 upkeep,
                 clients);
-        consistency = new ReadConsistency(settings, replica, leases::wanted, barrier, clock, writes, traces);
+        consistency = new ReadConsistency(settings, replica, leases::wanted, barrier, clock, writes, users);
         reads = new MemberReads(consistency, replica, evictor, cluster == null);
         feeds = new ChangeStreams(subscriptions, replica, consistency);
         snapshots = new MemberSnapshots(replica, upkeep, group());
@@ -232,13 +233,14 @@ final class MemberParts {
         leases.stabilize();
     }
 
-    private GroupCommit groupCommit() {
+    private GroupCommit groupCommit(CircuitBreaker breaker) {
         return new GroupCommit(
                 writer::append,
                 scheduler,
                 settings.operationTimeout(),
                 settings.limits().commandBytes(),
-                traces);
+                traces,
+                breaker);
     }
 
     /** Where Ratis keeps what it has of the group. */

@@ -1,5 +1,6 @@
 package io.concordcache.raft.member;
 
+import io.concordcache.raft.commit.CircuitBreaker;
 import io.concordcache.raft.commit.Writes;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.CacheInfo;
@@ -43,12 +44,29 @@ import org.jspecify.annotations.Nullable;
  */
 public final class MemberStore implements CacheStore {
     private final MemberSettings settings;
-    private final Users users = new Users();
+    private final Users users;
     private final MemberSupervisor supervisor;
+    private final CompletableFuture<MemberSupervisor> constructed = new CompletableFuture<>();
 
     private MemberStore(MemberSettings settings) {
         this.settings = settings;
-        this.supervisor = new MemberSupervisor(settings, users);
+        this.users = new Users(
+                settings.cluster() == null
+                        ? CircuitBreaker.disabled()
+                        : new CircuitBreaker(settings.operationTimeout(), this::probe));
+        try {
+            this.supervisor = new MemberSupervisor(settings, users);
+        } catch (RuntimeException | Error e) {
+            users.breaker().close();
+            constructed.completeExceptionally(e);
+            throw e;
+        }
+        constructed.complete(supervisor);
+    }
+
+    /** A member can be asked for a read before the constructor has returned. */
+    private CircuitBreaker.Probe probe() {
+        return new QuorumProbe(() -> constructed.join().latest().parts());
     }
 
     /**
@@ -88,6 +106,7 @@ public final class MemberStore implements CacheStore {
 
     @Override
     public void close() {
+        users.breaker().close();
         supervisor.close();
     }
 
@@ -192,6 +211,16 @@ public final class MemberStore implements CacheStore {
     @Override
     public void checkLinearizableRead(Duration timeout) {
         parts().consistency.checkLinearizableRead(timeout);
+    }
+
+    @Override
+    public @Nullable String outage() {
+        return users.breaker().outage();
+    }
+
+    @Override
+    public Subscription onOutageChange(Runnable listener) {
+        return users.breaker().onChange(listener);
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.concordcache.raft.member;
 
+import io.concordcache.raft.commit.CircuitBreaker;
 import io.concordcache.raft.commit.LeaderClock;
 import io.concordcache.raft.commit.Writes;
 import io.concordcache.raft.core.Command;
@@ -36,6 +37,7 @@ final class ReadConsistency {
     private final LeaderClock clock;
     private final Writes writes;
     private final Traces traces;
+    private final CircuitBreaker breaker;
     private final Duration operationTimeout;
     private final boolean alone;
 
@@ -47,13 +49,14 @@ final class ReadConsistency {
             ReadBarrier barrier,
             LeaderClock clock,
             Writes writes,
-            Traces traces) {
+            Users users) {
         this.replica = replica;
         this.leaseWanted = leaseWanted;
         this.barrier = barrier;
         this.clock = clock;
         this.writes = writes;
-        this.traces = traces;
+        this.traces = users.traces();
+        this.breaker = users.breaker();
         this.operationTimeout = settings.operationTimeout();
         this.alone = settings.cluster() == null;
     }
@@ -113,9 +116,13 @@ final class ReadConsistency {
     }
 
     private void awaitBarrier(Duration timeout) {
+        breaker.check();
         CompletableFuture<Void> pass = barrier.await();
         try {
-            pass.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
+            breaker.await(pass, System.nanoTime(), timeout.toNanos());
+        } catch (StoreUnavailableException e) {
+            pass.cancel(false);
+            throw e;
         } catch (TimeoutException e) {
             pass.cancel(false);
             throw new StoreUnavailableException(
@@ -176,7 +183,8 @@ final class ReadConsistency {
     private void awaitStable(RatisStateMachine from, long deadlineNanos) {
         CompletableFuture<?> reached = from.awaitStable(from.leases().applied());
         try {
-            var unused = reached.get(deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
+            long now = System.nanoTime();
+            var unused = breaker.await(reached, now, deadlineNanos - now);
         } catch (TimeoutException | ExecutionException e) {
             throw new StoreUnavailableException(
                     "not read: the newest change of the key did not reach all members that hold a read lease within "

@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param limits what is refused by its size
  * @param readLease how long it may count on one permission of a member to answer linearizable reads from its own copies; zero
  *     to ask a member for each read
+ * @param startWithoutServers whether the client starts although no server answers, and connects later
  */
 public record ClientSettings(
         String clusterName,
@@ -27,7 +28,8 @@ public record ClientSettings(
         @Nullable Secret token,
         Duration operationTimeout,
         SizeLimits limits,
-        Duration readLease)
+        Duration readLease,
+        boolean startWithoutServers)
         implements StoreSettings {
 
     public ClientSettings {
@@ -38,6 +40,18 @@ public record ClientSettings(
         if (token != null && tls == null) {
             throw new IllegalArgumentException("a token needs tls.enabled: without TLS it could be read on its way");
         }
+    }
+
+    /** Of a client that needs its servers to start. */
+    public ClientSettings(
+            String clusterName,
+            List<Member> servers,
+            @Nullable TlsSettings tls,
+            @Nullable Secret token,
+            Duration operationTimeout,
+            SizeLimits limits,
+            Duration readLease) {
+        this(clusterName, servers, tls, token, operationTimeout, limits, readLease, false);
     }
 
     /** With the usual read lease. */
@@ -53,12 +67,14 @@ public record ClientSettings(
 
     /** The same client with TLS. */
     public ClientSettings with(TlsSettings how) {
-        return new ClientSettings(clusterName, servers, how, token, operationTimeout, limits, readLease);
+        return new ClientSettings(
+                clusterName, servers, how, token, operationTimeout, limits, readLease, startWithoutServers);
     }
 
     /** The same client with a token. */
     public ClientSettings with(Secret shown) {
-        return new ClientSettings(clusterName, servers, tls, shown, operationTimeout, limits, readLease);
+        return new ClientSettings(
+                clusterName, servers, tls, shown, operationTimeout, limits, readLease, startWithoutServers);
     }
 
     /** Default limits. */

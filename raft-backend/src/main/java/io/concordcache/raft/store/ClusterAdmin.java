@@ -14,7 +14,7 @@ public interface ClusterAdmin {
     ClusterStatus status();
 
     /**
-     * As {@link #status()}, with a limit on how long a client waits for a member. A member always answers within about a second.
+     * As {@link #status()}, with a limit on how long this node waits for a member. A member waits about a second at most.
      */
     default ClusterStatus status(Duration timeout) {
         return status();

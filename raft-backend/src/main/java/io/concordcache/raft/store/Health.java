@@ -32,9 +32,12 @@ public record Health(
     /** For the read, and again for the status; together they stay below the usual probe timeout of five seconds. */
     private static final Duration STEP_TIMEOUT = Duration.ofSeconds(2);
 
+    /** In an outage a member only waits for those who answer promptly: they may know the remedy. */
+    private static final Duration OUTAGE_TIMEOUT = Duration.ofMillis(30);
+
     /**
      * Gets the status of all members and makes a linearizable read. Blocks for about four seconds at most, whatever the operation
-     * timeout is. Never throws for a failure of the store: the result reports it.
+     * timeout is, and for about 30 ms in an {@link CacheStore#outage outage}. Never throws for a failure of the store: the result reports it.
      */
     public static Health of(CacheStore store) {
         StoreMetrics.MemberMetrics member = store.metrics().member();
@@ -47,13 +50,19 @@ public record Health(
 
     private static Health ofMember(CacheStore store, StoreMetrics.MemberMetrics member) {
         Duration uptime = member.leader() == null ? null : Duration.ofMillis(member.leaderMillis());
-        Health health = of(store.admin().status(), member.id(), uptime);
+        Health health = of(
+                store.outage() == null ? store.admin().status() : store.admin().status(OUTAGE_TIMEOUT),
+                member.id(),
+                uptime);
         return health.healthy ? health.after(readFailure(store)) : health;
     }
 
     /** Reads first: that fails over to a member that can serve, whose status is the one that counts. */
     private static Health ofClient(CacheStore store) {
         String failure = readFailure(store);
+        if (failure != null && store.outage() != null) {
+            return new Health(false, null, null, -1, false, null, failure);
+        }
         Health health = of(store.admin().status(STEP_TIMEOUT), null, null);
         return health.healthy ? health.after(failure) : health;
     }

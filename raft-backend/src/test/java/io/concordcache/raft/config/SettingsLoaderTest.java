@@ -202,6 +202,7 @@ class SettingsLoaderTest extends LoaderFixture {
                 "access.file", "/a",
                 "token.file", "none", // for clients
                 "token.value", "none",
+                "start-without-servers", "false",
                 "limits.connections", "30",
                 "limits.connections-per-address", "20",
                 "limits.caches", "10",
@@ -375,7 +376,7 @@ class SettingsLoaderTest extends LoaderFixture {
                         "caches.default.max-entries = 10000  (default)",
                         "caches.default.statistics = not set  (default)",
                         "caches.users.max-entries = unlimited  (" + path + ":4)")
-                .hasSize(56);
+                .hasSize(57);
     }
 
     @Test

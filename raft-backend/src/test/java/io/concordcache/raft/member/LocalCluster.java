@@ -4,6 +4,7 @@ import io.concordcache.raft.cluster.Disks;
 import io.concordcache.raft.settings.ClusterSettings;
 import io.concordcache.raft.settings.Durability;
 import io.concordcache.raft.settings.MemberSettings;
+import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.ClusterStatus;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.tls.Authority;
@@ -19,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -119,7 +121,18 @@ public final class LocalCluster implements AutoCloseable {
         synchronized (this) {
             running.put(member.id(), store);
         }
+        stores().forEach(LocalCluster::awaitEndOfOutage);
         return store;
+    }
+
+    /** Gives the probe of a store a moment to find a quorum that is back; a test may keep the store from it on purpose. */
+    public static void awaitEndOfOutage(CacheStore store) {
+        CompletableFuture<Void> ended = new CompletableFuture<>();
+        try (CacheStore.Subscription changes = store.onOutageChange(() -> ended.complete(null))) {
+            if (store.outage() != null) {
+                ended.completeOnTimeout(null, 5, TimeUnit.SECONDS).join();
+            }
+        }
     }
 
     public synchronized MemberStore store(String id) {

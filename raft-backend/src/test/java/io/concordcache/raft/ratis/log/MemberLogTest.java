@@ -3,13 +3,13 @@ package io.concordcache.raft.ratis.log;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import java.nio.file.NoSuchFileException;
 import io.concordcache.raft.fuzz.SampleSize;
 import io.concordcache.raft.settings.Durability;
 import java.io.Closeable;
 import java.io.IOException;
 import java.lang.reflect.Field;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

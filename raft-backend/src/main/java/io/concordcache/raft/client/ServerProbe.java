@@ -1,0 +1,91 @@
+package io.concordcache.raft.client;
+
+import io.concordcache.raft.commit.Causes;
+import io.concordcache.raft.commit.CircuitBreaker;
+import io.concordcache.raft.ratis.link.Channels;
+import io.concordcache.raft.ratis.link.Replies;
+import io.concordcache.raft.store.Member;
+import io.concordcache.raft.store.StoreUnavailableException;
+import io.concordcache.raft.wire.Request;
+import io.concordcache.raft.wire.Response;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** A client's probe for a quorum: asks all known members in parallel for a linearizable read, so that a silent one delays nothing. */
+final class ServerProbe implements CircuitBreaker.Probe {
+    private static final long ROUND_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+    private final Servers servers;
+    private final Channels channels;
+    private final Duration attempt;
+    private final CountDownLatch answered = new CountDownLatch(1);
+    private final Map<Member, CompletableFuture<?>> asked = new HashMap<>();
+    private final Map<Member, String> failures = new ConcurrentHashMap<>();
+    private long nextRound = System.nanoTime();
+
+    /** @param attempt no shorter than that of other calls, because a timeout closes the connection that they share */
+    ServerProbe(Servers servers, Channels channels, Duration attempt) {
+        this.servers = servers;
+        this.channels = channels;
+        this.attempt = attempt;
+    }
+
+    @Override
+    public boolean await(long nanos) {
+        long now = System.nanoTime();
+        if (now - nextRound >= 0) {
+            nextRound = now + ROUND_NANOS;
+            round();
+        }
+        try {
+            return answered.await(nanos, TimeUnit.NANOSECONDS);
+        } catch (InterruptedException e) {
+            return false; // only the breaker ends its probe
+        }
+    }
+
+    private void round() {
+        if (!asked.isEmpty()) {
+            servers.learnFromAll(); // the members may be others by now
+        }
+        Set<Member> known = Set.copyOf(servers.known());
+        asked.keySet().retainAll(known);
+        for (Member member : known) {
+            CompletableFuture<?> earlier = asked.get(member);
+            if (earlier == null || earlier.isDone()) {
+                asked.put(
+                        member,
+                        channels.call(member, new Request.Fence(), attempt)
+                                .whenComplete((response, failure) -> completed(member, response, failure)));
+            }
+        }
+    }
+
+    /** A rejection counts as a success: calls get it just as fast, and it says more. */
+    private void completed(Member member, @Nullable Response response, @Nullable Throwable failure) {
+        if (failure != null) {
+            failures.put(
+                    member, member + " does not answer (" + Causes.of(failure).getMessage() + ")");
+        } else if (response != null && Replies.failure(response) instanceof StoreUnavailableException unavailable) {
+            failures.put(member, member + " answers: " + unavailable.getMessage());
+        } else {
+            servers.quorumAt(member);
+            answered.countDown();
+        }
+    }
+
+    @Override
+    public String failure() {
+        return servers.known().stream()
+                .map(member -> failures.getOrDefault(member, member + " does not answer"))
+                .collect(Collectors.joining("; "));
+    }
+}

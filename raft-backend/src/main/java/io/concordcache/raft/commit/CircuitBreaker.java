@@ -1,0 +1,208 @@
+package io.concordcache.raft.commit;
+
+import io.concordcache.raft.log.Log;
+import io.concordcache.raft.store.CacheStore;
+import io.concordcache.raft.store.StoreUnavailableException;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/**
+ * Fails calls at once while this node cannot reach a quorum: docs/adr/0034-outages.md. A slow call starts the probe. The breaker
+ * opens when the probe has not succeeded for one operation timeout since that call began, and closes with the probe's first success.
+ * Thread-safe.
+ */
+public final class CircuitBreaker implements AutoCloseable {
+    /** How often the probe's progress is judged, and waiting calls look at the breaker. */
+    static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+
+    private static final Logger LOG = Log.STORES;
+    private static final long SLOW_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+
+    /** After a longer gap between polls this process was paused, and answers may be waiting to be read. */
+    private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    /** Polls without a pause that must fail before the breaker opens. */
+    private static final int MIN_POLLS = 4;
+
+    /** Linearizable reads that bypass the breaker, for one suspected outage. Used by one thread. */
+    public interface Probe extends AutoCloseable {
+        /** Starts reads as needed, and waits for so many nanoseconds at most; returns whether one has succeeded. */
+        boolean await(long nanos);
+
+        /** Why none has succeeded yet, and what to do if that is known. */
+        String failure();
+
+        @Override
+        default void close() {}
+    }
+
+    private final Duration timeout;
+    private final long slowNanos;
+    private final @Nullable Supplier<Probe> probes;
+    private final Executor executor;
+    private final LongSupplier nanoTime;
+    private final AtomicBoolean probing = new AtomicBoolean();
+    private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
+
+    private volatile long lastSuccessNanos;
+    private volatile @Nullable String outage;
+    private volatile boolean closed;
+
+    /** @param probes makes a probe for each suspected outage */
+    public CircuitBreaker(Duration operationTimeout, Supplier<Probe> probes) {
+        this(
+                operationTimeout,
+                probes,
+                task -> Threads.daemon("concord-probe").newThread(task).start(),
+                System::nanoTime);
+    }
+
+    CircuitBreaker(
+            Duration operationTimeout, @Nullable Supplier<Probe> probes, Executor executor, LongSupplier nanoTime) {
+        this.timeout = operationTimeout;
+        this.slowNanos = Math.min(SLOW_NANOS, operationTimeout.toNanos() / 2);
+        this.probes = probes;
+        this.executor = executor;
+        this.nanoTime = nanoTime;
+        this.lastSuccessNanos = nanoTime.getAsLong() - slowNanos;
+    }
+
+    /** One that never opens, where there is no quorum to lose or calls must not fail fast. */
+    public static CircuitBreaker disabled() {
+        return new CircuitBreaker(Duration.ZERO, null, Runnable::run, System::nanoTime);
+    }
+
+    /** As {@link CacheStore#outage}. */
+    public @Nullable String outage() {
+        return outage;
+    }
+
+    /** As {@link CacheStore#onOutageChange}. */
+    public CacheStore.Subscription onChange(Runnable listener) {
+        listeners.add(listener);
+        return () -> listeners.remove(listener);
+    }
+
+    /** @throws StoreUnavailableException if the breaker is open */
+    public void check() {
+        String why = outage;
+        if (why != null) {
+            throw new StoreUnavailableException("not done: " + why);
+        }
+    }
+
+    /** A call that began at this {@link System#nanoTime} has no answer yet. Does not block. */
+    public void waitingSince(long beganNanos) {
+        long succeeded = lastSuccessNanos;
+        long since = beganNanos - succeeded > 0 ? beganNanos : succeeded;
+        if (nanoTime.getAsLong() - since >= slowNanos) {
+            startProbe(since);
+        }
+    }
+
+    /** Opens the breaker of a store that starts without having reached a quorum. */
+    public void open(String failure) {
+        failed(failure);
+        startProbe(nanoTime.getAsLong() - timeout.toNanos());
+    }
+
+    /** As {@link Future#get(long, TimeUnit)} for a call that began at this {@link System#nanoTime}; fails early if the breaker opens. */
+    public <T extends @Nullable Object> T await(Future<T> answer, long beganNanos, long timeoutNanos)
+            throws InterruptedException, ExecutionException, TimeoutException {
+        return poll(answer, timeoutNanos, () -> {
+            waitingSince(beganNanos);
+            check();
+        });
+    }
+
+    /** As {@link Future#get(long, TimeUnit)}, and runs an action now and then, which may end the wait by throwing. */
+    public static <T extends @Nullable Object> T poll(Future<T> answer, long timeoutNanos, Runnable meanwhile)
+            throws InterruptedException, ExecutionException, TimeoutException {
+        long deadline = System.nanoTime() + timeoutNanos;
+        for (long left = timeoutNanos; left > POLL_NANOS; left = deadline - System.nanoTime()) {
+            try {
+                return answer.get(POLL_NANOS, TimeUnit.NANOSECONDS);
+            } catch (TimeoutException e) {
+                meanwhile.run();
+            }
+        }
+        return answer.get(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
+    }
+
+    private void startProbe(long sinceNanos) {
+        Supplier<Probe> source = probes;
+        if (source != null && !closed && !probing.get() && probing.compareAndSet(false, true)) {
+            executor.execute(() -> probe(source, sinceNanos));
+        }
+    }
+
+    private void probe(Supplier<Probe> source, long sinceNanos) {
+        try (Probe probe = source.get()) {
+            long lastPoll = nanoTime.getAsLong();
+            int polls = 0;
+            while (!closed && !probe.await(POLL_NANOS)) {
+                long now = nanoTime.getAsLong();
+                polls = now - lastPoll > PAUSE_NANOS ? 0 : Math.min(MIN_POLLS, polls + 1);
+                lastPoll = now;
+                if (polls == MIN_POLLS && now - sinceNanos >= timeout.toNanos() && !closed) {
+                    failed(probe.failure());
+                }
+            }
+        } finally { // without a probe nothing would close the breaker
+            lastSuccessNanos = nanoTime.getAsLong();
+            try {
+                recovered(lastSuccessNanos - sinceNanos);
+            } finally {
+                probing.set(false);
+            }
+        }
+    }
+
+    private void failed(String failure) {
+        boolean isNew = outage == null;
+        String why = "no quorum has answered for more than " + timeout.toMillis()
+                + " ms, so calls fail at once until one does: " + failure;
+        outage = why;
+        if (isNew) {
+            LOG.warn("The store is unavailable: {}", why);
+            notifyListeners();
+        }
+    }
+
+    private void recovered(long nanos) {
+        boolean wasOpen = outage != null;
+        outage = null;
+        if (wasOpen && !closed) {
+            LOG.info("The store is available again after {} ms", TimeUnit.NANOSECONDS.toMillis(nanos));
+            notifyListeners();
+        }
+    }
+
+    private void notifyListeners() {
+        for (Runnable listener : listeners) {
+            try {
+                listener.run();
+            } catch (RuntimeException e) {
+                LOG.warn("A listener of outages failed", e);
+            }
+        }
+    }
+
+    /** Stops the probe. Calls then fail for the closed store, not for an outage. */
+    @Override
+    public void close() {
+        closed = true;
+        outage = null;
+    }
+}

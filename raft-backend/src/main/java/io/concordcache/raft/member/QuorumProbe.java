@@ -1,0 +1,53 @@
+package io.concordcache.raft.member;
+
+import io.concordcache.raft.commit.CircuitBreaker;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** A member's probe for a quorum: waits at the {@link ReadBarrier}, as a linearizable read would. */
+final class QuorumProbe implements CircuitBreaker.Probe {
+    private final Supplier<MemberParts> latest;
+    private @Nullable CompletableFuture<Void> pass;
+
+    /** @param latest the newest incarnation; the barrier of one that ends fails its waiters */
+    QuorumProbe(Supplier<MemberParts> latest) {
+        this.latest = latest;
+    }
+
+    @Override
+    public boolean await(long nanos) {
+        if (pass == null) {
+            pass = latest.get().barrier.await();
+        }
+        try {
+            pass.get(nanos, TimeUnit.NANOSECONDS);
+            return true;
+        } catch (TimeoutException | InterruptedException e) { // only the breaker ends its probe
+            return false;
+        } catch (ExecutionException | CancellationException e) {
+            pass = null;
+            LockSupport.parkNanos(nanos);
+            return false;
+        }
+    }
+
+    @Override
+    public String failure() {
+        String problem = latest.get().standing.problem();
+        return "this member reaches no majority of the members, or cannot catch up with it"
+                + (problem == null ? "" : "; " + problem);
+    }
+
+    @Override
+    public void close() {
+        if (pass != null) {
+            pass.cancel(false);
+        }
+    }
+}

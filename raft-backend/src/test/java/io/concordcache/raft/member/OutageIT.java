@@ -1,0 +1,122 @@
+package io.concordcache.raft.member;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.concordcache.raft.client.ClientStore;
+import io.concordcache.raft.core.Bytes;
+import io.concordcache.raft.core.CacheDefinition;
+import io.concordcache.raft.core.Command;
+import io.concordcache.raft.core.Condition;
+import io.concordcache.raft.core.Expiry;
+import io.concordcache.raft.core.Mutation;
+import io.concordcache.raft.settings.Changed;
+import io.concordcache.raft.settings.ClientSettings;
+import io.concordcache.raft.settings.SizeLimits;
+import io.concordcache.raft.store.CacheStore;
+import io.concordcache.raft.store.Health;
+import io.concordcache.raft.store.Member;
+import io.concordcache.raft.store.ReadLevel;
+import io.concordcache.raft.store.StartException;
+import io.concordcache.raft.store.StoreException;
+import io.concordcache.raft.store.StoreUnavailableException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** Members and clients fail fast without a quorum, and find its return by themselves. */
+@Timeout(120)
+class OutageIT {
+    private static final Duration TIMEOUT = Duration.ofSeconds(2);
+    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Bytes KEY = Bytes.wrap(new byte[] {1});
+
+    private static ClientStore client(String cluster, List<Member> servers, Duration timeout, boolean startsWithout) {
+        return ClientStore.connect(new ClientSettings(
+                cluster, servers, null, null, timeout, SizeLimits.DEFAULT, Duration.ofMillis(500), startsWithout));
+    }
+
+    private static Command put(long cache) {
+        return new Command.Write(cache, KEY, Condition.ANY, new Mutation.Put(KEY, Expiry.ETERNAL));
+    }
+
+    private static void assertFailFast(ThrowingCallable... calls) {
+        for (ThrowingCallable call : calls) {
+            assertThatThrownBy(call)
+                    .isInstanceOf(StoreUnavailableException.class)
+                    .hasMessageContaining("calls fail at once");
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void callsFailFastWhileTheQuorumIsLost() throws Exception {
+        try (LocalCluster cluster =
+                        LocalCluster.start(3, settings -> Changed.with(settings, Map.of("operationTimeout", TIMEOUT)));
+                ClientStore client = client("concord", cluster.members(), TIMEOUT, false)) {
+            MemberStore member = cluster.store("m1");
+            long cache = client.execute(new Command.CreateCache(CacheDefinition.named("orders")))
+                    .afterVersion();
+            client.execute(put(cache));
+            assertThat(member.get(cache, KEY, ReadLevel.LINEARIZABLE)).isNotNull();
+            List<Boolean> changes = new CopyOnWriteArrayList<>();
+            var unused = client.onOutageChange(() -> changes.add(client.outage() != null));
+
+            cluster.stop("m2");
+            cluster.stop("m3");
+            for (CacheStore store : List.of(member, client)) {
+                assertThatThrownBy(() -> store.execute(put(cache))).isInstanceOf(StoreException.class);
+                await().atMost(PATIENCE).until(() -> store.outage() != null);
+                assertFailFast(
+                        () -> store.execute(put(cache)),
+                        () -> store.executeAll(new Command.Batch(cache, List.of((Command.Write) put(cache)))),
+                        () -> store.get(cache, KEY, ReadLevel.LINEARIZABLE),
+                        () -> store.getAll(cache, List.of(KEY), ReadLevel.LINEARIZABLE),
+                        () -> store.keys(cache, ReadLevel.LINEARIZABLE),
+                        store::caches);
+                assertThat(Health.of(store).healthy()).isFalse();
+                await().atMost(PATIENCE)
+                        .ignoreExceptions()
+                        .until(() -> store.get(cache, KEY, ReadLevel.EVENTUAL) != null);
+                assertThat(store.admin().status().members()).isNotEmpty();
+            }
+
+            var unusedMember = cluster.startMember(cluster.members().get(1));
+            await().atMost(PATIENCE).until(() -> changes.size() == 2 && member.outage() == null);
+            assertThat(changes).containsExactly(true, false);
+            assertThat(client.get(cache, KEY, ReadLevel.LINEARIZABLE)).isNotNull();
+        }
+    }
+
+    @Test
+    void aClientStartsWithoutServersAndConnectsLater() throws Exception {
+        try (LocalCluster cluster = LocalCluster.start(1)) {
+            Duration timeout = Duration.ofMillis(500);
+            assertThatThrownBy(() -> client("other", cluster.members(), PATIENCE, true))
+                    .isInstanceOf(StartException.class);
+            cluster.stop("m1");
+            assertThatThrownBy(() -> client("concord", cluster.members(), timeout, false))
+                    .isInstanceOf(StartException.class);
+            try (ClientStore client = client("concord", cluster.members(), timeout, true)) {
+                assertFailFast(
+                        client::caches,
+                        () -> client.get(1, KEY, ReadLevel.EVENTUAL),
+                        () -> client.subscribe(1, change -> {}));
+                assertThat(Health.of(client).lastError()).contains("does not answer");
+
+                var unused = cluster.startMember(cluster.members().get(0));
+
+                await().atMost(PATIENCE).until(() -> client.outage() == null);
+                await().atMost(PATIENCE)
+                        .ignoreExceptions()
+                        .until(() -> client.caches().isEmpty());
+            }
+        }
+    }
+}
