@@ -1,6 +1,6 @@
 package io.concordcache.spring;
 
-import io.concordcache.jcache.ConcordCacheManager;
+import io.concordcache.spring.cache.CacheSetup;
 import java.util.Properties;
 import javax.cache.CacheManager;
 import org.springframework.beans.factory.ObjectProvider;
@@ -40,7 +40,7 @@ class Boot3Caches {
     }
 
     @Bean
-    CacheManagerCustomizer<JCacheCacheManager> concordCachesAtFirstUse(NewCaches caches, ConcordCacheManager manager) {
-        return spring -> caches.makeAtFirstUse(spring, manager);
+    CacheManagerCustomizer<JCacheCacheManager> concordCachesAtFirstUse(CacheSetup setup) {
+        return setup::madeByBoot;
     }
 }

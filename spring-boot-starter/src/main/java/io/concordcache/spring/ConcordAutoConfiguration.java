@@ -2,6 +2,8 @@ package io.concordcache.spring;
 
 import io.concordcache.jcache.ConcordCacheManager;
 import io.concordcache.raft.config.ConcordSettings;
+import io.concordcache.raft.settings.ClientSettings;
+import io.concordcache.spring.cache.CacheSetup;
 import javax.cache.CacheManager;
 import javax.cache.configuration.Configuration;
 import org.springframework.beans.factory.ObjectProvider;
@@ -44,11 +46,14 @@ public class ConcordAutoConfiguration {
 
     @Bean
     ConcordCacheManager concordCacheManager(
-            StoreStart start, ConcordSettings settings, NewCaches caches, JCacheCustomizers customizers) {
+            StoreStart start, ConcordSettings settings, CacheSetup setup, JCacheCustomizers customizers) {
         ConcordCacheManager manager = start.manager(settings);
         try {
-            caches.names().forEach(name -> manager.createCache(name, caches.configuration()));
-            customizers.customize(manager);
+            if (settings.node() instanceof ClientSettings client && client.startWithoutServers()) {
+                setup.runWhenAvailable(manager, customizers::customize);
+            } else {
+                setup.run(manager, customizers::customize);
+            }
             return manager;
         } catch (RuntimeException | Error e) {
             manager.close(); // Spring does not know it yet
@@ -56,14 +61,14 @@ public class ConcordAutoConfiguration {
         }
     }
 
-    /** The application serves when its store does, or fails to start. */
+    /** The application serves when its store has started, or fails to start. */
     @Bean
     SmartInitializingSingleton concordServes(ConcordCacheManager manager) {
         return manager::store;
     }
 
     @Bean
-    NewCaches concordNewCaches(Environment environment, ObjectProvider<Configuration<?, ?>> configuration) {
-        return new NewCaches(environment, configuration);
+    CacheSetup concordCacheSetup(Environment environment, ObjectProvider<Configuration<?, ?>> configuration) {
+        return new CacheSetup(environment, configuration);
     }
 }

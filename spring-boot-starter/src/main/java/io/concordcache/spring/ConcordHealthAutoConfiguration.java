@@ -34,9 +34,9 @@ public class ConcordHealthAutoConfiguration {
 
     private static Map<String, @Nullable Object> details(Health is, CacheStore store) {
         Map<String, @Nullable Object> details = new LinkedHashMap<>();
-        boolean isClientWithoutLeader =
-                is.role() == null && is.leader() == null; // a second attempt would only time out
-        details.put("members", isClientWithoutLeader ? List.of() : members(store));
+        boolean isClientWithoutLeader = is.role() == null && is.leader() == null;
+        boolean wouldTimeOut = isClientWithoutLeader || store.outage() != null;
+        details.put("members", wouldTimeOut ? List.of() : members(store));
         details.put("lag", is.lag());
         details.put("leader", is.leader());
         details.put("lastError", is.lastError());

@@ -40,7 +40,8 @@ final class ConcordProperties {
     private static final ConfigurationPropertyName CACHES = ROOT.append("caches");
 
     /** What is for this starter, and no setting. */
-    static final List<String> OF_STARTER = List.of("enabled", "hibernate.enabled", "annotations.on-unavailable", "session.namespace");
+    static final List<String> OF_STARTER =
+            List.of("enabled", "hibernate.enabled", "annotations.on-unavailable", "session.namespace");
 
     private static final Map<ConfigurationPropertyName, KnownSetting> OF_NODE =
             KnownSetting.ofNode().stream().collect(Collectors.toMap(each -> ROOT.append(each.key()), each -> each));

@@ -1,0 +1,148 @@
+package io.concordcache.spring.cache;
+
+import io.concordcache.jcache.ConcordCacheManager;
+import io.concordcache.jcache.DeferredInvalidations;
+import io.concordcache.raft.log.Log;
+import io.concordcache.raft.store.CacheStore;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import javax.cache.Cache;
+import javax.cache.CacheManager;
+import javax.cache.configuration.Configuration;
+import javax.cache.configuration.MutableConfiguration;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.cache.jcache.JCacheCacheManager;
+import org.springframework.core.env.Environment;
+
+/** Which caches an application gets without creating them itself, how they are configured, and when. Thread-safe. */
+public final class CacheSetup {
+    private static final Logger LOG = Log.of(CacheSetup.class);
+
+    private final List<String> names;
+    private final ObjectProvider<Configuration<?, ?>> configuration;
+    private final Set<JCacheCacheManager> ofBoot =
+            Collections.synchronizedSet(Collections.newSetFromMap(new IdentityHashMap<>()));
+
+    /** Opened by an attempt that failed halfway; a customizer could not create them again. Guarded by this. */
+    private final Set<String> leftOver = new HashSet<>();
+
+    /** The set-up that is still to be done; null for none. */
+    private volatile @Nullable Runnable pending;
+
+    /** @param configuration a bean of the application for new caches, as Spring Boot's own support of JCache takes it */
+    public CacheSetup(Environment environment, ObjectProvider<Configuration<?, ?>> configuration) {
+        this.names = Binder.get(environment)
+                .bind("spring.cache.cache-names", Bindable.listOf(String.class))
+                .orElse(List.of());
+        this.configuration = configuration;
+    }
+
+    /** Those that {@code spring.cache.cache-names} lists. */
+    List<String> names() {
+        return names;
+    }
+
+    /** Statistics are on, or metrics could not tell hits from misses. */
+    @SuppressWarnings("unchecked") // Spring's caches take any keys and values
+    Configuration<Object, Object> configuration() {
+        return (Configuration<Object, Object>)
+                configuration.getIfAvailable(() -> new MutableConfiguration<>().setStatisticsEnabled(true));
+    }
+
+    /** Notes a manager that Spring Boot has made; one of the application creates no caches. */
+    public void madeByBoot(JCacheCacheManager spring) {
+        ofBoot.add(spring);
+    }
+
+    /** Whether a manager creates each cache at first use. */
+    boolean createsAnyCache(JCacheCacheManager spring) {
+        return names.isEmpty() && ofBoot.contains(spring);
+    }
+
+    /** Creates the listed caches, and runs the customizers. Blocks, and throws what they do. */
+    public void run(ConcordCacheManager manager, Consumer<CacheManager> customizers) {
+        names.forEach(name -> manager.createCache(name, configuration()));
+        customizers.accept(manager);
+    }
+
+    /** As {@link #run}; in an outage it returns, and the set-up is done when the store is available. */
+    public void runWhenAvailable(ConcordCacheManager manager, Consumer<CacheManager> customizers) {
+        pending = () -> attempt(manager, customizers);
+        try {
+            complete();
+        } catch (RuntimeException e) {
+            if (!isOutage(e)) {
+                throw e;
+            }
+            CacheStore store = manager.store();
+            var unused = store.onOutageChange(() -> completeInBackground(store));
+            completeInBackground(store);
+        }
+    }
+
+    /** A customizer may have wrapped it. */
+    private static boolean isOutage(Throwable failure) {
+        return Stream.iterate(failure, each -> each != null, Throwable::getCause)
+                .limit(32)
+                .anyMatch(DeferredInvalidations::isTransient);
+    }
+
+    private void completeInBackground(CacheStore store) {
+        if (pending != null && store.outage() == null) {
+            var unused = CompletableFuture.runAsync(this::complete, task -> new Thread(task, "concord-setup").start())
+                    .exceptionally(failure -> {
+                        LOG.warn(
+                                "The caches of the application could not be set up; their next use tries again",
+                                failure);
+                        return null;
+                    });
+        }
+    }
+
+    /** Does the set-up if it is still pending, so that no cache is opened with another configuration first. */
+    void complete() {
+        if (pending != null && !Thread.holdsLock(this)) { // a customizer may use Spring's caches
+            synchronized (this) {
+                Runnable due = pending;
+                if (due != null) {
+                    due.run();
+                    pending = null;
+                }
+            }
+        }
+    }
+
+    private void attempt(ConcordCacheManager manager, Consumer<CacheManager> customizers) {
+        for (String name : Set.copyOf(leftOver)) {
+            Cache<?, ?> cache = manager.getCache(name);
+            if (cache != null) {
+                cache.close();
+            }
+            leftOver.remove(name);
+        }
+        Set<String> before = openNames(manager);
+        try {
+            run(manager, customizers);
+        } catch (RuntimeException e) {
+            leftOver.addAll(openNames(manager));
+            leftOver.removeAll(before);
+            throw e;
+        }
+    }
+
+    private static Set<String> openNames(CacheManager manager) {
+        Set<String> open = new HashSet<>();
+        manager.getCacheNames().forEach(open::add);
+        return open;
+    }
+}

@@ -1,0 +1,106 @@
+package io.concordcache.spring.cache;
+
+import io.concordcache.jcache.ConcordCacheManager;
+import io.concordcache.raft.node.Detached;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.springframework.beans.factory.config.BeanPostProcessor;
+import org.springframework.beans.factory.config.ConfigurableBeanFactory;
+import org.springframework.cache.interceptor.CacheErrorHandler;
+import org.springframework.cache.interceptor.CacheInterceptor;
+import org.springframework.cache.interceptor.SimpleCacheErrorHandler;
+import org.springframework.cache.jcache.JCacheCacheManager;
+import org.springframework.cache.jcache.interceptor.DefaultJCacheOperationSource;
+import org.springframework.cache.jcache.interceptor.JCacheInterceptor;
+import org.springframework.core.Ordered;
+import org.springframework.core.PriorityOrdered;
+import org.springframework.core.env.Environment;
+
+/**
+ * Replaces Spring's JCache manager and its readers of cache annotations with subclasses, after Spring Boot and the application have
+ * configured them. A subclass of the application stays. Thread-safe.
+ */
+public final class CachingPostProcessor implements BeanPostProcessor, PriorityOrdered {
+    /** Threads that wait for the store on behalf of event loops; further calls queue. */
+    private static final int MAX_THREADS = 64;
+
+    private static final long IDLE_SECONDS = 10;
+
+    private final ConfigurableBeanFactory beans;
+    private final ErrorPolicy errors;
+    private final Map<String, SpringCacheManager> managers = new ConcurrentHashMap<>();
+
+    /** Never shut down: calls after the end fail for the closed manager, and idle threads end by themselves. */
+    private final ThreadPoolExecutor pool;
+
+    private volatile Supplier<CacheErrorHandler> springHandler = SimpleCacheErrorHandler::new;
+    private volatile Supplier<CacheErrorHandler> jcacheHandler = SimpleCacheErrorHandler::new;
+
+    /** @throws io.concordcache.raft.config.ConfigurationException for a wrong property */
+    public CachingPostProcessor(ConfigurableBeanFactory beans, Environment environment) {
+        this.beans = beans;
+        this.errors = ErrorPolicy.of(environment);
+        this.pool = new ThreadPoolExecutor(
+                MAX_THREADS, MAX_THREADS, IDLE_SECONDS, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), task -> {
+                    Thread thread = Detached.thread("concord-spring", task);
+                    thread.setContextClassLoader(beans.getBeanClassLoader()); // methods run on it after a miss
+                    return thread;
+                });
+        pool.allowCoreThreadTimeOut(true);
+    }
+
+    /** Before other post-processors, whose creation may need the interceptors. */
+    @Override
+    public int getOrder() {
+        return Ordered.LOWEST_PRECEDENCE;
+    }
+
+    /** By bean name. */
+    Map<String, SpringCacheManager> managers() {
+        return managers;
+    }
+
+    @Override
+    public Object postProcessBeforeInitialization(Object bean, String name) {
+        if (bean instanceof JCacheCacheManager original
+                && bean.getClass() == JCacheCacheManager.class
+                && original.getCacheManager() instanceof ConcordCacheManager concord) {
+            SpringCacheManager manager = new SpringCacheManager(
+                    original,
+                    concord,
+                    beans.getBeanProvider(CacheSetup.class).getIfAvailable(),
+                    Transactions.of(concord, () -> springHandler.get()),
+                    pool);
+            managers.put(name, manager);
+            return manager;
+        }
+        if (bean instanceof CacheInterceptor original) {
+            CacheInterceptor interceptor = bean.getClass() == CacheInterceptor.class
+                    ? new GuardedCacheInterceptor(original, beans, errors)
+                    : original;
+            springHandler = interceptor::getErrorHandler;
+            return interceptor;
+        }
+        if (bean instanceof DefaultJCacheOperationSource original
+                && bean.getClass() == DefaultJCacheOperationSource.class) {
+            return new GuardedJCacheOperationSource(original, beans, errors.with(() -> jcacheHandler.get()));
+        }
+        if (bean instanceof JCacheInterceptor interceptor) {
+            jcacheHandler = interceptor::getErrorHandler;
+        }
+        if (Transactions.ARE_PRESENT) {
+            SpringTransactions.onBegin(bean, this::joinTransaction);
+        }
+        return bean;
+    }
+
+    private void joinTransaction() {
+        for (SpringCacheManager manager : managers.values()) {
+            var unused = manager.transactions().current();
+        }
+    }
+}

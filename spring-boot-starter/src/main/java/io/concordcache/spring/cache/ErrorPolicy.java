@@ -1,0 +1,74 @@
+package io.concordcache.spring.cache;
+
+import io.concordcache.jcache.DeferredInvalidations;
+import io.concordcache.raft.config.ConfigurationException;
+import io.concordcache.raft.log.Log;
+import java.util.Locale;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.springframework.cache.interceptor.CacheErrorHandler;
+import org.springframework.cache.interceptor.SimpleCacheErrorHandler;
+import org.springframework.core.env.Environment;
+
+/** Decides whether a cached method goes on after its cache has failed. An error handler of the application decides instead. Thread-safe. */
+final class ErrorPolicy {
+    private static final String PROPERTY = "concord.annotations.on-unavailable";
+    private static final Logger LOG = Log.of(ErrorPolicy.class);
+
+    private final boolean runsMethod;
+    private final Supplier<CacheErrorHandler> handler;
+    private final AtomicBoolean warned;
+
+    private ErrorPolicy(boolean runsMethod, Supplier<CacheErrorHandler> handler, AtomicBoolean warned) {
+        this.runsMethod = runsMethod;
+        this.handler = handler;
+        this.warned = warned;
+    }
+
+    /** @throws ConfigurationException if the property has an unknown value */
+    static ErrorPolicy of(Environment environment) {
+        String choice = environment.getProperty(PROPERTY, "run-method");
+        boolean runsMethod = switch (choice.strip().toLowerCase(Locale.ROOT).replace('_', '-')) {
+            case "run-method" -> true;
+            case "fail" -> false;
+            default ->
+                throw new ConfigurationException(
+                        PROPERTY + " = '" + choice + "' is not known; write run-method or fail");
+        };
+        return new ErrorPolicy(runsMethod, SimpleCacheErrorHandler::new, new AtomicBoolean());
+    }
+
+    /** The same for an interceptor with this handler; they share their warning. */
+    ErrorPolicy with(Supplier<CacheErrorHandler> ofInterceptor) {
+        return new ErrorPolicy(runsMethod, ofInterceptor, warned);
+    }
+
+    CacheErrorHandler handler() {
+        return handler.get();
+    }
+
+    /** Whether the lookup or the store of a load is skipped after this failure. If not, the failure is for the {@link #handler}. */
+    boolean tolerates(Throwable failure, SpringCache cache) {
+        if (!runsMethod
+                || !DeferredInvalidations.isTransient(failure)
+                || handler().getClass() != SimpleCacheErrorHandler.class) {
+            return false;
+        }
+        cache.fallbacks().increment();
+        if (!warned.get() && warned.compareAndSet(false, true)) {
+            LOG.warn(
+                    "Cached methods run without their caches until the store is available again ({}): {}",
+                    PROPERTY,
+                    failure.getMessage());
+        }
+        return true;
+    }
+
+    /** The next outage gets a warning of its own. */
+    void lookupSucceeded() {
+        if (warned.get()) {
+            warned.set(false);
+        }
+    }
+}

@@ -1,0 +1,67 @@
+package io.concordcache.spring.cache;
+
+import java.lang.reflect.Method;
+import java.util.Collection;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.BeanFactory;
+import org.springframework.cache.Cache;
+import org.springframework.cache.interceptor.CacheInterceptor;
+import org.springframework.cache.interceptor.CacheOperation;
+import org.springframework.cache.interceptor.CacheOperationInvocationContext;
+import org.springframework.cache.interceptor.CacheOperationInvoker;
+import org.springframework.cache.interceptor.CacheResolver;
+import org.springframework.cache.interceptor.CacheableOperation;
+
+/** Spring's interceptor of cache annotations, which gives each an {@link OperationCache}. Other caches are left alone. Thread-safe. */
+@SuppressWarnings("serial") // as its superclass, whose collaborators are not serializable either
+final class GuardedCacheInterceptor extends CacheInterceptor {
+    /** Spring resolves all caches of a call on its thread, before any method runs. */
+    private final ThreadLocal<@Nullable Invocation> resolving = new ThreadLocal<>();
+
+    private final ErrorPolicy errors;
+
+    /** Takes the place of an interceptor that is not initialized yet. */
+    GuardedCacheInterceptor(CacheInterceptor original, BeanFactory beans, ErrorPolicy errors) {
+        configure(original::getErrorHandler, original::getKeyGenerator, original::getCacheResolver, null);
+        setCacheOperationSource(original.getCacheOperationSource());
+        setBeanFactory(beans);
+        this.errors = errors.with(this::getErrorHandler);
+    }
+
+    @Override
+    protected @Nullable Object execute(CacheOperationInvoker invoker, Object target, Method method, Object[] args) {
+        if (!Invocation.isAsynchronous(method)) {
+            return super.execute(invoker, target, method, args);
+        }
+        Invocation invocation = new Invocation();
+        Invocation outer = resolving.get();
+        resolving.set(invocation);
+        try {
+            return invocation.completingAfterWrites(super.execute(invoker, target, method, args));
+        } finally {
+            if (outer == null) {
+                resolving.remove();
+            } else {
+                resolving.set(outer);
+            }
+        }
+    }
+
+    @Override
+    protected Collection<? extends Cache> getCaches(
+            CacheOperationInvocationContext<CacheOperation> context, CacheResolver resolver) {
+        return OperationCache.viewsOf(
+                super.getCaches(context, resolver),
+                context.getOperation() instanceof CacheableOperation
+                        ? OperationCache.Kind.LOAD
+                        : OperationCache.Kind.CHANGE,
+                errors,
+                Invocation.isAsynchronous(context.getMethod()) ? resolving.get() : null);
+    }
+
+    @Override
+    protected <T> @Nullable T doGet(Cache cache, Object key, Callable<T> valueLoader) {
+        return cache instanceof OperationCache ? cache.get(key, valueLoader) : super.doGet(cache, key, valueLoader);
+    }
+}

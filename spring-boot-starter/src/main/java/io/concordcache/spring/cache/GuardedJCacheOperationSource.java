@@ -1,0 +1,46 @@
+package io.concordcache.spring.cache;
+
+import javax.cache.annotation.CacheResult;
+import org.springframework.beans.factory.BeanFactory;
+import org.springframework.cache.interceptor.CacheResolver;
+import org.springframework.cache.jcache.interceptor.DefaultJCacheOperationSource;
+import org.springframework.cache.jcache.interceptor.JCacheOperation;
+
+/** Spring's reader of JSR-107 annotations, whose default resolvers give each an {@link OperationCache}. Thread-safe. */
+final class GuardedJCacheOperationSource extends DefaultJCacheOperationSource {
+    private final ErrorPolicy errors;
+
+    /** Takes the place of a source that has not been used yet. */
+    GuardedJCacheOperationSource(DefaultJCacheOperationSource original, BeanFactory beans, ErrorPolicy errors) {
+        super(
+                original::getCacheManager,
+                original::getCacheResolver,
+                original::getExceptionCacheResolver,
+                original::getKeyGenerator);
+        setBeanFactory(beans);
+        this.errors = errors;
+    }
+
+    @Override
+    protected CacheResolver getDefaultCacheResolver() {
+        return guarded(super.getDefaultCacheResolver());
+    }
+
+    @Override
+    protected CacheResolver getDefaultExceptionCacheResolver() {
+        return guarded(super.getDefaultExceptionCacheResolver());
+    }
+
+    private CacheResolver guarded(CacheResolver resolver) {
+        return context -> {
+            boolean isLoad = context.getOperation() instanceof JCacheOperation<?> operation
+                    && operation.getCacheAnnotation() instanceof CacheResult result
+                    && !result.skipGet();
+            return OperationCache.viewsOf(
+                    resolver.resolveCaches(context),
+                    isLoad ? OperationCache.Kind.LOAD : OperationCache.Kind.CHANGE,
+                    errors,
+                    null);
+        };
+    }
+}

@@ -1,0 +1,241 @@
+package io.concordcache.spring.cache;
+
+import io.concordcache.jcache.LoadMark;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.springframework.cache.Cache;
+import org.springframework.cache.transaction.TransactionAwareCacheDecorator;
+
+/**
+ * A {@link SpringCache} as one annotation sees it during one call. Spring stores the result of a miss with a plain {@code put}; this
+ * view connects the two, on whichever threads they run, and so guards the load.
+ */
+final class OperationCache implements Cache {
+    /** What the {@code put} of an annotation means. */
+    enum Kind {
+        /** It stores the result of a miss. */
+        LOAD,
+        /** The annotation changes the cache. */
+        CHANGE
+    }
+
+    private final SpringCache cache;
+    private final Kind kind;
+    private final ErrorPolicy errors;
+
+    /** Null unless the method has an asynchronous result. */
+    private final @Nullable Invocation invocation;
+
+    /** Stores the result of the method; null if it must not be stored. */
+    private volatile @Nullable Function<Object, GuardedLoad> load;
+
+    private OperationCache(SpringCache cache, Kind kind, ErrorPolicy errors, @Nullable Invocation invocation) {
+        this.cache = cache;
+        this.kind = kind;
+        this.errors = errors;
+        this.invocation = invocation;
+        if (invocation != null) {
+            invocation.usesConcord();
+        }
+        if (invocation != null && kind == Kind.LOAD) { // Spring may look into the first of several caches only
+            LoadMark began = cache.mark();
+            TransactionScope transaction = cache.transaction();
+            load = key -> cache.beginLoad(key, transaction, began);
+        }
+    }
+
+    /** Views of the caches that are Concord's, and the others as they are. */
+    static Collection<? extends Cache> viewsOf(
+            Collection<? extends Cache> caches, Kind kind, ErrorPolicy errors, @Nullable Invocation invocation) {
+        List<Cache> views = new ArrayList<>(caches.size());
+        for (Cache each : caches) {
+            // Spring's decorator would hide the load, and a SpringCache follows transactions by itself.
+            Cache target = each instanceof TransactionAwareCacheDecorator aware ? aware.getTargetCache() : each;
+            views.add(target instanceof SpringCache ours ? new OperationCache(ours, kind, errors, invocation) : each);
+        }
+        return views;
+    }
+
+    @Override
+    public String getName() {
+        return cache.getName();
+    }
+
+    @Override
+    public Object getNativeCache() {
+        return cache.getNativeCache();
+    }
+
+    // Lookups
+
+    @Override
+    public @Nullable ValueWrapper get(Object key) {
+        return find(key, cache.transaction());
+    }
+
+    private @Nullable ValueWrapper find(Object key, @Nullable TransactionScope transaction) {
+        try {
+            ValueWrapper hit = cache.find(key, transaction);
+            if (hit == null) {
+                GuardedLoad begun = cache.beginLoad(key, transaction, null);
+                load = missed -> begun;
+            }
+            errors.lookupSucceeded();
+            return hit;
+        } catch (RuntimeException e) {
+            load = null;
+            if (errors.tolerates(e, cache)) {
+                return null;
+            }
+            throw e;
+        }
+    }
+
+    @Override
+    public <T> @Nullable T get(Object key, @Nullable Class<T> type) {
+        return cache.get(key, type);
+    }
+
+    /** Asks the error handler itself: Spring would run the method again after a failure to store its result. */
+    @Override
+    @SuppressWarnings("unchecked") // the caller says which type
+    public <T> @Nullable T get(Object key, Callable<T> valueLoader) {
+        MemoizedLoader loader = new MemoizedLoader(key, valueLoader);
+        try {
+            Object value = cache.get(key, loader);
+            errors.lookupSucceeded();
+            return (T) value;
+        } catch (ValueRetrievalException e) {
+            throw e;
+        } catch (RuntimeException e) {
+            if (loader.hasValue()) {
+                storeFailed(key, loader.get(), e);
+            } else if (!errors.tolerates(e, cache)) {
+                errors.handler().handleCacheGetError(e, cache, key);
+            }
+            return (T) loader.get();
+        }
+    }
+
+    private void storeFailed(Object key, @Nullable Object value, RuntimeException failure) {
+        if (!errors.tolerates(failure, cache)) {
+            errors.handler().handleCachePutError(failure, cache, key, value);
+        }
+    }
+
+    /** Blocks an ordinary thread, so that after a miss the method runs on it, with its transaction and security context. */
+    @Override
+    public @Nullable CompletableFuture<?> retrieve(Object key) {
+        TransactionScope transaction = cache.transaction();
+        if (!EventLoops.isCurrent()) {
+            try {
+                Object hit = cache.retrieved(find(key, transaction));
+                return hit == null ? null : CompletableFuture.completedFuture(hit);
+            } catch (RuntimeException e) {
+                return CompletableFuture.failedFuture(e);
+            }
+        }
+        CompletableFuture<Void> idle = invocation == null ? CompletableFuture.completedFuture(null) : invocation.idle();
+        return AsyncLoads.<@Nullable Object>compose(
+                Runnable::run,
+                () -> idle.<@Nullable Object>thenApplyAsync(
+                        written -> cache.retrieved(find(key, transaction)), cache.pool()));
+    }
+
+    @Override
+    @SuppressWarnings("unchecked") // the caller says which type
+    public <T> CompletableFuture<T> retrieve(Object key, Supplier<CompletableFuture<T>> valueLoader) {
+        AtomicBoolean hasRun = new AtomicBoolean();
+        Supplier<CompletableFuture<T>> loader = () -> {
+            hasRun.set(true);
+            return valueLoader.get();
+        };
+        CompletableFuture<T> retrieved = (CompletableFuture<T>) cache.retrieve(new AsyncLoads.Call(
+                key,
+                loader,
+                cache.transaction(),
+                EventLoops.offloadingTo(cache.pool()),
+                (value, failure) -> storeFailed(key, value, failure)));
+        var unused = retrieved.thenRun(errors::lookupSucceeded);
+        return AsyncLoads.compose(
+                Runnable::run,
+                () -> retrieved.exceptionallyCompose(failure -> !hasRun.get() && errors.tolerates(failure, cache)
+                        ? valueLoader.get()
+                        : CompletableFuture.failedFuture(failure)));
+    }
+
+    // Writes
+
+    @Override
+    public void put(Object key, @Nullable Object value) {
+        write(
+                () -> {
+                    if (kind == Kind.LOAD) {
+                        store(key, value);
+                    } else {
+                        cache.put(key, value);
+                    }
+                },
+                e -> errors.handler().handleCachePutError(e, cache, key, value));
+    }
+
+    private void store(Object key, @Nullable Object value) {
+        Function<Object, GuardedLoad> begun = load;
+        try {
+            if (begun != null) {
+                begun.apply(key).store(value);
+            }
+        } catch (RuntimeException e) {
+            if (!errors.tolerates(e, cache)) {
+                throw e;
+            }
+        }
+    }
+
+    @Override
+    public @Nullable ValueWrapper putIfAbsent(Object key, @Nullable Object value) {
+        return cache.putIfAbsent(key, value);
+    }
+
+    @Override
+    public void evict(Object key) {
+        write(() -> cache.evict(key), e -> errors.handler().handleCacheEvictError(e, cache, key));
+    }
+
+    /** Spring does not use the answer. */
+    @Override
+    public boolean evictIfPresent(Object key) {
+        evict(key);
+        return false;
+    }
+
+    @Override
+    public void clear() {
+        write(cache::clear, e -> errors.handler().handleCacheClearError(e, cache));
+    }
+
+    /** @param onQueuedFailure in place of Spring, which hears only of a write on its own thread */
+    private void write(Runnable write, Consumer<RuntimeException> onQueuedFailure) {
+        if (invocation == null || !EventLoops.isCurrent()) {
+            write.run();
+            return;
+        }
+        invocation.queue(
+                () -> {
+                    try {
+                        write.run();
+                    } catch (RuntimeException e) {
+                        onQueuedFailure.accept(e);
+                    }
+                },
+                cache.pool());
+    }
+}

@@ -1,0 +1,33 @@
+package io.concordcache.spring.cache;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.reactivestreams.Publisher;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Schedulers;
+
+/** All that needs Reactor; loaded only if {@link EventLoops#HAS_REACTOR}. */
+final class ReactorSupport {
+    private ReactorSupport() {}
+
+    static boolean isNonBlockingThread() {
+        return Schedulers.isInNonBlockingThread();
+    }
+
+    /** Whether {@link #completingAfter} supports the results of a method with this return type. */
+    static boolean isSupported(Class<?> type) {
+        return type == Mono.class || type == Flux.class || type == Publisher.class;
+    }
+
+    /** A publisher that completes after the writes that its source has caused; a {@link Mono} also emits after them. */
+    static Object completingAfter(Object result, Supplier<CompletableFuture<Void>> writes) {
+        Mono<Void> written = Mono.defer(() -> Mono.fromFuture(writes.get(), true));
+        if (result instanceof Mono<?> mono) {
+            return mono.delayUntil(value -> written).switchIfEmpty(written.then(Mono.empty()));
+        }
+        return result instanceof Publisher<?> publisher
+                ? Flux.<Object>from(publisher).concatWith(written.then(Mono.empty()))
+                : result;
+    }
+}

@@ -1,0 +1,119 @@
+package io.concordcache.spring.cache;
+
+import io.concordcache.jcache.CacheHandle;
+import io.concordcache.jcache.ConcordCacheManager;
+import io.concordcache.jcache.DeferredInvalidations;
+import java.util.Collection;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import javax.cache.CacheException;
+import javax.cache.configuration.Configuration;
+import org.jspecify.annotations.Nullable;
+import org.springframework.cache.Cache;
+import org.springframework.cache.jcache.JCacheCacheManager;
+
+/** Spring's manager of JCache caches, with {@link SpringCache}s. Asking for a cache never fails for the store; using it does. Thread-safe. */
+final class SpringCacheManager extends JCacheCacheManager {
+    private final ConcordCacheManager manager;
+    private final Transactions transactions;
+    private final Executor pool;
+
+    /** Null if the application has made the JCache manager itself. */
+    private final @Nullable CacheSetup setup;
+
+    private final boolean createsAnyCache;
+    private final Map<String, SpringCache> caches = new ConcurrentHashMap<>();
+    private final List<Consumer<SpringCache>> listeners = new CopyOnWriteArrayList<>();
+
+    /** Takes the place of a manager that is not initialized yet. */
+    SpringCacheManager(
+            JCacheCacheManager original,
+            ConcordCacheManager manager,
+            @Nullable CacheSetup setup,
+            Transactions transactions,
+            Executor pool) {
+        super(manager);
+        setAllowNullValues(original.isAllowNullValues());
+        setTransactionAware(original.isTransactionAware());
+        this.manager = manager;
+        this.setup = setup;
+        this.transactions = transactions;
+        this.pool = pool;
+        this.createsAnyCache = setup != null && setup.createsAnyCache(original);
+    }
+
+    Transactions transactions() {
+        return transactions;
+    }
+
+    /** Gives the listener each cache, now and later, at least once. */
+    void forEachCache(Consumer<SpringCache> listener) {
+        listeners.add(listener);
+        caches.values().forEach(listener);
+    }
+
+    @Override
+    protected Collection<Cache> loadCaches() {
+        caches.clear();
+        Set<String> names = new LinkedHashSet<>(setup == null ? List.of() : setup.names());
+        manager.getCacheNames().forEach(names::add);
+        return names.stream().<Cache>map(this::cache).toList();
+    }
+
+    @Override
+    protected @Nullable Cache getMissingCache(String name) {
+        return createsAnyCache || EventLoops.isCurrent() || mayExist(name) ? cache(name) : null;
+    }
+
+    /** True also if that cannot be found out now. */
+    private boolean mayExist(String name) {
+        try {
+            completeSetup();
+            return manager.getCache(name) != null;
+        } catch (CacheException e) {
+            if (DeferredInvalidations.isTransient(e)) {
+                return true;
+            }
+            throw e;
+        }
+    }
+
+    private void completeSetup() {
+        if (setup != null) {
+            setup.complete();
+        }
+    }
+
+    private SpringCache cache(String name) {
+        ReopeningCache jcache = new ReopeningCache(
+                manager, new CacheHandle<>(manager, name, () -> configuration(name)), this::completeSetup);
+        SpringCache made = new SpringCache(jcache, isAllowNullValues(), transactions, pool);
+        SpringCache known = caches.putIfAbsent(name, made);
+        if (known != null) {
+            return known;
+        }
+        listeners.forEach(listener -> listener.accept(made));
+        if (!EventLoops.isCurrent()) {
+            try {
+                jcache.run(opened -> {}); // so that the JCache manager has it too
+            } catch (CacheException e) {
+                // its first use fails in the same way, where an error handler sees it
+            }
+        }
+        return made;
+    }
+
+    private Configuration<Object, Object> configuration(String name) {
+        if (setup == null || !(createsAnyCache || setup.names().contains(name))) {
+            throw new CacheException(
+                    "there is no cache '" + name + "'; create it, or list it in spring.cache.cache-names");
+        }
+        return setup.configuration();
+    }
+}

@@ -1,0 +1,119 @@
+package io.concordcache.spring.cache;
+
+import io.concordcache.jcache.ConcordCacheManager;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.springframework.cache.interceptor.CacheErrorHandler;
+import org.springframework.core.Ordered;
+import org.springframework.transaction.TransactionExecution;
+import org.springframework.transaction.TransactionExecutionListener;
+import org.springframework.transaction.support.AbstractPlatformTransactionManager;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+
+/** Binds a {@link TransactionScope} to each thread-bound transaction; loaded only if {@link Transactions#ARE_PRESENT}. Thread-safe. */
+final class SpringTransactions implements Transactions {
+    private final ConcordCacheManager manager;
+    private final Supplier<CacheErrorHandler> errorHandler;
+
+    private SpringTransactions(ConcordCacheManager manager, Supplier<CacheErrorHandler> errorHandler) {
+        this.manager = manager;
+        this.errorHandler = errorHandler;
+    }
+
+    static Transactions create(ConcordCacheManager manager, Supplier<CacheErrorHandler> errorHandler) {
+        return new SpringTransactions(manager, errorHandler);
+    }
+
+    /** If the bean is a transaction manager, has it run an action at the start of each transaction, before any query. */
+    static void onBegin(Object bean, Runnable action) {
+        if (bean instanceof AbstractPlatformTransactionManager transactions) {
+            transactions.addListener(new TransactionExecutionListener() {
+                @Override
+                public void afterBegin(TransactionExecution transaction, @Nullable Throwable failure) {
+                    if (failure == null) {
+                        action.run();
+                    }
+                }
+            });
+        }
+    }
+
+    @Override
+    public @Nullable TransactionScope current() {
+        if (!TransactionSynchronizationManager.isSynchronizationActive()
+                || !TransactionSynchronizationManager.isActualTransactionActive()) {
+            return null;
+        }
+        if (TransactionSynchronizationManager.getResource(this) instanceof TransactionScope bound) {
+            return bound.hasEnded() ? null : bound;
+        }
+        TransactionScope scope = new TransactionScope(manager.mark(), errorHandler);
+        TransactionSynchronizationManager.registerSynchronization(new Completion(scope));
+        TransactionSynchronizationManager.bindResource(this, scope);
+        return scope;
+    }
+
+    /** Runs first, so that the application's callbacks find the caches updated. */
+    private final class Completion implements TransactionSynchronization {
+        private final TransactionScope scope;
+        private @Nullable RuntimeException failure;
+
+        Completion(TransactionScope scope) {
+            this.scope = scope;
+        }
+
+        @Override
+        public int getOrder() {
+            return Ordered.HIGHEST_PRECEDENCE;
+        }
+
+        @Override
+        public void suspend() {
+            unbind();
+        }
+
+        @Override
+        public void resume() {
+            TransactionSynchronizationManager.bindResource(SpringTransactions.this, scope);
+        }
+
+        @Override
+        public void savepointRollback(Object savepoint) {
+            scope.partlyRolledBack();
+        }
+
+        /** A callback that throws skips those behind it, so the last one does. */
+        @Override
+        public void beforeCompletion() {
+            if (scope.hasChanges()) {
+                TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+                    @Override
+                    public void afterCommit() {
+                        if (failure != null) {
+                            throw failure;
+                        }
+                    }
+                });
+            }
+        }
+
+        @Override
+        public void afterCommit() {
+            failure = scope.complete(true);
+        }
+
+        /** With a JTA transaction that Spring did not begin, or that timed out, this may come on another thread. */
+        @Override
+        public void afterCompletion(int status) {
+            unbind();
+            var unused = scope.complete(status == STATUS_COMMITTED); // the scope has logged it
+        }
+
+        private void unbind() {
+            if (scope.equals(TransactionSynchronizationManager.getResource(SpringTransactions.this))) {
+                TransactionSynchronizationManager.unbindResource(SpringTransactions.this);
+            }
+        }
+    }
+}

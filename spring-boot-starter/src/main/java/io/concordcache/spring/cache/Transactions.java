@@ -1,0 +1,23 @@
+package io.concordcache.spring.cache;
+
+import io.concordcache.jcache.ConcordCacheManager;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.springframework.cache.interceptor.CacheErrorHandler;
+import org.springframework.util.ClassUtils;
+
+/** The transaction of the calling thread, as the caches of one manager see it. */
+interface Transactions {
+    /** Whether the application has Spring's transactions. */
+    boolean ARE_PRESENT = ClassUtils.isPresent(
+            "org.springframework.transaction.TransactionExecutionListener", Transactions.class.getClassLoader());
+
+    /** @param errorHandler hears of failures after a commit */
+    static Transactions of(ConcordCacheManager manager, Supplier<CacheErrorHandler> errorHandler) {
+        return ARE_PRESENT ? SpringTransactions.create(manager, errorHandler) : () -> null;
+    }
+
+    /** Null outside of a transaction, and after its commit or rollback. Does not block. */
+    @Nullable
+    TransactionScope current();
+}
