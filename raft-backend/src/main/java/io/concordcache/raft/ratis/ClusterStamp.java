@@ -11,17 +11,31 @@ final class ClusterStamp {
     /** Far from the numbers that Ratis uses. */
     private static final int FIELD = 7800;
 
+    private record Encoded(ClusterId id, UnknownFieldSet fields) {}
+
+    /** Building the field for each entry and follower costs about 3 % of a put. */
+    private static volatile @Nullable Encoded last;
+
     private ClusterStamp() {}
 
     static RaftRpcRequestProto.Builder stamp(RaftRpcRequestProto.Builder request, ClusterId id) {
-        return request.setUnknownFields(UnknownFieldSet.newBuilder()
+        Encoded encoded = last;
+        if (encoded == null || !encoded.id.equals(id)) {
+            encoded = new Encoded(id, encode(id));
+            last = encoded;
+        }
+        return request.setUnknownFields(encoded.fields);
+    }
+
+    private static UnknownFieldSet encode(ClusterId id) {
+        return UnknownFieldSet.newBuilder()
                 .addField(
                         FIELD,
                         UnknownFieldSet.Field.newBuilder()
                                 .addVarint(id.bootstrap())
                                 .addVarint(id.epoch())
                                 .build())
-                .build());
+                .build();
     }
 
     /** Null if the sender is of release 0.2.0 or older. */
