@@ -1,4 +1,7 @@
+concord.session.namespace: shop
+
 spring:
+  application.name: shop
   security.user: {name: ann, password: secret}
   session.timeout: 10m
   main.banner-mode: "off"

@@ -1,8 +1,10 @@
 concord:
   hibernate.enabled: true
   caches.quotes.time-to-live: 10m
+  session.namespace: shop
 
 spring:
+  application.name: shop
   main.banner-mode: "off"
   datasource.url: jdbc:h2:mem:example;DB_CLOSE_DELAY=-1
   jpa:

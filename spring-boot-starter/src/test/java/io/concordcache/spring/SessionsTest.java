@@ -2,6 +2,8 @@ package io.concordcache.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.concordcache.jcache.ConcordCacheManager;
+import io.concordcache.raft.config.ConfigurationException;
 import io.concordcache.spring.session.ConcordSession;
 import io.concordcache.spring.session.ConcordSessionRepository;
 import jakarta.servlet.FilterChain;
@@ -11,12 +13,16 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.asm.ClassWriter;
 import org.springframework.asm.Opcodes;
@@ -26,13 +32,18 @@ import org.springframework.boot.context.annotation.ImportCandidates;
 import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.assertj.AssertableWebApplicationContext;
 import org.springframework.boot.test.context.runner.WebApplicationContextRunner;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.boot.web.servlet.DelegatingFilterProxyRegistrationBean;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.mock.web.MockHttpServletRequest;
 import org.springframework.mock.web.MockHttpServletResponse;
+import org.springframework.session.IndexResolver;
 import org.springframework.session.MapSessionRepository;
 import org.springframework.session.SaveMode;
+import org.springframework.session.Session;
+import org.springframework.session.SessionIdGenerator;
 import org.springframework.session.SessionRepository;
 import org.springframework.session.config.SessionRepositoryCustomizer;
 import org.springframework.session.security.web.authentication.SpringSessionRememberMeServices;
@@ -125,6 +136,87 @@ class SessionsTest {
                     context.getBean(ConcordSessionRepository.class).createSession();
             assertThat(session.getMaxInactiveInterval()).isEqualTo(Duration.ofDays(1));
         });
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    static class SessionBeans {
+        @Bean
+        SessionIdGenerator ids() {
+            AtomicInteger count = new AtomicInteger();
+            return () -> "id-" + count.incrementAndGet();
+        }
+
+        @Bean
+        IndexResolver<Session> tenants() {
+            return session -> Map.of("tenant", session.getAttributeOrDefault("tenant", "none"));
+        }
+    }
+
+    @Test
+    void idGeneratorAndIndexResolverBeansAreUsed() {
+        application.withUserConfiguration(SessionBeans.class).run(context -> {
+            ConcordSessionRepository repository = context.getBean(ConcordSessionRepository.class);
+            Cookie cookie = request(context, null, HttpServletRequest::getSession);
+            assertThat(repository.findByIndexNameAndIndexValue("tenant", "none"))
+                    .containsOnlyKeys("id-1");
+            request(context, cookie, request -> {
+                request.changeSessionId();
+                request.getSession().setAttribute("tenant", "north");
+            });
+            assertThat(repository.findByIndexNameAndIndexValue("tenant", "north"))
+                    .containsOnlyKeys("id-2");
+        });
+    }
+
+    @Test
+    void anInvalidNamespaceFailsTheStart() {
+        for (String namespace : List.of("", "my shop", "shop*", "x".repeat(65))) {
+            application
+                    .withPropertyValues("concord.session.namespace=" + namespace)
+                    .run(context -> assertThat(context)
+                            .getFailure()
+                            .rootCause()
+                            .isInstanceOf(ConfigurationException.class)
+                            .hasMessageContainingAll("concord.session.namespace is '" + namespace + "'", "1 to 64"));
+        }
+    }
+
+    @Test
+    @ExtendWith(OutputCaptureExtension.class)
+    void namespacesSeparateApplicationsAndSharingIsReported(@TempDir Path directory, CapturedOutput log)
+            throws Exception {
+        try (Server server = new Server(directory)) {
+            WebApplicationContextRunner client = application.withPropertyValues("concord.servers=" + server.address());
+            WebApplicationContextRunner shop = client.withPropertyValues("spring.application.name=shop");
+            WebApplicationContextRunner office = client.withPropertyValues("spring.application.name=office");
+            shop.run(first -> {
+                Cookie cookie = request(first, null, HttpServletRequest::getSession);
+                shop.run(second -> assertThat(hasSession(second, cookie)).isTrue());
+                office.withPropertyValues("concord.session.namespace=office").run(separate -> {
+                    assertThat(hasSession(separate, cookie)).isFalse();
+                    assertThat(hasSession(first, request(separate, null, HttpServletRequest::getSession)))
+                            .isFalse();
+                    assertThat(separate.getBean(ConcordCacheManager.class)
+                                    .store()
+                                    .caches())
+                            .extracting(cache -> cache.definition().name())
+                            .containsExactly("spring-sessions", "spring-sessions-office");
+                });
+                assertThat(log).doesNotContain("share the HTTP sessions");
+                office.run(sharing -> assertThat(hasSession(sharing, cookie)).isTrue());
+                assertThat(log.getAll().lines().filter(line -> line.contains("'office' and 'shop'")))
+                        .singleElement()
+                        .asString()
+                        .contains("share the HTTP sessions in cache 'spring-sessions'", "concord.session.namespace");
+            });
+        }
+    }
+
+    private static boolean hasSession(AssertableWebApplicationContext context, @Nullable Cookie cookie)
+            throws Exception {
+        AtomicBoolean found = new AtomicBoolean();
+        request(context, cookie, request -> found.set(request.getSession(false) != null));
+        return found.get();
     }
 
     @Configuration(proxyBeanMethods = false)

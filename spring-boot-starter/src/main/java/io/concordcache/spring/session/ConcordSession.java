@@ -1,6 +1,7 @@
 package io.concordcache.spring.session;
 
 import io.concordcache.raft.core.Bytes;
+import io.concordcache.raft.core.Entry;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
@@ -22,14 +23,41 @@ import org.springframework.session.SessionIdGenerator;
  */
 public final class ConcordSession implements Session {
     /** How a repository makes its sessions. */
-    record Making(AttributeBytes bytes, SessionIdGenerator ids, IndexResolver<Session> indexes, SaveMode mode) {}
+    record Making(
+            AttributeBytes bytes,
+            SessionIdGenerator ids,
+            IndexResolver<Session> indexes,
+            SaveMode mode,
+            Listener listener) {}
+
+    /** Hears of what cannot wait until a session is saved. Must not block. */
+    interface Listener {
+        /** A request has begun to use a stored session. */
+        void accessed(ConcordSession session, Found found);
+
+        /** A stored session has a new id, which the store does not know yet. */
+        void idChanged(String newId, Found found);
+    }
+
+    /** What has happened to the last access time since the session was read or saved. */
+    enum Access {
+        NONE,
+        /** It was set to the present, as Spring's filter does. The timeout counts from the save. */
+        CURRENT,
+        /** It was set to another time, from which the timeout counts. */
+        EXPLICIT
+    }
 
     /**
      * A session as it was read from the store.
      *
      * @param version of the entry
      */
-    record Found(String id, long version, long usedMillis, Stored.State state) {}
+    record Found(String id, long version, long usedMillis, Stored.State state) {
+        static Found of(String id, Entry entry, Stored.State state) {
+            return new Found(id, entry.version(), entry.expiresAtMillis() - state.lifeMillis(), state);
+        }
+    }
 
     private final Making making;
     private String id;
@@ -37,7 +65,8 @@ public final class ConcordSession implements Session {
     private Stored.State state;
     private Duration interval;
     private Instant used;
-    private boolean isUsed;
+    private Access access = Access.NONE;
+    private boolean isIdChanged;
     private final Map<String, Object> objects = new HashMap<>();
     private final Set<String> changed = new HashSet<>();
 
@@ -74,9 +103,13 @@ public final class ConcordSession implements Session {
         return found;
     }
 
-    /** Whether it was used, or changed, since it was read or saved. */
-    boolean isUsed() {
-        return isUsed;
+    Access access() {
+        return access;
+    }
+
+    /** Whether this request has changed the id since the session was read or saved. */
+    boolean isIdChanged() {
+        return isIdChanged;
     }
 
     /** The state of a new session, without what {@link #change} tells. */
@@ -100,7 +133,7 @@ public final class ConcordSession implements Session {
                 attributes.put(name, after);
             }
         }
-        Map<String, @Nullable String> indexes = attributes.isEmpty()
+        Map<String, @Nullable String> indexes = attributes.isEmpty() && found != null
                 ? Map.of()
                 : SessionChange.between(state.indexes(), making.indexes().resolveIndexesFor(this));
         long now = millis(interval);
@@ -118,7 +151,22 @@ public final class ConcordSession implements Session {
         state = now.state();
         interval = Duration.ofMillis(state.intervalMillis());
         changed.clear();
-        isUsed = false;
+        access = Access.NONE;
+        isIdChanged = false;
+    }
+
+    /** Becomes a new, unsaved session that has only these attributes. */
+    void restartWith(Set<String> names) {
+        objects.keySet().retainAll(names);
+        changed.clear();
+        changed.addAll(objects.keySet());
+        found = null;
+        state = new Stored.State(System.currentTimeMillis(), millis(interval), false, Map.of(), Map.of());
+    }
+
+    /** Notes a renewal, and keeps the unsaved changes. */
+    void renewed(Found before, long nowMillis) {
+        found = new Found(before.id(), before.version(), nowMillis, before.state());
     }
 
     @Override
@@ -129,6 +177,10 @@ public final class ConcordSession implements Session {
     @Override
     public String changeSessionId() {
         id = making.ids().generate();
+        if (found != null) {
+            isIdChanged = !id.equals(found.id());
+            making.listener().idChanged(id, found);
+        }
         return id;
     }
 
@@ -175,11 +227,18 @@ public final class ConcordSession implements Session {
         return Instant.ofEpochMilli(state.createdMillis());
     }
 
-    /** Tells that the session is in use. Once saved, its last use is the time of that, by the clock of the store. */
+    /**
+     * Sets the time from which the timeout counts once the session is saved; a time further back than the timeout ends the session. The
+     * present time marks the session as in use: it is renewed now, without blocking, and again when it is saved.
+     */
     @Override
     public void setLastAccessedTime(Instant lastAccessedTime) {
+        Duration distance = Duration.between(lastAccessedTime, Instant.now()).abs();
         used = lastAccessedTime;
-        isUsed = true;
+        access = distance.compareTo(Duration.ofMillis(state.precisionMillis())) <= 0 ? Access.CURRENT : Access.EXPLICIT;
+        if (access == Access.CURRENT && found != null) {
+            making.listener().accessed(this, found);
+        }
     }
 
     /** Exact to a second. */

@@ -1,16 +1,13 @@
 package io.concordcache.spring.session;
 
 import io.concordcache.jcache.ConcordCacheManager;
-import io.concordcache.raft.config.CacheSettings;
 import io.concordcache.raft.config.ConcordSettings;
 import io.concordcache.raft.marshal.FilterMode;
-import io.concordcache.raft.store.NearBounds;
 import io.concordcache.spring.ConcordAutoConfiguration;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -24,7 +21,10 @@ import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
 import org.springframework.core.env.Environment;
+import org.springframework.session.IndexResolver;
 import org.springframework.session.MapSession;
+import org.springframework.session.Session;
+import org.springframework.session.SessionIdGenerator;
 import org.springframework.session.SessionRepository;
 import org.springframework.session.config.SessionRepositoryCustomizer;
 import org.springframework.session.config.annotation.web.http.SpringHttpSessionConfiguration;
@@ -62,6 +62,8 @@ public class ConcordSessionAutoConfiguration {
             ObjectProvider<ConcordSettings> settings,
             Environment environment,
             ApplicationEventPublisher publisher,
+            ObjectProvider<SessionIdGenerator> idGenerator,
+            ObjectProvider<IndexResolver<Session>> indexResolver,
             ObjectProvider<SessionRepositoryCustomizer<ConcordSessionRepository>> customizers) {
         ConcordSettings known = settings.getIfAvailable(); // not there for a manager of the application's own
         FilterMode mode = known == null ? FilterMode.DEFAULT : known.filterMode();
@@ -69,23 +71,20 @@ public class ConcordSessionAutoConfiguration {
         ConcordSessionRepository repository = new ConcordSessionRepository(
                 manager::store,
                 new AttributeBytes(mode, allowed, manager.getClassLoader()),
-                known == null ? null : near(known),
+                SessionSettings.of(environment, known),
                 manager.getClassLoader(),
                 publisher);
         repository.setDefaultMaxInactiveInterval(timeout(environment));
+        idGenerator.ifAvailable(repository::setSessionIdGenerator);
+        indexResolver.ifAvailable(repository::setIndexResolver);
         customizers.orderedStream().forEach(each -> each.customize(repository));
         return repository;
     }
 
-    /** Events of sessions come as soon as the application has started. */
+    /** Events of sessions come as soon as the application has started and the store is available. */
     @Bean
     SmartInitializingSingleton concordSessionsOpen(ConcordSessionRepository repository) {
         return repository::open;
-    }
-
-    private static @Nullable NearBounds near(ConcordSettings settings) {
-        CacheSettings.Near near = settings.cacheSettings(SessionEntries.NAME).near();
-        return near.on() ? new NearBounds(near.maxEntries(), near.maxStaleness()) : null;
     }
 
     /** As Spring Boot takes it: a number is of seconds. */

@@ -6,6 +6,7 @@ import io.concordcache.raft.core.CacheInfo;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Condition;
 import io.concordcache.raft.core.Entry;
+import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.core.Mutation;
 import io.concordcache.raft.core.Outcome;
 import io.concordcache.raft.log.Log;
@@ -15,35 +16,43 @@ import io.concordcache.raft.marshal.StandardMarshaller;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.ChangeListener;
 import io.concordcache.raft.store.EntryReader;
-import io.concordcache.raft.store.NearBounds;
 import io.concordcache.raft.store.ReadLevel;
 import io.concordcache.raft.store.RequestRejectedException;
+import io.concordcache.raft.store.StoreException;
+import io.concordcache.raft.store.StoreUnavailableException;
 import java.util.Arrays;
+import java.util.Collections;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * The cache with the sessions of an application. It has no bounds, whatever the settings say of caches: who is evicted would be
- * logged out. Made anew if somebody has destroyed it, or if the servers of a client have lost it. Thread-safe.
+ * The session cache, by name. It has no bounds, whatever the settings say, because an eviction would log a user out. Thread-safe.
+ *
+ * <p>A cache that was destroyed or lost counts as empty. Only a new session creates it again, so that a backup can be restored first.
  */
 final class SessionEntries implements AutoCloseable {
-    static final String NAME = "spring-sessions";
-
     private static final Logger LOG = Log.of(SessionEntries.class);
     private static final Marshaller KEYS =
             new StandardMarshaller(ClassFilter.forTypes(String.class), SessionEntries.class.getClassLoader());
+    private static final Outcome NO_CACHE = new Outcome(Outcome.Status.NO_CACHE, 0, null, 0);
 
     /** One write of one key. */
     record Write(String key, Condition when, Mutation then) {
         private Command.Write of(long cacheId) {
-            return new Command.Write(cacheId, bytes(key), when, then, Command.Returning.VALUE_BEFORE, 0);
+            return new Command.Write(cacheId, bytes(key), when, then);
         }
     }
 
-    private record Opened(CacheStore store, long cacheId, EntryReader reader, CacheStore.Subscription subscription) {
+    private record Opened(long cacheId, EntryReader reader, CacheStore.Subscription subscription) {
         void close() {
             subscription.close();
             reader.close();
@@ -51,75 +60,136 @@ final class SessionEntries implements AutoCloseable {
     }
 
     private final Supplier<CacheStore> opener;
-    private final @Nullable NearBounds near;
+    private final SessionSettings settings;
     private final ChangeListener listener;
-    private volatile @Nullable Opened opened;
 
-    /**
-     * @param opener waits for the store, with the first call here
-     * @param near what a client keeps; null for nothing
-     */
-    SessionEntries(Supplier<CacheStore> opener, @Nullable NearBounds near, ChangeListener listener) {
+    /** Guards changes of the fields below. Two subscriptions at once would deliver events twice. */
+    private final ReentrantLock lock = new ReentrantLock();
+
+    private volatile @Nullable CacheStore store;
+    private volatile @Nullable Opened opened;
+    private volatile boolean wasOpened;
+    private volatile boolean isClosed;
+
+    /** @param opener waits for the store; called at first use */
+    SessionEntries(Supplier<CacheStore> opener, SessionSettings settings, ChangeListener listener) {
         this.opener = opener;
-        this.near = near;
+        this.settings = settings;
         this.listener = listener;
     }
 
     /** Waits for the store the first time. */
-    private Opened opened() {
-        Opened now = opened;
-        return now == null ? openedFirst() : now;
-    }
-
-    private synchronized Opened openedFirst() {
-        Opened now = opened;
-        if (now == null) {
-            now = open(opener.get());
-            opened = now;
-        }
-        return now;
-    }
-
-    private Opened open(CacheStore store) {
-        CacheInfo existing = store.cache(NAME);
-        long id = existing != null
-                ? existing.id()
-                : store.execute(new Command.CreateCache(CacheDefinition.named(NAME)))
-                        .afterVersion(); // be it made by another instance
-        return new Opened(store, id, store.reader(id, near), store.subscribe(id, listener));
-    }
-
-    private synchronized Opened openedAnew(Opened lost) {
-        Opened now = opened();
-        if (now.cacheId == lost.cacheId) {
-            boolean lostAll = lost.store.caches().stream().noneMatch(info -> info.id() <= lost.cacheId);
-            now = open(lost.store);
-            opened = now;
-            if (lostAll) {
-                lost.store.beganAnew();
-            }
-            lost.close();
-            LOG.warn("The cache '{}' was lost, and all sessions with it; it is made anew", NAME);
-        }
-        return now;
-    }
-
-    private <T extends @Nullable Object> T call(Function<Opened, T> call) {
-        Opened now = opened();
-        try {
-            return call.apply(now);
-        } catch (RequestRejectedException e) {
-            if (e.reason() != RequestRejectedException.Reason.NO_SUCH_CACHE) {
-                throw e;
-            }
-            return call.apply(openedAnew(now));
-        }
-    }
-
-    /** Whose entries they are. */
     CacheStore store() {
-        return opened().store;
+        CacheStore known = store;
+        if (known == null) {
+            known = opener.get();
+            store = known;
+        }
+        return known;
     }
+
+    // Opening
+
+    /**
+     * Opens the cache that has the name now. Creates it if this instance has never had it open.
+     *
+     * @return its id; 0 if there is none
+     */
+    long refresh() {
+        Opened now = wasOpened ? lookUp() : create();
+        return now == null ? 0 : now.cacheId;
+    }
+
+    private @Nullable Opened lookUp() {
+        Opened before = opened;
+        List<CacheInfo> caches = store().caches();
+        long id = caches.stream()
+                .filter(info -> info.definition().name().equals(settings.cache()))
+                .mapToLong(CacheInfo::id)
+                .findFirst()
+                .orElse(0);
+        if (id == (before == null ? 0 : before.cacheId)) {
+            return before;
+        }
+        acquireLock();
+        try {
+            Opened now = opened;
+            if (now != null && !now.equals(before)) {
+                return now; // another thread may have seen a later state
+            }
+            if (now != null) {
+                opened = null;
+                now.close();
+                if (caches.stream().noneMatch(info -> info.id() <= now.cacheId)) {
+                    store().beganAnew();
+                }
+                LOG.warn(
+                        "The session cache '{}' was destroyed or lost. Its sessions have ended, unless a backup is restored",
+                        settings.cache());
+            }
+            return id == 0 ? null : subscribe(id);
+        } finally {
+            lock.unlock();
+            if (isClosed) {
+                close();
+            }
+        }
+    }
+
+    private Opened subscribe(long id) {
+        CacheStore.Subscription subscription = store().subscribe(id, listener);
+        Opened now = new Opened(id, store().reader(id, settings.near()), subscription);
+        opened = now;
+        wasOpened = true;
+        return now;
+    }
+
+    private void acquireLock() {
+        try {
+            if (!lock.tryLock(store().operationTimeout().toNanos(), TimeUnit.NANOSECONDS)) {
+                throw new StoreUnavailableException("timed out while another thread opened the cache");
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new StoreUnavailableException("interrupted while another thread opened the cache", e);
+        }
+    }
+
+    /** Looks first, because only creating needs the role admin. */
+    private @Nullable Opened create() {
+        Opened now = lookUp();
+        if (now != null) {
+            return now;
+        }
+        var unused = store().execute(new Command.CreateCache(CacheDefinition.named(settings.cache())));
+        return lookUp();
+    }
+
+    /** @param finder gives the cache if none is open or the open one is gone */
+    private <T> T call(Supplier<@Nullable Opened> finder, Function<Opened, T> operation, T withoutCache) {
+        try {
+            Opened now = opened;
+            for (int attempt = 0; attempt < 3; attempt++) {
+                if (now == null && (now = finder.get()) == null) {
+                    break;
+                }
+                try {
+                    return operation.apply(now);
+                } catch (RequestRejectedException e) {
+                    if (e.reason() != RequestRejectedException.Reason.NO_SUCH_CACHE) {
+                        throw e;
+                    }
+                    now = null;
+                }
+            }
+            return withoutCache;
+        } catch (StoreUnavailableException e) {
+            throw new StoreUnavailableException(
+                    "the HTTP sessions in cache '" + settings.cache() + "' are unavailable: " + e.getMessage(), e);
+        }
+    }
+
+    // Keys
 
     private static Bytes bytes(String key) {
         return Bytes.wrap(KEYS.marshal(key));
@@ -130,32 +200,62 @@ final class SessionEntries implements AutoCloseable {
         return String.valueOf(KEYS.unmarshal(key.unwrap()));
     }
 
+    // Reading
+
     @Nullable
     Entry get(String key) {
         Bytes bytes = bytes(key);
-        return this.<@Nullable Entry>call(now -> now.reader.get(bytes, ReadLevel.LINEARIZABLE));
+        return call(
+                        this::lookUp,
+                        now -> Optional.ofNullable(now.reader.get(bytes, ReadLevel.LINEARIZABLE)),
+                        Optional.<Entry>empty())
+                .orElse(null);
     }
 
     /** In the order of the keys. */
     List<@Nullable Entry> getAll(List<String> keys) {
         List<Bytes> bytes = keys.stream().map(SessionEntries::bytes).toList();
-        return call(now -> now.store.getAll(now.cacheId, bytes, ReadLevel.LINEARIZABLE));
+        return call(
+                this::lookUp,
+                now -> store().getAll(now.cacheId, bytes, ReadLevel.LINEARIZABLE),
+                Collections.<@Nullable Entry>nCopies(keys.size(), null));
     }
 
-    /** The outcome has the value before. */
+    /** The strings of a {@link Stored.Ids}; empty if the entry is null or of another kind. */
+    static Set<String> set(@Nullable Entry entry) {
+        return entry != null && Stored.of(entry.value()) instanceof Stored.Ids ids ? ids.all() : Set.of();
+    }
+
+    // Writing
+
+    /** Not held if there is no cache. */
     Outcome write(Write write) {
-        return call(now -> existing(now, now.store.execute(write.of(now.cacheId))));
+        return call(this::lookUp, now -> execute(now, write), NO_CACHE);
+    }
+
+    /** As {@link #write}, but creates the cache if there is none. */
+    Outcome insert(Write write) {
+        return call(this::create, now -> execute(now, write), NO_CACHE);
+    }
+
+    private Outcome execute(Opened now, Write write) {
+        return existing(now, store().execute(write.of(now.cacheId)));
     }
 
     /** Several keys in one message, each by its own condition; readers see all or nothing of it. */
     List<Outcome> writeAll(Write... writes) {
-        return call(now -> {
-            List<Outcome> outcomes = now.store.executeAll(new Command.Batch(
-                    now.cacheId,
-                    Arrays.stream(writes).map(each -> each.of(now.cacheId)).toList()));
-            var unused = existing(now, outcomes.get(0));
-            return outcomes;
-        });
+        return call(
+                this::lookUp,
+                now -> {
+                    List<Outcome> outcomes = store().executeAll(new Command.Batch(
+                            now.cacheId,
+                            Arrays.stream(writes)
+                                    .map(each -> each.of(now.cacheId))
+                                    .toList()));
+                    var unused = existing(now, outcomes.get(0));
+                    return outcomes;
+                },
+                Collections.nCopies(writes.length, NO_CACHE));
     }
 
     private static Outcome existing(Opened now, Outcome outcome) {
@@ -165,17 +265,68 @@ final class SessionEntries implements AutoCloseable {
         return outcome;
     }
 
-    /** Does not wait, nor tell if it fails. */
-    void send(Write write) {
-        Opened now = opened();
-        var unused = now.store.submit(
-                new Command.Write(now.cacheId, bytes(write.key), write.when, write.then)); // brings nothing back
+    /** Changes a {@link Stored.Ids} atomically, and returns the result. The change may run more than once. */
+    Set<String> updateSet(String key, Consumer<Set<String>> change) {
+        long deadline = deadlineNanos();
+        while (true) {
+            Entry entry = get(key);
+            Set<String> before = set(entry);
+            Set<String> after = new LinkedHashSet<>(before);
+            change.accept(after);
+            if (after.equals(before)) {
+                return after;
+            }
+            Condition when = entry == null ? Condition.ABSENT : new Condition.VersionIs(entry.version());
+            Mutation then = after.isEmpty()
+                    ? Mutation.REMOVE
+                    : new Mutation.Put(new Stored.Ids(after).toBytes(), Expiry.ETERNAL);
+            Outcome outcome = write(new Write(key, when, then));
+            if (outcome.held() || outcome.status() == Outcome.Status.NO_CACHE) {
+                return after;
+            }
+            checkDeadline(deadline);
+        }
     }
 
+    /** Does not block, and does not report a failure. */
+    void send(Write write) {
+        Opened now = opened;
+        try {
+            if (now != null) {
+                var unused = store().submit(write.of(now.cacheId));
+            }
+        } catch (StoreException e) {
+            LOG.debug("A session was not renewed: {}", e.getMessage());
+        }
+    }
+
+    /** The {@link System#nanoTime} until which conflicting writes are retried. */
+    long deadlineNanos() {
+        return System.nanoTime() + store().operationTimeout().toNanos();
+    }
+
+    /** @throws StoreUnavailableException if the deadline has passed */
+    void checkDeadline(long deadlineNanos) {
+        if (System.nanoTime() - deadlineNanos >= 0) {
+            throw new StoreUnavailableException("an entry of the session cache '" + settings.cache()
+                    + "' was not written within " + store().operationTimeout().toMillis()
+                    + " ms, because other requests keep changing it; try again");
+        }
+    }
+
+    /** Does not block: a thread that is opening the cache closes it afterwards. */
     @Override
-    public synchronized void close() {
-        if (opened != null) {
-            opened.close();
+    public void close() {
+        isClosed = true;
+        if (lock.tryLock()) {
+            try {
+                Opened now = opened;
+                if (now != null) {
+                    now.close();
+                }
+            } finally {
+                lock.unlock();
+            }
         }
     }
 }

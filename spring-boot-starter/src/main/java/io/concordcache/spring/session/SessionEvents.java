@@ -16,10 +16,15 @@ final class SessionEvents implements ChangeListener, AutoCloseable {
     private static final Logger LOG = Log.of(SessionEvents.class);
 
     private final Consumer<Change> hearer;
+    private final Runnable onPossibleLoss;
     private final ExecutorService thread;
 
-    /** @param loader of the application, whose listeners may ask the thread for it */
-    SessionEvents(Consumer<Change> hearer, ClassLoader loader) {
+    /**
+     * @param onPossibleLoss runs when the cache may be gone; must not block
+     * @param loader of the application, whose listeners may ask the thread for it
+     */
+    SessionEvents(Consumer<Change> hearer, Runnable onPossibleLoss, ClassLoader loader) {
+        this.onPossibleLoss = onPossibleLoss;
         this.hearer = hearer;
         this.thread = Executors.newSingleThreadExecutor(task -> {
             Thread made = new Thread(task, "concord-sessions");
@@ -33,8 +38,14 @@ final class SessionEvents implements ChangeListener, AutoCloseable {
     public void changed(Change change) {
         switch (change.kind()) {
             case CREATED, REMOVED, EXPIRED, EVICTED -> later(change);
-            case UPDATED, TOUCHED, CLEARED, DESTROYED -> {}
+            case DESTROYED -> onPossibleLoss.run();
+            case UPDATED, TOUCHED, CLEARED -> {}
         }
+    }
+
+    @Override
+    public void missed() {
+        onPossibleLoss.run();
     }
 
     private void later(Change change) {

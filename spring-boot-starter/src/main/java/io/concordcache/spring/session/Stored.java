@@ -85,8 +85,9 @@ sealed interface Stored {
             return intervalMillis < 0 ? FOR_EVER_MILLIS : Math.min(FOR_EVER_MILLIS, Math.max(1, intervalMillis));
         }
 
-        Expiry life() {
-            return Expiry.after(lifeMillis());
+        /** How exact the last access time is: to a second, or a hundredth of the timeout if that is less. */
+        long precisionMillis() {
+            return Math.min(1_000, lifeMillis() / 100);
         }
 
         State renamed() {
@@ -143,7 +144,7 @@ sealed interface Stored {
         }
     }
 
-    /** The sessions that have a value in an index. Some may have ended. */
+    /** The sessions that have a value in an index, of which some may have ended; or the list of {@link ApplicationRegistry}. */
     record Ids(Set<String> all) implements Stored {
         @Override
         public Bytes toBytes() {

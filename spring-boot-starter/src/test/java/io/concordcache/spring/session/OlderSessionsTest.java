@@ -32,7 +32,11 @@ class OlderSessionsTest {
     private final LocalStore store = new LocalStore(clock::get);
     private final ClassLoader loader = getClass().getClassLoader();
     private final ConcordSessionRepository repository = new ConcordSessionRepository(
-            () -> store, new AttributeBytes(FilterMode.DEFAULT, List.of(), loader), null, loader, event -> {});
+            () -> store,
+            new AttributeBytes(FilterMode.DEFAULT, List.of(), loader),
+            Repositories.DEFAULTS,
+            loader,
+            event -> {});
 
     @BeforeEach
     void restore() throws URISyntaxException {

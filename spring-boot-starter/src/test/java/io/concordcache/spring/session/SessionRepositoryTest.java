@@ -6,9 +6,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.local.LocalStore;
 import io.concordcache.raft.marshal.FilterMode;
+import io.concordcache.raft.store.CacheStore;
+import io.concordcache.raft.store.OutcomeUnknownException;
 import java.io.IOException;
 import java.io.ObjectInputStream;
 import java.io.Serializable;
+import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -63,7 +66,11 @@ class SessionRepositoryTest {
         ClassLoader loader = getClass().getClassLoader();
         ApplicationEventPublisher publisher = events::add;
         ConcordSessionRepository made = new ConcordSessionRepository(
-                () -> store, new AttributeBytes(mode, List.of(allowed), loader), null, loader, publisher);
+                () -> store,
+                new AttributeBytes(mode, List.of(allowed), loader),
+                Repositories.DEFAULTS,
+                loader,
+                publisher);
         made.open();
         return made;
     }
@@ -221,7 +228,128 @@ class SessionRepositoryTest {
         assertThat(repository.findById("\ud800 \0 ".repeat(3_000))).isNull();
     }
 
+    @Test
+    void aLogoutAfterAnUnsavedIdChangeEndsTheSession() {
+        ConcordSession session = saved("a", "1");
+        repository.deleteById(found(session).changeSessionId());
+        assertThat(repository.findById(session.getId())).isNull();
+    }
+
+    @Test
+    void anIdChangeBesideALoginDoesNotGetTheLogin() {
+        ConcordSession planted = saved("cart", "tea");
+        ConcordSession slow = found(planted);
+        ConcordSession login = found(planted);
+        login.changeSessionId();
+        login.setAttribute(SECURITY, login("ann"));
+        repository.save(login);
+        slow.changeSessionId();
+        slow.setAttribute("own", "1");
+        repository.save(slow);
+        assertThat(found(slow).getAttributeNames()).containsExactly("own");
+        assertThat(found(login).getAttributeNames()).containsExactlyInAnyOrder("cart", SECURITY);
+    }
+
+    @Test
+    void twoConcurrentLoginsOfOneUserKeepTheAttributes() {
+        ConcordSession session = saved("cart", "tea");
+        List<ConcordSession> clicks = List.of(found(session), found(session));
+        for (ConcordSession click : clicks) {
+            click.changeSessionId();
+            click.setAttribute(SECURITY, login("ann"));
+            repository.save(click);
+        }
+        assertThat(found(clicks.get(1)).getAttributeNames()).containsExactlyInAnyOrder("cart", SECURITY);
+        assertThat(repository.findByPrincipalName("ann"))
+                .containsOnlyKeys(clicks.get(1).getId());
+    }
+
+    /** The filter saves again after a save has failed. */
+    @Test
+    void aLoginWhoseAnswerWasLostIsCompletedByTheNextSave() {
+        CacheStore lossy = (CacheStore) Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {CacheStore.class}, (proxy, method, arguments) -> {
+                    Object result = method.invoke(store, arguments);
+                    if (method.getName().equals("executeAll")) {
+                        throw new OutcomeUnknownException("no answer");
+                    }
+                    return result;
+                });
+        ConcordSession session = saved("cart", "tea");
+        try (ConcordSessionRepository instance = Repositories.open(lossy, event -> {})) {
+            ConcordSession login = Objects.requireNonNull(instance.findById(session.getId()));
+            login.changeSessionId();
+            login.setAttribute(SECURITY, login("ann"));
+            assertThatThrownBy(() -> instance.save(login)).isInstanceOf(OutcomeUnknownException.class);
+            instance.save(login);
+            assertThat(repository.findById(session.getId())).isNull();
+            assertThat(found(login).getAttributeNames()).containsExactlyInAnyOrder("cart", SECURITY);
+            assertThat(repository.findByPrincipalName("ann")).containsOnlyKeys(login.getId());
+        }
+    }
+
     // Time
+
+    @Test
+    void aLastAccessBeforeTheTimeoutEndsTheSession() throws Exception {
+        for (Instant past : List.of(Instant.now().minus(Duration.ofMinutes(31)), Instant.EPOCH, Instant.MIN)) {
+            ConcordSession session = found(saved("a", "1"));
+            session.setLastAccessedTime(past);
+            assertThat(session.isExpired()).isTrue();
+            repository.save(session);
+            assertThat(repository.findById(session.getId())).isNull();
+            assertThat(event(SessionCreatedEvent.class).getSessionId()).isEqualTo(session.getId());
+            assertThat(event(SessionExpiredEvent.class).getSessionId()).isEqualTo(session.getId());
+        }
+        ConcordSession unsaved = repository.createSession();
+        unsaved.setLastAccessedTime(Instant.EPOCH);
+        repository.save(unsaved);
+        assertThat(repository.findById(unsaved.getId())).isNull();
+    }
+
+    @Test
+    void theTimeoutCountsFromALastAccessThatWasSet() {
+        for (int minutes : List.of(-20, 20)) {
+            ConcordSession session = found(saved());
+            Instant expected = Instant.ofEpochMilli(clock.get()).plus(Duration.ofMinutes(minutes));
+            session.setLastAccessedTime(Instant.now().plus(Duration.ofMinutes(minutes)));
+            repository.save(session);
+            assertThat(found(session).getLastAccessedTime())
+                    .isBetween(expected.minusSeconds(30), expected.plusSeconds(1));
+            clock.addAndGet(Duration.ofMinutes(minutes + 29).toMillis());
+            assertThat(repository.findById(session.getId())).isNotNull();
+            clock.addAndGet(Duration.ofMinutes(2).toMillis());
+            assertThat(repository.findById(session.getId())).isNull();
+        }
+    }
+
+    @Test
+    void aSaveWithoutAnAccessDoesNotRenew() {
+        ConcordSession session = saved();
+        Instant accessed = found(session).getLastAccessedTime();
+        clock.addAndGet(Duration.ofMinutes(20).toMillis());
+        ConcordSession job = found(session);
+        job.setAttribute("a", "1");
+        repository.save(job);
+        assertThat(found(session).getLastAccessedTime()).isEqualTo(accessed);
+        job.setMaxInactiveInterval(Duration.ofMinutes(25));
+        repository.save(job);
+        assertThat(found(session).getLastAccessedTime()).isEqualTo(accessed);
+        clock.addAndGet(Duration.ofMinutes(6).toMillis());
+        assertThat(repository.findById(session.getId())).isNull();
+    }
+
+    @Test
+    void aSessionDoesNotExpireDuringARequest() {
+        ConcordSession session = saved();
+        clock.addAndGet(Duration.ofMinutes(29).toMillis());
+        ConcordSession request = found(session);
+        request.setLastAccessedTime(Instant.now());
+        clock.addAndGet(Duration.ofMinutes(5).toMillis());
+        request.setAttribute("a", "1");
+        repository.save(request);
+        assertThat(found(session).<String>getAttribute("a")).isEqualTo("1");
+    }
 
     @Test
     void aSessionEndsWhenItWasNotUsedAndTellsSo() throws Exception {
@@ -447,9 +575,28 @@ class SessionRepositoryTest {
     @Test
     void aDestroyedCacheIsMadeAnew() {
         ConcordSession session = saved();
-        long id = Objects.requireNonNull(store.cache(SessionEntries.NAME)).id();
+        long id = Objects.requireNonNull(store.cache(SessionSettings.DEFAULT_CACHE))
+                .id();
         var unused = store.execute(new Command.DestroyCache(id));
         assertThat(repository.findById(session.getId())).isNull();
         assertThat(found(saved("a", "1")).<String>getAttribute("a")).isEqualTo("1");
+    }
+
+    @Test
+    void anApplicationThatNoLongerRunsIsForgottenAfterADay() {
+        SessionSettings office = new SessionSettings(SessionSettings.DEFAULT_CACHE, "back office", null);
+        repository.close();
+        try (SessionEntries entries = new SessionEntries(() -> store, office, change -> {})) {
+            ApplicationRegistry registry = new ApplicationRegistry(entries, office);
+            registry.register(entries.refresh());
+            assertThat(SessionEntries.set(entries.get(ApplicationRegistry.KEY))).hasSize(2);
+            assertThat(repository.findById(ApplicationRegistry.KEY)).isNull();
+            clock.addAndGet(Duration.ofHours(25).toMillis());
+            registry.register(entries.refresh());
+            assertThat(SessionEntries.set(entries.get(ApplicationRegistry.KEY)))
+                    .singleElement()
+                    .asString()
+                    .endsWith(" back office");
+        }
     }
 }

@@ -1,9 +1,12 @@
 package io.concordcache.spring.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.concordcache.jcache.ConcordCachingProvider;
+import io.concordcache.raft.core.Command;
 import io.concordcache.raft.marshal.FilterMode;
+import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.StoreHolder;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -14,9 +17,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CyclicBarrier;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -44,6 +49,7 @@ class ThreeMembersTest {
 
     private static final ConcordCachingProvider PROVIDER = new ConcordCachingProvider();
     private static final List<ConcordSessionRepository> INSTANCES = new ArrayList<>();
+    private static final List<StoreHolder> MEMBERS = new ArrayList<>();
     private static final List<BlockingQueue<AbstractSessionEvent>> EVENTS = new ArrayList<>();
 
     @BeforeAll
@@ -73,11 +79,12 @@ class ThreeMembersTest {
             ConcordSessionRepository instance = new ConcordSessionRepository(
                     holder::store,
                     new AttributeBytes(FilterMode.DEFAULT, List.of(), loader),
-                    null,
+                    Repositories.DEFAULTS,
                     loader,
                     event -> heard.add((AbstractSessionEvent) event));
             instance.open();
             INSTANCES.add(instance);
+            MEMBERS.add(holder);
         }
     }
 
@@ -158,5 +165,21 @@ class ThreeMembersTest {
             hears(heard, SessionCreatedEvent.class, session.getId());
             hears(heard, SessionDeletedEvent.class, session.getId());
         }
+    }
+
+    @Test
+    void everyInstanceHearsOfSessionsAfterTheCacheWasDestroyed() {
+        CacheStore store = MEMBERS.get(0).store();
+        long id = Objects.requireNonNull(store.cache(SessionSettings.DEFAULT_CACHE))
+                .id();
+        var unused = store.execute(new Command.DestroyCache(id));
+        Set<String> ids = ConcurrentHashMap.newKeySet();
+        await().atMost(Duration.ofSeconds(30)).until(() -> {
+            ConcordSession session = INSTANCES.get(0).createSession();
+            INSTANCES.get(0).save(session);
+            ids.add(session.getId());
+            return EVENTS.stream()
+                    .allMatch(heard -> heard.stream().anyMatch(event -> ids.contains(event.getSessionId())));
+        });
     }
 }

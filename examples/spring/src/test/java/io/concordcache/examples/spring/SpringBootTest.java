@@ -86,7 +86,7 @@ class SpringBootTest {
                     .containsPattern("\"concord\":\\{\"details\":\\{[^}]*\"lag\":0[^}]*},\"status\":\"UP\"}");
             assertThat(get(application, "/visits").body()).isEqualTo("1");
             assertThat(get(application, "/actuator/prometheus").body())
-                    .contains("cache=\"spring-sessions\"")
+                    .contains("cache=\"spring-sessions-shop\"")
                     .containsPattern("concord_member_serving\\{.*} 1.0")
                     .containsPattern("concord_cache_puts_total\\{cache=\"quotes\".*} [1-9]");
 

@@ -1,0 +1,73 @@
+package io.concordcache.spring.session;
+
+import io.concordcache.raft.core.Entry;
+import io.concordcache.spring.session.ConcordSession.Found;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** The ids of sessions by index value. An index is written after its session, so readers check each id. Thread-safe. */
+final class SessionIndexes {
+    private final SessionEntries entries;
+
+    SessionIndexes(SessionEntries entries) {
+        this.entries = entries;
+    }
+
+    private static String key(String name, String value) {
+        return name + "=" + value;
+    }
+
+    /** Removes the ids of ended sessions on the way. */
+    List<Found> find(String name, String value) {
+        List<String> ids = List.copyOf(SessionEntries.set(entries.get(key(name, value))));
+        List<@Nullable Entry> sessions = ids.isEmpty() ? List.of() : entries.getAll(ids);
+        List<Found> found = new ArrayList<>();
+        Set<String> ended = new HashSet<>();
+        for (int i = 0; i < ids.size(); i++) {
+            Entry entry = sessions.get(i);
+            if (entry != null
+                    && Stored.of(entry.value()) instanceof Stored.State state
+                    && value.equals(state.indexes().get(name))) {
+                found.add(Found.of(ids.get(i), entry, state));
+            } else {
+                ended.add(ids.get(i));
+            }
+        }
+        if (!ended.isEmpty()) {
+            var unused = entries.updateSet(key(name, value), known -> known.removeAll(ended));
+        }
+        return found;
+    }
+
+    /**
+     * Follows a write of a session.
+     *
+     * @param before what the write has replaced; null for a new session
+     * @param unconfirmed names of indexes to write even if their values are unchanged, since an earlier save may have failed halfway
+     */
+    void update(@Nullable Found before, Found now, Set<String> unconfirmed) {
+        Map<String, String> old = before == null ? Map.of() : before.state().indexes();
+        String oldId = before == null ? now.id() : before.id();
+        old.forEach((name, value) -> {
+            if (!value.equals(now.state().indexes().get(name))) {
+                remove(name, value, oldId);
+            }
+        });
+        now.state().indexes().forEach((name, value) -> {
+            if (!oldId.equals(now.id()) || !value.equals(old.get(name)) || unconfirmed.contains(name)) {
+                var unused = entries.updateSet(key(name, value), ids -> {
+                    ids.remove(oldId);
+                    ids.add(now.id());
+                });
+            }
+        });
+    }
+
+    void remove(String name, String value, String id) {
+        var unused = entries.updateSet(key(name, value), ids -> ids.remove(id));
+    }
+}
