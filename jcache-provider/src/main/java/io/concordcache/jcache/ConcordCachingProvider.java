@@ -16,7 +16,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import java.util.WeakHashMap;
-import java.util.concurrent.ConcurrentHashMap;
 import javax.cache.CacheException;
 import javax.cache.CacheManager;
 import javax.cache.configuration.OptionalFeature;
@@ -41,8 +40,11 @@ public final class ConcordCachingProvider implements CachingProvider {
     /** That of the application for which this provider is made. */
     private final Reference<ClassLoader> application = new WeakReference<>(application());
 
-    /** Held while a manager of the URI is made: members that wait for each other may start in one JVM. */
-    private final Map<URI, Object> turns = new ConcurrentHashMap<>();
+    /**
+     * Held while a manager starts, one for each class loader and URI: members that wait for each other may start in one JVM. Guarded
+     * by this.
+     */
+    private final Map<ClassLoader, Map<URI, Object>> startLocks = new WeakHashMap<>();
 
     /** For {@code ServiceLoader}. */
     public ConcordCachingProvider() {}
@@ -119,7 +121,7 @@ public final class ConcordCachingProvider implements CachingProvider {
             @Nullable URI uri, @Nullable ClassLoader loader, @Nullable Properties properties) {
         URI key = uri == null ? getDefaultURI() : ManagerUri.given(uri);
         ClassLoader effective = loader == null ? getDefaultClassLoader() : loader;
-        synchronized (turns.computeIfAbsent(key, unknown -> new Object())) {
+        synchronized (startLock(key, effective)) {
             ConcordCacheManager open = open(key, effective);
             if (open != null) {
                 return open;
@@ -131,6 +133,10 @@ public final class ConcordCachingProvider implements CachingProvider {
             }
             return manager;
         }
+    }
+
+    private synchronized Object startLock(URI uri, ClassLoader loader) {
+        return startLocks.computeIfAbsent(loader, unknown -> new HashMap<>()).computeIfAbsent(uri, unknown -> new Object());
     }
 
     private ConcordCacheManager started(URI uri, ClassLoader loader, Properties properties) {

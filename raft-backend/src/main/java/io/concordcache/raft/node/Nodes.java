@@ -10,7 +10,10 @@ import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.StartException;
 import java.lang.ref.WeakReference;
 import java.net.URI;
+import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -20,9 +23,8 @@ import org.jspecify.annotations.Nullable;
  * whichever class loaders they have. Who wants one for himself names an owner. Thread-safe.
  */
 public final class Nodes {
-    private static final Map<Place, Node> RUNNING = new ConcurrentHashMap<>();
-    /** Held while the store of the URI is opened or closed: each may take long, and wait for the store of another URI. */
-    private static final Map<URI, Object> TURNS = new ConcurrentHashMap<>();
+    /** From the first open to the end of the close. Guarded by itself; never held while a store starts or closes. */
+    private static final Map<Place, Node> NODES = new HashMap<>();
 
     /** Begins the URI of a resource, which may be another one for each application. */
     private static final String RESOURCE = "concord:classpath:";
@@ -73,17 +75,28 @@ public final class Nodes {
     public static final class Node implements AutoCloseable {
         private final Place place;
         private final StoreSettings settings;
-        private final CacheStore store;
-        private final StoreBean.Registration bean;
         private final Map<Class<?>, Object> shared = new ConcurrentHashMap<>();
+        private final CompletableFuture<Boolean> closed = new CompletableFuture<>();
+        private volatile @Nullable Running running;
+
+        /** Includes those who wait for the start; 0 while the store closes. Guarded by {@link #NODES}. */
         private int users;
+
+        private record Running(CacheStore store, StoreBean.Registration bean) {}
 
         private Node(Place place, StoreSettings settings) {
             this.place = place;
             this.settings = settings;
-            this.store = Detached.call(() -> Nodes.store(settings)); // other users may outlive the first
+        }
+
+        /** Only users of this node wait here: the start may wait for peers that start in this JVM, too. */
+        private synchronized void start() {
+            if (running != null) {
+                return;
+            }
+            CacheStore store = Detached.call(() -> Nodes.store(settings)); // other users may outlive the first
             try {
-                this.bean = StoreBean.register(store);
+                running = new Running(store, StoreBean.register(store));
             } catch (RuntimeException e) {
                 store.close();
                 throw e;
@@ -92,7 +105,7 @@ public final class Nodes {
 
         /** The store; not to be closed by a user of the node. */
         public CacheStore store() {
-            return store;
+            return Objects.requireNonNull(running).store();
         }
 
         /**
@@ -110,15 +123,23 @@ public final class Nodes {
          */
         @Override
         public void close() {
-            synchronized (turn(place.uri())) {
+            synchronized (NODES) {
                 users--;
-                if (users > 0) {
+                if (users != 0) {
                     return;
                 }
-                RUNNING.remove(place);
-                bean.close();
-                // Within the lock, so that a member of the same directory starts when this one has ended.
-                store.close();
+            }
+            try {
+                Running ending = running;
+                if (ending != null) {
+                    ending.bean().close();
+                    ending.store().close();
+                }
+            } finally {
+                synchronized (NODES) {
+                    NODES.remove(place);
+                }
+                closed.complete(true);
             }
         }
     }
@@ -135,10 +156,6 @@ public final class Nodes {
                 : ClientStore.connect((ClientSettings) settings);
     }
 
-    private static Object turn(URI uri) {
-        return TURNS.computeIfAbsent(uri, unknown -> new Object());
-    }
-
     /**
      * The store of a URI, opened if there is none. Blocks until it serves. A URI that names a resource of the class path may
      * have one store for each settings that are found there.
@@ -147,11 +164,13 @@ public final class Nodes {
      * @throws StartException if the store cannot be opened, or is open with other settings; the message says what to do
      */
     public static Node open(URI uri, StoreSettings settings) {
-        Node first = RUNNING.get(new Place(uri, null));
-        boolean isAnother = uri.toString().startsWith(RESOURCE)
-                && (RUNNING.containsKey(new Place(uri, settings))
-                        || (first != null && !first.settings.equals(settings)));
-        return open(uri, isAnother ? settings : null, settings);
+        return open(uri, settings, () -> {
+            Node first = NODES.get(new Place(uri, null));
+            boolean isAnother = uri.toString().startsWith(RESOURCE)
+                    && (NODES.containsKey(new Place(uri, settings))
+                            || (first != null && !first.settings.equals(settings)));
+            return new Place(uri, isAnother ? settings : null);
+        });
     }
 
     /**
@@ -161,20 +180,45 @@ public final class Nodes {
      * @throws StartException as {@link #open(URI, StoreSettings)}
      */
     public static Node open(URI uri, @Nullable Object owner, StoreSettings settings) {
-        Place place = new Place(uri, owner);
-        synchronized (turn(uri)) {
-            Node node = RUNNING.get(place);
-            if (node == null) {
-                node = new Node(place, settings);
-                RUNNING.put(place, node);
-            } else if (!node.settings.equals(settings)) {
-                throw new StartException("the store of " + uri
-                        + " is open in this JVM already, with other settings: it has " + node.settings
-                        + ", asked for are "
-                        + settings + "; use another URI, or the same settings");
-            }
-            node.users++;
+        return open(uri, settings, () -> new Place(uri, owner));
+    }
+
+    private static Node open(URI uri, StoreSettings settings, Supplier<Place> place) {
+        Node node = acquire(uri, settings, place);
+        try {
+            node.start();
             return node;
+        } catch (RuntimeException | Error e) {
+            node.close();
+            throw e;
         }
+    }
+
+    /** Counts a user, after the stores of the URI that are closing have released their directories and ports. */
+    private static Node acquire(URI uri, StoreSettings settings, Supplier<Place> place) {
+        while (true) {
+            Node closing;
+            synchronized (NODES) {
+                closing = NODES.values().stream()
+                        .filter(node -> node.users <= 0 && node.place.uri().equals(uri))
+                        .findAny()
+                        .orElse(null);
+                if (closing == null) {
+                    return addUser(place.get(), settings);
+                }
+            }
+            var unused = closing.closed.join();
+        }
+    }
+
+    private static Node addUser(Place place, StoreSettings settings) {
+        Node node = NODES.computeIfAbsent(place, free -> new Node(free, settings));
+        if (!node.settings.equals(settings)) {
+            throw new StartException("the store of " + place.uri()
+                    + " is open in this JVM already, with other settings: it has " + node.settings
+                    + ", asked for are " + settings + "; use another URI, or the same settings");
+        }
+        node.users++;
+        return node;
     }
 }

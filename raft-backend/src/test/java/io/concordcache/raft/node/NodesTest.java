@@ -8,7 +8,21 @@ import io.concordcache.raft.settings.StoreSettings;
 import io.concordcache.raft.store.RequestRejectedException;
 import io.concordcache.raft.store.StartException;
 import java.io.IOException;
+import io.concordcache.raft.member.Texts;
+import io.concordcache.raft.store.ReadLevel;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.net.URI;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
@@ -88,6 +102,69 @@ class NodesTest {
                 Nodes.Node sameOther = Nodes.open(resource, others)) {
             assertThat(first.store()).isSameAs(same.store()).isNotSameAs(other.store());
             assertThat(other.store()).isSameAs(sameOther.store());
+        }
+    }
+
+    /** As three application contexts of an integration test, and as three applications that each have a file of that name. */
+    @ParameterizedTest
+    @Tag("slow")
+    @ValueSource(strings = {"concord:local", "concord:classpath:members.yaml"})
+    void membersOfOneUriStartTogether(String text) throws Exception {
+        URI uri = URI.create(text);
+        List<String> addresses = freeAddresses(3);
+        ExecutorService threads = Executors.newCachedThreadPool();
+        List<Future<Nodes.Node>> starting = new ArrayList<>();
+        for (String address : addresses) {
+            StoreSettings own = settings("concord:local?members=" + String.join(",", addresses) + "&member=" + address);
+            starting.add(threads.submit(
+                    () -> text.contains("classpath") ? Nodes.open(uri, own) : Nodes.open(uri, own, own)));
+        }
+        List<Nodes.Node> nodes = new ArrayList<>();
+        try {
+            for (Future<Nodes.Node> each : starting) {
+                nodes.add(each.get(25, TimeUnit.SECONDS));
+            }
+            long cache = Texts.create(nodes.get(0).store());
+            Texts.put(nodes.get(1).store(), cache, "k", "v");
+            assertThat(Texts.get(nodes.get(2).store(), cache, "k", ReadLevel.LINEARIZABLE))
+                    .isEqualTo("v");
+        } finally {
+            threads.shutdownNow();
+            nodes.forEach(Nodes.Node::close);
+        }
+    }
+
+    private static List<String> freeAddresses(int count) throws IOException {
+        List<ServerSocket> sockets = new ArrayList<>();
+        for (int i = 0; i < count; i++) {
+            sockets.add(new ServerSocket(0, 1, InetAddress.getLoopbackAddress()));
+        }
+        for (ServerSocket socket : sockets) {
+            socket.close();
+        }
+        return sockets.stream().map(each -> "127.0.0.1:" + each.getLocalPort()).toList();
+    }
+
+    /** The directory can be held by one store only, so an open must share the store or wait for its end. */
+    @Test
+    void usersComeAndGoConcurrently(@TempDir Path directory) throws Exception {
+        URI uri = URI.create("concord:local?durability=disk&directory=" + directory);
+        StoreSettings settings = settings(uri.toString());
+        Callable<Boolean> user = () -> {
+            for (int i = 0; i < 3; i++) {
+                try (Nodes.Node node = Nodes.open(uri, settings)) {
+                    assertThat(node.store().cache("none")).isNull();
+                }
+            }
+            return true;
+        };
+        ExecutorService threads = Executors.newCachedThreadPool();
+        try {
+            for (Future<Boolean> each : threads.invokeAll(List.of(user, user, user))) {
+                assertThat(each.get()).isTrue();
+            }
+        } finally {
+            threads.shutdownNow();
         }
     }
 
