@@ -41,10 +41,11 @@ final class BackupCommands {
 
     @Command(
             name = "restore",
-            description = "Makes and fills the caches of a backup, in a cluster that has none of them.",
+            description = "Creates and fills the caches of a backup.",
             footerHeading = "%nExamples:%n",
             footer = {
                 "  concord restore monday.concord.gz --servers d:7800",
+                "  concord restore monday.concord.gz --replace",
                 "  concord restore monday.concord.gz --check"
             })
     static final class Restore implements Callable<Integer> {
@@ -57,6 +58,9 @@ final class BackupCommands {
         @Option(names = "--check", description = "only look whether the backup is whole, and show what it holds")
         private boolean check;
 
+        @Option(names = "--replace", description = "replace caches of the backup that exist, and discard their entries")
+        private boolean replace;
+
         @Override
         public Integer call() {
             Backup.Contents contents = Backup.check(file);
@@ -66,7 +70,7 @@ final class BackupCommands {
             }
             try (ClientStore store = target.connect();
                     Progress progress = Progress.of("restore", contents.totalEntries())) {
-                Backup.Restored restored = Backup.restore(store, file, progress::at);
+                Backup.Restored restored = replace ? Backup.replace(store, file, progress::at) : Backup.restore(store, file, progress::at);
                 progress.close();
                 target.output()
                         .one(Output.row(

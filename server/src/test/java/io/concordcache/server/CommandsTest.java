@@ -215,8 +215,15 @@ class CommandsTest {
         assertThat(err.toString()).contains("exists already").hasLineCount(1);
         assertThat(run("restore " + file)).isEqualTo(1);
         assertThat(err.toString())
-                .contains("the cluster has a cache 'kept' already")
+                .contains("the cluster has a cache 'kept' already", "concord restore --replace")
                 .hasLineCount(1);
+        assertThat(run("put kept k newer")).isZero();
+        assertThat(run("restore " + file + " --check --replace")).isZero();
+        assertThat(run("get kept k")).isZero();
+        assertThat(out()).containsPattern("value +newer");
+        assertThat(run("restore " + file + " --replace")).isZero();
+        assertThat(run("get kept k")).isZero();
+        assertThat(out()).containsPattern("value +v");
         assertThat(run("restore " + file + " --check")).isZero();
         assertThat(run("cache destroy kept --yes")).isZero();
         assertThat(run("restore " + file)).isZero();

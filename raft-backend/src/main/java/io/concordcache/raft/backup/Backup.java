@@ -3,15 +3,8 @@ package io.concordcache.raft.backup;
 import io.concordcache.raft.core.Amendment;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.CacheInfo;
-import io.concordcache.raft.core.ClientId;
-import io.concordcache.raft.core.Command;
-import io.concordcache.raft.core.Condition;
 import io.concordcache.raft.core.Entry;
-import io.concordcache.raft.core.Expiry;
-import io.concordcache.raft.core.Mutation;
-import io.concordcache.raft.core.Outcome;
 import io.concordcache.raft.core.Stamp;
-import io.concordcache.raft.core.StateView;
 import io.concordcache.raft.ratis.log.DurableFiles;
 import io.concordcache.raft.ratis.log.PrivateFiles;
 import io.concordcache.raft.store.CacheStore;
@@ -49,10 +42,7 @@ import java.util.zip.ZipException;
  */
 public final class Backup {
     private static final int BUFFER = 1 << 16;
-    private static final int BATCH_ENTRIES = 1_000;
-    private static final int BATCH_BYTES = 1 << 20;
-    /** Caches of a Hibernate session factory: what they hold may be old by the time it is restored. */
-    private static final String OF_DATABASES = "hibernate:";
+    private static final String REPLACE = "'concord restore --replace' (in Java, Backup.replace)";
 
     private Backup() {}
 
@@ -165,11 +155,17 @@ public final class Backup {
      * @throws BackupException if it is none, is damaged or cut off, or of another format version
      */
     public static Contents check(Path file) {
+        return check(file, new ArrayList<>());
+    }
+
+    /** @param definitions receives the caches and their amendments */
+    private static Contents check(Path file, List<CacheInfo> definitions) {
         Map<Long, String> names = new HashMap<>();
         Map<String, Long> entries = new HashMap<>();
-        SnapshotCodec.Origin origin = read(file, new Caches() {
+        SnapshotCodec.Origin origin = read(file, new BackupVisitor() {
             @Override
             public void cache(CacheInfo info) {
+                definitions.add(info);
                 if (Amendment.of(info.definition()) != null) {
                     return;
                 }
@@ -198,34 +194,57 @@ public final class Backup {
      *     then; or if the store fails while it is filled
      */
     public static Restored restore(CacheStore store, Path file, LongConsumer progress) {
-        Contents contents = check(file);
+        List<CacheInfo> definitions = new ArrayList<>();
+        Contents contents = check(file, definitions);
         List<String> existing = store.caches().stream()
                 .map(info -> info.definition().name())
                 .filter(contents.entries::containsKey)
-                .filter(name -> !name.startsWith(OF_DATABASES))
+                .filter(name -> !CacheRestorer.isLeftOut(name))
                 .sorted()
                 .toList();
         if (!existing.isEmpty()) {
             throw new BackupException(
                     "nothing was restored from " + file + ": the cluster has a cache '" + existing.get(0) + "' already"
                             + (existing.size() == 1 ? "" : " (and " + (existing.size() - 1) + " more of the backup)")
-                            + "; restore into a new cluster, or destroy what is to be replaced",
+                            + "; restore into a new cluster, or replace its caches with " + REPLACE,
                     null);
         }
-        Filling filling = new Filling(store, progress);
-        try {
-            var unused = read(file, filling);
-            filling.send();
-        } catch (StoreException e) {
-            throw new BackupException(
-                    "only " + filling.entries + " of " + contents.totalEntries() + " entries were restored from " + file
-                            + ": " + e.getMessage() + "; destroy the caches of the backup and try again",
-                    e);
-        }
-        return new Restored(filling.ids.size(), filling.entries, filling.expired, filling.leftOut);
+        return fill(file, contents, new CacheRestorer(store, definitions, CacheRestorer.Existing.REFUSE, progress));
     }
 
-    private static SnapshotCodec.Origin read(Path file, Caches visitor) {
+    /**
+     * As {@link #restore}, but replaces the caches of the backup that exist in the store, also while applications use them. Other
+     * caches stay as they are.
+     *
+     * <p>A cache with the types and the kind of expiry that it has in the backup is cleared and gets the backup's bounds, so open
+     * handles and listeners keep working. Any other is destroyed and created again. The replacement is not atomic: applications see
+     * misses until a cache is filled, and a restored entry overwrites what they wrote to its key meanwhile.
+     *
+     * @param progress told how many entries were restored so far
+     * @throws BackupException if the file is no whole backup: nothing was changed then; or if the store fails, or a key stays locked
+     *     for a minute, while the caches are filled: call again
+     */
+    public static Restored replace(CacheStore store, Path file, LongConsumer progress) {
+        List<CacheInfo> definitions = new ArrayList<>();
+        Contents contents = check(file, definitions);
+        return fill(file, contents, new CacheRestorer(store, definitions, CacheRestorer.Existing.REPLACE, progress));
+    }
+
+    private static Restored fill(Path file, Contents contents, CacheRestorer restorer) {
+        try {
+            var unused = read(file, restorer);
+            restorer.flush();
+            return restorer.restored();
+        } catch (StoreException | CacheRestorer.ConflictException e) {
+            throw new BackupException(
+                    "only " + restorer.restored().entries() + " of " + contents.totalEntries()
+                            + " entries were restored from " + file + ": " + e.getMessage() + "; try again with "
+                            + REPLACE,
+                    e);
+        }
+    }
+
+    private static SnapshotCodec.Origin read(Path file, BackupVisitor visitor) {
         try (InputStream in =
                 new BufferedInputStream(new GZIPInputStream(Files.newInputStream(file), BUFFER), BUFFER)) {
             return SnapshotCodec.read(in, visitor);
@@ -240,91 +259,7 @@ public final class Backup {
         }
     }
 
-    /** What a backup is read for. */
-    private abstract static class Caches implements StateView.Visitor<RuntimeException> {
-        @Override
-        public void session(ClientId client, long acknowledged, long usedAtMillis) {}
-
-        @Override
-        public void outcomes(ClientId client, long sequence, List<List<Outcome>> outcomes) {}
-
-        @Override
-        public void lease(String holder, long millis) {}
-
-        @Override
-        public void transferPart(long id, int count, long deadlineMillis, Bytes content) {}
-
-        @Override
-        public void lock(long cacheId, Bytes key, long token, long deadlineMillis) {}
-    }
-
     private static String reason(IOException e) {
         return e.getClass().getSimpleName() + ": " + e.getMessage();
-    }
-
-    private static final class Filling extends Caches {
-        private final CacheStore store;
-        private final LongConsumer progress;
-        private final long nowMillis;
-        /** Ids of the caches in the store, by their ids in the backup. */
-        private final Map<Long, Long> ids = new HashMap<>();
-
-        private final List<String> leftOut = new ArrayList<>();
-        private final List<Command.Write> batch = new ArrayList<>();
-        private int batchBytes;
-        private long entries;
-        private long expired;
-
-        Filling(CacheStore store, LongConsumer progress) {
-            this.store = store;
-            this.progress = progress;
-            this.nowMillis = store.nowMillis();
-        }
-
-        @Override
-        public void cache(CacheInfo info) {
-            send();
-            if (Amendment.of(info.definition()) != null) {
-                Long amended = ids.get(Amendment.cacheId(info.definition()));
-                if (amended != null) {
-                    var unused = store.execute(new Command.CreateCache(Amendment.moved(info.definition(), amended)));
-                }
-            } else if (info.definition().name().startsWith(OF_DATABASES)) {
-                leftOut.add(info.definition().name());
-            } else {
-                Outcome made = store.execute(new Command.CreateCache(info.definition()));
-                ids.put(info.id(), made.afterVersion());
-            }
-        }
-
-        @Override
-        public void entry(long cacheId, Bytes key, Entry entry) {
-            Long id = ids.get(cacheId);
-            if (id == null) {
-                return;
-            }
-            boolean isEternal = entry.expiresAtMillis() == Expiry.NEVER;
-            long millisLeft = entry.expiresAtMillis() - nowMillis;
-            if (!isEternal && millisLeft <= 0) {
-                expired++;
-                return;
-            }
-            Expiry expiry = isEternal ? Expiry.ETERNAL : Expiry.after(millisLeft);
-            batch.add(new Command.Write(id, key, Condition.ANY, new Mutation.Put(entry.value(), expiry)));
-            batchBytes += key.length() + entry.value().length();
-            if (batch.size() == BATCH_ENTRIES || batchBytes >= BATCH_BYTES) {
-                send();
-            }
-        }
-
-        void send() {
-            if (!batch.isEmpty()) {
-                var unused = store.executeAll(new Command.Batch(batch.get(0).cacheId(), batch));
-                entries += batch.size();
-                batch.clear();
-                batchBytes = 0;
-                progress.accept(entries);
-            }
-        }
     }
 }

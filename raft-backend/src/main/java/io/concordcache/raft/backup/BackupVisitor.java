@@ -1,0 +1,25 @@
+package io.concordcache.raft.backup;
+
+import io.concordcache.raft.core.Bytes;
+import io.concordcache.raft.core.ClientId;
+import io.concordcache.raft.core.Outcome;
+import io.concordcache.raft.core.StateView;
+import java.util.List;
+
+/** Visits the caches and entries of a backup, and skips the state of callers. */
+abstract class BackupVisitor implements StateView.Visitor<RuntimeException> {
+    @Override
+    public void session(ClientId client, long acknowledged, long usedAtMillis) {}
+
+    @Override
+    public void outcomes(ClientId client, long sequence, List<List<Outcome>> outcomes) {}
+
+    @Override
+    public void lease(String holder, long millis) {}
+
+    @Override
+    public void transferPart(long id, int count, long deadlineMillis, Bytes content) {}
+
+    @Override
+    public void lock(long cacheId, Bytes key, long token, long deadlineMillis) {}
+}

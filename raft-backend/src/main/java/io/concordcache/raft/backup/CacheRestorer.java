@@ -1,0 +1,206 @@
+package io.concordcache.raft.backup;
+
+import io.concordcache.raft.core.Amendment;
+import io.concordcache.raft.core.Bytes;
+import io.concordcache.raft.core.CacheDefinition;
+import io.concordcache.raft.core.CacheInfo;
+import io.concordcache.raft.core.Command;
+import io.concordcache.raft.core.Condition;
+import io.concordcache.raft.core.Entry;
+import io.concordcache.raft.core.Expiry;
+import io.concordcache.raft.core.Mutation;
+import io.concordcache.raft.core.Outcome;
+import io.concordcache.raft.store.CacheStore;
+import io.concordcache.raft.store.Definitions;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
+
+/** Writes the caches of one backup to a store that applications may be using. For one thread. */
+final class CacheRestorer extends BackupVisitor {
+    private static final int BATCH_ENTRIES = 1_000;
+    private static final int BATCH_BYTES = 1 << 20;
+    private static final int CREATE_ATTEMPTS = 50;
+    private static final Duration LOCK_WAIT = Duration.ofMinutes(1);
+    private static final long LOCK_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+
+    /** What happens to a cache that has the name of one in the backup. */
+    enum Existing {
+        REFUSE,
+        REPLACE
+    }
+
+    /** Another user of the store prevents the restore. */
+    static final class ConflictException extends RuntimeException {
+        private static final long serialVersionUID = 1;
+
+        ConflictException(String message) {
+            super(message);
+        }
+    }
+
+    private final CacheStore store;
+    private final Existing existing;
+    private final LongConsumer progress;
+    private final long nowMillis;
+
+    /** By the id of their cache in the backup, as the next two. */
+    private final Map<Long, List<CacheDefinition>> amendments = new HashMap<>();
+
+    private final Map<Long, CacheDefinition> inForce = new HashMap<>();
+    private final Map<Long, Long> idsInStore = new HashMap<>();
+
+    private final Map<Long, String> namesInStore = new HashMap<>();
+    private final List<String> leftOut = new ArrayList<>();
+    private final List<Command.Write> batch = new ArrayList<>();
+    private int batchBytes;
+    private long entries;
+    private long expired;
+
+    /** @param definitions all caches and amendments of the backup */
+    CacheRestorer(CacheStore store, List<CacheInfo> definitions, Existing existing, LongConsumer progress) {
+        this.store = store;
+        this.existing = existing;
+        this.progress = progress;
+        this.nowMillis = store.nowMillis();
+        for (CacheInfo info : definitions) {
+            if (Amendment.of(info.definition()) != null) {
+                amendments
+                        .computeIfAbsent(Amendment.cacheId(info.definition()), id -> new ArrayList<>())
+                        .add(info.definition());
+            }
+        }
+        Amendment.inForce(definitions).forEach(info -> inForce.put(info.id(), info.definition()));
+    }
+
+    /** Hibernate regions are not restored: the database has changed since the backup. */
+    static boolean isLeftOut(String cacheName) {
+        return cacheName.startsWith("hibernate:");
+    }
+
+    Backup.Restored restored() {
+        return new Backup.Restored(idsInStore.size(), entries, expired, leftOut);
+    }
+
+    @Override
+    public void cache(CacheInfo info) {
+        flush();
+        String name = info.definition().name();
+        if (Amendment.of(info.definition()) != null) {
+            return;
+        }
+        if (isLeftOut(name)) {
+            leftOut.add(name);
+            return;
+        }
+        long id = emptyCache(info);
+        idsInStore.put(info.id(), id);
+        namesInStore.put(id, name);
+    }
+
+    /** The id of an empty cache that is defined as in the backup. Applications may create one between any two steps. */
+    private long emptyCache(CacheInfo saved) {
+        String name = saved.definition().name();
+        CacheDefinition wanted = Amendment.plain(inForce.getOrDefault(saved.id(), saved.definition()));
+        CacheInfo incompatible = null;
+        for (int i = 0; i < CREATE_ATTEMPTS; i++) {
+            Outcome created = create(saved.definition(), incompatible);
+            if (created.held()) {
+                amend(saved, created.afterVersion());
+                return created.afterVersion();
+            }
+            if (existing == Existing.REFUSE) {
+                throw new ConflictException("an application has created the cache '" + name + "' meanwhile");
+            }
+            CacheInfo found = store.cache(name);
+            if (found == null || !Amendment.plain(found.definition()).attributes().equals(wanted.attributes())) {
+                incompatible = found;
+            } else if (store.execute(new Command.Clear(found.id())).held()) {
+                var unused = Definitions.change(store, name, now -> wanted, () -> Definitions.self(store, "restore"));
+                return found.id();
+            }
+        }
+        throw new ConflictException(
+                "applications keep creating the cache '" + name + "' with other types or expiry; stop them");
+    }
+
+    /** Sends destroy and create without a wait in between, which would let applications create the cache first. */
+    private Outcome create(CacheDefinition definition, @Nullable CacheInfo replaced) {
+        if (replaced == null) {
+            return store.execute(new Command.CreateCache(definition));
+        }
+        var unused = store.submit(new Command.DestroyCache(replaced.id()));
+        Outcome created = store.execute(new Command.CreateCache(definition));
+        var unusedToo = Definitions.destroy(store, replaced); // drops its amendments, and reports a refusal
+        return created;
+    }
+
+    /** Before the entries, which must not be evicted by bounds that were raised later. */
+    private void amend(CacheInfo saved, long id) {
+        for (CacheDefinition amendment : amendments.getOrDefault(saved.id(), List.of())) {
+            var unused = store.execute(new Command.CreateCache(Amendment.moved(amendment, id)));
+        }
+    }
+
+    @Override
+    public void entry(long cacheId, Bytes key, Entry entry) {
+        Long id = idsInStore.get(cacheId);
+        if (id == null) {
+            return;
+        }
+        boolean isEternal = entry.expiresAtMillis() == Expiry.NEVER;
+        long millisLeft = entry.expiresAtMillis() - nowMillis;
+        if (!isEternal && millisLeft <= 0) {
+            expired++;
+            return;
+        }
+        Expiry expiry = isEternal ? Expiry.ETERNAL : Expiry.after(millisLeft);
+        batch.add(new Command.Write(id, key, Condition.ANY, new Mutation.Put(entry.value(), expiry)));
+        batchBytes += key.length() + entry.value().length();
+        if (batch.size() == BATCH_ENTRIES || batchBytes >= BATCH_BYTES) {
+            flush();
+        }
+    }
+
+    /** Writes the entries that were visited so far. */
+    void flush() {
+        if (!batch.isEmpty()) {
+            write(batch, System.nanoTime() + LOCK_WAIT.toNanos());
+            batch.clear();
+            batchBytes = 0;
+            progress.accept(entries);
+        }
+    }
+
+    /** One locked key rejects a whole batch, so it is halved until that key waits alone. */
+    private void write(List<Command.Write> writes, long deadlineNanos) {
+        long id = writes.get(0).cacheId();
+        while (true) {
+            Outcome.Status status =
+                    store.executeAll(new Command.Batch(id, writes)).get(0).status();
+            if (status == Outcome.Status.NO_CACHE) {
+                throw new ConflictException("the cache '" + namesInStore.get(id) + "' was destroyed meanwhile");
+            }
+            if (status != Outcome.Status.LOCKED) {
+                entries += writes.size();
+                return;
+            }
+            if (writes.size() > 1) {
+                write(writes.subList(0, writes.size() / 2), deadlineNanos);
+                write(writes.subList(writes.size() / 2, writes.size()), deadlineNanos);
+                return;
+            }
+            if (System.nanoTime() - deadlineNanos > 0 || Thread.currentThread().isInterrupted()) {
+                throw new ConflictException(
+                        "an application keeps a key of the cache '" + namesInStore.get(id) + "' locked");
+            }
+            LockSupport.parkNanos(LOCK_PAUSE_NANOS);
+        }
+    }
+}

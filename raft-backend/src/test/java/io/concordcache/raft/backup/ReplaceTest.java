@@ -1,0 +1,170 @@
+package io.concordcache.raft.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.concordcache.raft.client.ClientStore;
+import io.concordcache.raft.core.CacheDefinition;
+import io.concordcache.raft.core.CacheInfo;
+import io.concordcache.raft.core.Command;
+import io.concordcache.raft.core.ExpiryRule;
+import io.concordcache.raft.local.LocalStore;
+import io.concordcache.raft.member.LocalCluster;
+import io.concordcache.raft.member.MemberStore;
+import io.concordcache.raft.member.Texts;
+import io.concordcache.raft.settings.ClientSettings;
+import io.concordcache.raft.settings.MemberSettings;
+import io.concordcache.raft.store.CacheStore;
+import io.concordcache.raft.store.Definitions;
+import io.concordcache.raft.store.ReadLevel;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Restores into a store that has the caches of the backup, or gets them meanwhile. */
+@Timeout(120)
+class ReplaceTest {
+    private static final int ENTRIES = 20;
+    private static final long BOUND = 500;
+
+    @TempDir
+    static Path directory;
+
+    private static Path backup;
+
+    private final LocalStore store = new LocalStore(System::currentTimeMillis);
+
+    private static CacheDefinition definition(String name, String type, long maxEntries) {
+        return new CacheDefinition(
+                name, ExpiryRule.ETERNAL, maxEntries, CacheDefinition.UNBOUNDED, new TreeMap<>(Map.of("type", type)));
+    }
+
+    private static long create(CacheStore store, String name, String type, long maxEntries) {
+        return store.execute(new Command.CreateCache(definition(name, type, maxEntries)))
+                .afterVersion();
+    }
+
+    /** The caches a and b; the bound of a was raised after its creation. */
+    @BeforeAll
+    static void takeBackup() {
+        backup = directory.resolve("all.concord.gz");
+        try (MemberStore source = MemberStore.start(MemberSettings.memory())) {
+            long a = create(source, "a", "text", 2);
+            long b = create(source, "b", "text", BOUND);
+            var unused = Definitions.change(source, "a", now -> definition("a", "text", BOUND), () -> "a test");
+            Texts.put(source, b, "k0", "saved");
+            for (int i = 0; i < ENTRIES; i++) {
+                Texts.put(source, a, "k" + i, "saved");
+            }
+            var unusedToo = Backup.take(source, backup, bytes -> {});
+        }
+    }
+
+    private static CacheInfo assertRestored(CacheStore store) {
+        CacheInfo a = Objects.requireNonNull(store.cache("a"));
+        assertThat(a.definition().maxEntries()).isEqualTo(BOUND);
+        assertThat(a.definition().attributes()).containsEntry("type", "text");
+        for (int i = 0; i < ENTRIES; i++) {
+            assertThat(Texts.get(store, a.id(), "k" + i, ReadLevel.LINEARIZABLE))
+                    .isEqualTo("saved");
+        }
+        assertThat(Texts.get(store, a.id(), "extra", ReadLevel.LINEARIZABLE)).isEqualTo("none");
+        return a;
+    }
+
+    @Test
+    void aCompatibleCacheKeepsItsIdAndOthersAreUntouched() {
+        long a = create(store, "a", "text", 7);
+        long other = create(store, "other", "text", 7);
+        Texts.put(store, a, "k0", "newer");
+        Texts.put(store, a, "extra", "newer");
+        Texts.put(store, other, "k0", "newer");
+        assertThatThrownBy(() -> Backup.restore(store, backup, entries -> {}))
+                .hasMessageContaining("concord restore --replace");
+
+        assertThat(Backup.replace(store, backup, entries -> {}))
+                .isEqualTo(new Backup.Restored(2, ENTRIES + 1, 0, List.of()));
+        assertThat(assertRestored(store).id()).isEqualTo(a);
+        assertThat(Texts.get(store, other, "k0", ReadLevel.LINEARIZABLE)).isEqualTo("newer");
+    }
+
+    @Test
+    void aCacheOfOtherTypesIsCreatedAgain() {
+        long a = create(store, "a", "number", 7);
+        Texts.put(store, a, "extra", "newer");
+        var unused = Backup.replace(store, backup, entries -> {});
+        assertThat(assertRestored(store).id()).isNotEqualTo(a);
+    }
+
+    @Test
+    void aLockedKeyIsRestoredWhenItsLockEnds() {
+        long a = create(store, "a", "text", BOUND);
+        var unused = store.execute(new Command.SetLevel(2)); // from this level on locks outlast a clear
+        unused = store.execute(new Command.LockKey(a, Texts.bytes("k7"), 400));
+        assertThat(Backup.replace(store, backup, entries -> {}).entries()).isEqualTo(ENTRIES + 1);
+        assertRestored(store);
+    }
+
+    @Test
+    void aDamagedBackupReplacesNothing() throws IOException {
+        long a = create(store, "a", "text", BOUND);
+        Texts.put(store, a, "k0", "newer");
+        byte[] bytes = Files.readAllBytes(backup);
+        Path cut = Files.write(directory.resolve("cut"), Arrays.copyOf(bytes, bytes.length - 10));
+        assertThatThrownBy(() -> Backup.replace(store, cut, entries -> {})).isInstanceOf(BackupException.class);
+        assertThat(Texts.get(store, a, "k0", ReadLevel.LINEARIZABLE)).isEqualTo("newer");
+    }
+
+    @Test
+    void aPlainRestoreDoesNotFillACacheThatWasCreatedMeanwhile() {
+        assertThatThrownBy(() -> Backup.restore(store, backup, entries -> create(store, "b", "number", 7)))
+                .isInstanceOf(BackupException.class)
+                .hasMessageContainingAll("only 20 of 21", "created the cache 'b' meanwhile", "--replace");
+        assertThat(store.size(Objects.requireNonNull(store.cache("b")).id())).isZero();
+    }
+
+    @Test
+    @Tag("slow")
+    void replacesWhileAnApplicationWritesAndRecreatesTheCache() throws IOException {
+        try (LocalCluster cluster = LocalCluster.start(3);
+                ClientStore client = ClientStore.connect(ClientSettings.of("concord", cluster.members()))) {
+            CacheStore application = cluster.follower();
+            for (CacheStore operator : List.of(client, application)) {
+                for (String type : List.of("text", "number")) {
+                    CacheInfo before = operator.cache("a");
+                    if (before != null) {
+                        var unused = Definitions.destroy(operator, before);
+                    }
+                    Texts.put(application, create(application, "a", type, BOUND), "extra", "newer");
+                    AtomicBoolean end = new AtomicBoolean();
+                    CompletableFuture<?> traffic = CompletableFuture.runAsync(
+                            () -> {
+                                while (!end.get()) {
+                                    Texts.put(application, create(application, "a", type, BOUND), "live", "newer");
+                                }
+                            },
+                            task -> new Thread(task).start());
+                    try {
+                        var unused = Backup.replace(operator, backup, entries -> {});
+                    } finally {
+                        end.set(true);
+                        traffic.join();
+                    }
+                    assertRestored(operator);
+                }
+            }
+        }
+    }
+}
