@@ -7,6 +7,7 @@ import java.util.Locale;
 import java.util.Map;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
@@ -14,13 +15,14 @@ import org.springframework.core.env.Environment;
 
 /**
  * Hibernate's second-level cache on the store of the application, with {@code concord.hibernate.enabled=true}. Properties
- * {@code spring.jpa.properties.hibernate.cache.*} of the application count more.
+ * {@code spring.jpa.properties.hibernate.cache.*} of the application take precedence. Without the property Hibernate keeps the cache
+ * that it has without the starter; the resource {@code META-INF/concord/hibernate-opt-in} tells the Hibernate module so.
  */
 @AutoConfiguration(after = ConcordAutoConfiguration.class)
+@ConditionalOnBean(ConcordCacheManager.class)
 public class ConcordHibernateAutoConfiguration {
     private static final String FACTORY = "hibernate.cache.region.factory_class";
     private static final String SETTINGS = "hibernate.cache.concord.";
-    private static final String NO_CACHE = "org.hibernate.cache.internal.NoCachingRegionFactory";
 
     /** For Spring. */
     public ConcordHibernateAutoConfiguration() {}
@@ -39,14 +41,8 @@ public class ConcordHibernateAutoConfiguration {
         boolean isWanted = environment.getProperty("concord.hibernate.enabled", Boolean.class, false);
         return properties -> {
             ConcordCacheManager manager = isWanted ? managers.getIfAvailable() : null;
-            if (properties.keySet().stream()
-                    .anyMatch(key -> key.equals(SETTINGS + "uri") || key.equals(SETTINGS + "store"))) {
-                return; // a store that the application names itself
-            }
-            if (manager == null) {
-                // Hibernate takes the only factory that it finds, which would open a store of its own.
-                properties.putIfAbsent(FACTORY, NO_CACHE);
-                return;
+            if (manager == null || properties.containsKey(SETTINGS + "uri") || properties.containsKey(SETTINGS + "store")) {
+                return; // not wanted, or on a store that the application names itself
             }
             properties.putIfAbsent(FACTORY, ConcordRegionFactory.class.getName());
             properties.put(SETTINGS + "store", manager);

@@ -1,0 +1,106 @@
+package io.concordcache.hibernate;
+
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.ServiceLoader;
+import org.hibernate.boot.registry.StandardServiceRegistryBuilder;
+import org.hibernate.boot.registry.classloading.spi.ClassLoaderService;
+import org.hibernate.boot.registry.selector.spi.StrategySelector;
+import org.hibernate.cache.spi.RegionFactory;
+import org.hibernate.service.ServiceRegistry;
+import org.hibernate.service.spi.ServiceContributor;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps the second-level cache that an application had before Concord joined its class path; found by {@code ServiceLoader}.
+ * Hibernate uses an unnamed region factory, and {@code hibernate-jcache} an unnamed JCache provider, only if it is the only one. So
+ * this names the one that would be the only one without Concord's.
+ */
+public final class RegionFactorySelector implements ServiceContributor {
+    private static final String FACTORY = "hibernate.cache.region.factory_class";
+    private static final String NO_CACHE = "org.hibernate.cache.internal.NoCachingRegionFactory";
+    private static final String JCACHE_PROVIDER = "hibernate.javax.cache.provider";
+    private static final String JCACHE_MANAGER = "hibernate.javax.cache.cache_manager";
+
+    /** The service, and the system property that overrides it. */
+    private static final String CACHING_PROVIDER = "javax.cache.spi.CachingProvider";
+
+    /** A resource of libraries, such as the Spring Boot starter, that bring this module to applications that may not want it. */
+    private static final String OPT_IN = "META-INF/concord/hibernate-opt-in";
+
+    /** For {@code ServiceLoader}. */
+    public RegionFactorySelector() {}
+
+    @Override
+    public void contribute(StandardServiceRegistryBuilder builder) {
+        Map<String, Object> settings = builder.getSettings();
+        ServiceRegistry services = builder.getBootstrapServiceRegistry();
+        Object factory = settings.get(FACTORY);
+        if (factory == null) {
+            factory = select(settings, services);
+            if (factory != null) {
+                builder.applySetting(FACTORY, factory);
+            }
+        }
+        if (factory != null && isJCache(factory.toString()) && !namesJCacheProvider(settings)) {
+            List<String> providers = otherJCacheProviders(services);
+            if (providers.size() == 1) {
+                builder.applySetting(JCACHE_PROVIDER, providers.get(0));
+            }
+        }
+    }
+
+    /** The class name of the factory; null leaves the choice to Hibernate. */
+    private static @Nullable String select(Map<String, Object> settings, ServiceRegistry services) {
+        if (settings.get(RegionSettings.PREFIX + "uri") != null || settings.get(RegionSettings.PREFIX + "store") != null) {
+            return ConcordRegionFactory.class.getName();
+        }
+        List<String> others = services
+                .requireService(StrategySelector.class)
+                .getRegisteredStrategyImplementors(RegionFactory.class)
+                .stream()
+                .map(Class::getName)
+                .filter(name -> !name.equals(ConcordRegionFactory.class.getName()))
+                .distinct()
+                .toList();
+        if (others.isEmpty()) {
+            boolean isOptIn = services.requireService(ClassLoaderService.class).locateResource(OPT_IN) != null;
+            return isOptIn ? NO_CACHE : null;
+        }
+        if (others.size() > 1) {
+            return null;
+        }
+        String other = others.get(0);
+        // With Concord's provider alone, hibernate-jcache would open a store that nobody has asked for.
+        boolean lacksProvider = isJCache(other)
+                && !namesJCacheProvider(settings)
+                && otherJCacheProviders(services).isEmpty();
+        return lacksProvider ? null : other;
+    }
+
+    /** By its short name or its class name. */
+    private static boolean isJCache(String factory) {
+        return factory.toLowerCase(Locale.ROOT).contains("jcache");
+    }
+
+    private static boolean namesJCacheProvider(Map<String, Object> settings) {
+        return settings.get(JCACHE_PROVIDER) != null
+                || settings.get(JCACHE_MANAGER) != null
+                || System.getProperty(CACHING_PROVIDER) != null;
+    }
+
+    /** Class names; no provider is instantiated. */
+    private static List<String> otherJCacheProviders(ServiceRegistry services) {
+        return services.requireService(ClassLoaderService.class).workWithClassLoader(loader -> {
+            try {
+                return ServiceLoader.load(Class.forName(CACHING_PROVIDER, false, loader), loader).stream()
+                        .map(provider -> provider.type().getName())
+                        .filter(name -> !name.startsWith("io.concordcache."))
+                        .toList();
+            } catch (ClassNotFoundException e) {
+                return List.of();
+            }
+        });
+    }
+}
