@@ -53,17 +53,19 @@ public final class RegionFactorySelector implements ServiceContributor {
 
     /** The class name of the factory; null leaves the choice to Hibernate. */
     private static @Nullable String select(Map<String, Object> settings, ServiceRegistry services) {
-        if (settings.get(RegionSettings.PREFIX + "uri") != null || settings.get(RegionSettings.PREFIX + "store") != null) {
+        if (settings.get(RegionSettings.PREFIX + "uri") != null
+                || settings.get(RegionSettings.PREFIX + "store") != null) {
             return ConcordRegionFactory.class.getName();
         }
-        List<String> others = services
-                .requireService(StrategySelector.class)
-                .getRegisteredStrategyImplementors(RegionFactory.class)
-                .stream()
-                .map(Class::getName)
-                .filter(name -> !name.equals(ConcordRegionFactory.class.getName()))
-                .distinct()
-                .toList();
+        List<String> others =
+                services
+                        .requireService(StrategySelector.class)
+                        .getRegisteredStrategyImplementors(RegionFactory.class)
+                        .stream()
+                        .map(Class::getName)
+                        .filter(name -> !name.equals(ConcordRegionFactory.class.getName()))
+                        .distinct()
+                        .toList();
         if (others.isEmpty()) {
             boolean isOptIn = services.requireService(ClassLoaderService.class).locateResource(OPT_IN) != null;
             return isOptIn ? NO_CACHE : null;

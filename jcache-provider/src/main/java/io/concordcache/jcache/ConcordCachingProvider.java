@@ -136,7 +136,9 @@ public final class ConcordCachingProvider implements CachingProvider {
     }
 
     private synchronized Object startLock(URI uri, ClassLoader loader) {
-        return startLocks.computeIfAbsent(loader, unknown -> new HashMap<>()).computeIfAbsent(uri, unknown -> new Object());
+        return startLocks
+                .computeIfAbsent(loader, unknown -> new HashMap<>())
+                .computeIfAbsent(uri, unknown -> new Object());
     }
 
     private ConcordCacheManager started(URI uri, ClassLoader loader, Properties properties) {

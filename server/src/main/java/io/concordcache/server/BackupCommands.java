@@ -70,7 +70,8 @@ final class BackupCommands {
             }
             try (ClientStore store = target.connect();
                     Progress progress = Progress.of("restore", contents.totalEntries())) {
-                Backup.Restored restored = replace ? Backup.replace(store, file, progress::at) : Backup.restore(store, file, progress::at);
+                Backup.Restored restored =
+                        replace ? Backup.replace(store, file, progress::at) : Backup.restore(store, file, progress::at);
                 progress.close();
                 target.output()
                         .one(Output.row(

@@ -41,7 +41,9 @@ public class ConcordHibernateAutoConfiguration {
         boolean isWanted = environment.getProperty("concord.hibernate.enabled", Boolean.class, false);
         return properties -> {
             ConcordCacheManager manager = isWanted ? managers.getIfAvailable() : null;
-            if (manager == null || properties.containsKey(SETTINGS + "uri") || properties.containsKey(SETTINGS + "store")) {
+            if (manager == null
+                    || properties.containsKey(SETTINGS + "uri")
+                    || properties.containsKey(SETTINGS + "store")) {
                 return; // not wanted, or on a store that the application names itself
             }
             properties.putIfAbsent(FACTORY, ConcordRegionFactory.class.getName());

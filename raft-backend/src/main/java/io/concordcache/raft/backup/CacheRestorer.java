@@ -119,7 +119,8 @@ final class CacheRestorer extends BackupVisitor {
                 throw new ConflictException("an application has created the cache '" + name + "' meanwhile");
             }
             CacheInfo found = store.cache(name);
-            if (found == null || !Amendment.plain(found.definition()).attributes().equals(wanted.attributes())) {
+            if (found == null
+                    || !Amendment.plain(found.definition()).attributes().equals(wanted.attributes())) {
                 incompatible = found;
             } else if (store.execute(new Command.Clear(found.id())).held()) {
                 var unused = Definitions.change(store, name, now -> wanted, () -> Definitions.self(store, "restore"));
