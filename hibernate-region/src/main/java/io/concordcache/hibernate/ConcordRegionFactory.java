@@ -86,7 +86,8 @@ public final class ConcordRegionFactory implements RegionFactory {
     }
 
     /**
-     * The session factory is ready but for the store and its regions: waits for them.
+     * The session factory is ready but for the store and its regions: waits for them. Regions open later if the store is in an
+     * outage.
      *
      * @throws CacheException if the store or a region cannot be opened, or a table is missing that the settings need
      */

@@ -108,6 +108,7 @@ abstract class DomainAccess implements CachedDomainDataAccess {
             boolean minimalPutOverride) {
         TransactionSync transaction = TransactionSync.of(session);
         if (!stores()
+                || !region.isUsable()
                 || transaction.isOfAllTenants()
                 || transaction.hasPending()
                 || ((minimalPutOverride || isSparing(session)) && region.holds(bytes(key), tag()))) {
@@ -195,7 +196,7 @@ abstract class DomainAccess implements CachedDomainDataAccess {
 
     @Override
     public void evict(Object key) {
-        region.store().execute(region, new Command.Invalidate(region.slot(bytes(key))));
+        region.invalidate(bytes(key));
     }
 
     @Override

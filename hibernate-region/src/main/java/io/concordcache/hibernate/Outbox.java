@@ -4,7 +4,6 @@ import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.CacheInfo;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.LockId;
-import io.concordcache.raft.core.Outcome;
 import io.concordcache.raft.core.Slot;
 import io.concordcache.raft.log.Log;
 import io.concordcache.raft.store.CacheStore;
@@ -17,7 +16,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
 import java.util.UUID;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import org.hibernate.cache.CacheException;
@@ -125,18 +123,9 @@ final class Outbox implements AutoCloseable {
         }
     }
 
-    /** Looks for rows soon, on another thread. */
-    void lookSoon() {
-        try {
-            timer.execute(this::look);
-        } catch (RejectedExecutionException e) {
-            // closed; another node will find them
-        }
-    }
-
     private void look() {
         try {
-            if (store.isUp()) {
+            if (store.store().outage() == null) {
                 replay();
                 fails = false;
             }
@@ -186,8 +175,13 @@ final class Outbox implements AutoCloseable {
         }
         slots.addAll(spaces);
         LockId lock = store.newLockId();
-        Outcome locked = all.execute(new Command.SoftLock(lock, lockMillis, List.copyOf(slots), List.copyOf(caches)));
-        if (locked.status() == Outcome.Status.NO_CACHE) {
+        RegionStore.Locked locked = store.lock(new Command.SoftLock(lock, lockMillis, List.copyOf(slots), List.copyOf(caches)));
+        if (locked == RegionStore.Locked.TOO_LARGE) {
+            slots.forEach(slot -> caches.add(slot.cacheId()));
+            spaces.clear(); // a space without an entry counts as changed
+            locked = store.lock(new Command.SoftLock(lock, lockMillis, List.of(), List.copyOf(caches)));
+        }
+        if (locked != RegionStore.Locked.YES) {
             throw new CacheException("a region was destroyed meanwhile");
         }
         store.unlock(lock, List.of(), List.copyOf(spaces));

@@ -17,28 +17,25 @@ import io.concordcache.raft.store.RequestRejectedException;
 import io.concordcache.raft.store.StartException;
 import io.concordcache.raft.store.StoreException;
 import java.security.SecureRandom;
-import java.sql.SQLException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executors;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import org.hibernate.cache.CacheException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * The store as the regions of one session factory see it. What cannot be read is a miss; while the store does not answer
- * nothing is asked of it but whether it does again. Thread-safe.
+ * The store as the regions of one session factory see it. What cannot be read is a miss, and so is everything during an
+ * outage of the store and until the {@link RegionRecovery} is complete. Thread-safe.
  */
 final class RegionStore implements AutoCloseable {
     private static final Logger LOG = Log.of(RegionStore.class);
@@ -46,7 +43,7 @@ final class RegionStore implements AutoCloseable {
     /** So many loads may be on their way; more are dropped. */
     private static final int MAX_OFFERED = 4_096;
 
-    private static final long PROBE_MILLIS = 500;
+    private static final long WARNING_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     private final CacheStore store;
     private final Runnable closing;
@@ -55,16 +52,15 @@ final class RegionStore implements AutoCloseable {
     private final long owner = new SecureRandom().nextLong();
     private final AtomicLong numbers = new AtomicLong();
     private final AtomicInteger offered = new AtomicInteger();
-    private final AtomicBoolean down = new AtomicBoolean();
-    private final Set<StoreRegion> unlocked = ConcurrentHashMap.newKeySet();
-    private volatile @Nullable Outbox outbox;
+    private final AtomicLong nextWarningNanos = new AtomicLong(System.nanoTime());
     private final Set<StoreRegion> tooLarge = ConcurrentHashMap.newKeySet();
+
+    /** Regions that were destroyed, or could not be opened yet. */
     private final Set<StoreRegion> reopening = ConcurrentHashMap.newKeySet();
-    private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(task -> {
-        Thread thread = new Thread(task, "concord-hibernate");
-        thread.setDaemon(true);
-        return thread;
-    });
+
+    private final RetryTimer timer = new RetryTimer();
+    private final RegionRecovery recovery;
+    private final CacheStore.Subscription outages;
 
     /** Which classes values may be of. */
     private record Admitted(FilterMode mode, List<String> patterns) {}
@@ -74,6 +70,17 @@ final class RegionStore implements AutoCloseable {
         this.closing = closing;
         this.settings = settings;
         this.admitted = admitted;
+        this.recovery = new RegionRecovery(store, timer, settings.lockTimeout());
+        this.outages = store.onOutageChange(this::outageChanged);
+        if (store.outage() != null) {
+            recovery.request();
+        }
+    }
+
+    /** At the begin too, so that no read gets between the end of an outage and this call. */
+    private void outageChanged() {
+        var unused = timer.schedule(this::reopenAll, Duration.ZERO);
+        recovery.request();
     }
 
     /** @throws CacheException if the store cannot be opened; the message says why and what to do */
@@ -113,18 +120,22 @@ final class RegionStore implements AutoCloseable {
 
     /** Changes that were committed without locks are made known by this, as soon as the store answers again. */
     void writesTo(Outbox to) {
-        outbox = to;
+        recovery.use(to);
     }
 
     /** Null unless the policy is {@link FailurePolicy#OUTBOX}. */
     @Nullable
     Outbox outbox() {
-        return outbox;
+        return recovery.outbox();
     }
 
-    /** Whether the store answered when it was asked last. */
-    boolean isUp() {
-        return !down.get();
+    /** Whether a region may be read and filled now. Does not block; has the region opened in the background if it is not open. */
+    boolean isUsable(StoreRegion region) {
+        if (!region.isOpen()) {
+            reopenLater(region);
+            return false;
+        }
+        return recovery.isComplete();
     }
 
     LockId newLockId() {
@@ -138,116 +149,57 @@ final class RegionStore implements AutoCloseable {
 
     /** What the read brings, null if the store does not answer. */
     <T> @Nullable T read(StoreRegion region, Supplier<@Nullable T> read) {
-        if (down.get()) {
+        if (!isUsable(region)) {
             return null;
         }
         try {
             return read.get();
-        } catch (RequestRejectedException e) {
-            gone(region, e);
-            return null;
         } catch (StoreException e) {
-            isDown(e);
+            if (e instanceof RequestRejectedException rejected
+                    && rejected.reason() == RequestRejectedException.Reason.NO_SUCH_CACHE) {
+                reopenLater(region);
+            } else {
+                warn("Region " + region.getName() + " cannot be read; sessions read the database", e);
+            }
             return null;
         }
     }
 
-    private void gone(StoreRegion region, RequestRejectedException e) {
-        if (e.reason() == RequestRejectedException.Reason.NO_SUCH_CACHE) {
-            if (reopening.add(region)) {
-                later(() -> reopen(region), 0);
+    /** Once a minute at most, and not in an outage, which the store logs. */
+    private void warn(String what, RuntimeException why) {
+        long now = System.nanoTime();
+        long next = nextWarningNanos.get();
+        if (store.outage() == null && now - next >= 0 && nextWarningNanos.compareAndSet(next, now + WARNING_INTERVAL_NANOS)) {
+            LOG.warn("{}: {}", what, why.getMessage());
+        }
+    }
+
+    /** Opens a region in the background, as soon as there is no outage. */
+    void reopenLater(StoreRegion region) {
+        if (reopening.add(region)) {
+            var unused = timer.schedule(this::reopenAll, Duration.ZERO);
+        }
+    }
+
+    /** The next use of a region that fails here asks for another attempt. */
+    private void reopenAll() {
+        for (StoreRegion region : List.copyOf(reopening)) {
+            if (store.outage() != null) {
+                return;
             }
-        } else {
-            isDown(e);
-        }
-    }
-
-    private void reopen(StoreRegion region) {
-        reopening.remove(region);
-        try {
-            region.reopen();
-        } catch (CacheException e) {
-            LOG.warn("Region {} was destroyed and could not be made anew yet: {}", region.getName(), e.getMessage());
-        }
-    }
-
-    private void isDown(StoreException e) {
-        if (down.compareAndSet(false, true)) {
-            LOG.warn(
-                    "The second-level cache does not answer; until it does all is read from the database: {}",
-                    e.getMessage());
-            later(this::probe, PROBE_MILLIS);
-        }
-    }
-
-    private void probe() {
-        try {
-            var unused = store.caches();
-            clearUnlocked();
-            Outbox written = outbox;
-            if (written != null) {
-                written.replay();
-            }
-        } catch (StoreException | SQLException | CacheException e) {
-            LOG.debug("The second-level cache is not used yet", e);
-            later(this::probe, PROBE_MILLIS);
-            return;
-        }
-        down.set(false);
-        LOG.info("The second-level cache answers again");
-        clearNow(); // what came since the first look saw the store still down, and left it to this
-    }
-
-    /** A transaction has ended that changed these regions without a lock: sees to it that others learn of it. */
-    void changedWithoutLock(Set<StoreRegion> regions) {
-        Outbox written = outbox;
-        if (written != null) {
-            written.lookSoon();
-            return;
-        }
-        unlocked.addAll(regions);
-        if (!down.get()) {
-            later(this::clearNow, 0);
-        }
-    }
-
-    private void clearNow() {
-        try {
-            clearUnlocked();
-        } catch (StoreException e) {
-            isDown(e);
-        }
-    }
-
-    /** On the timer's thread. What is added meanwhile stays for the next time. */
-    private void clearUnlocked() {
-        for (StoreRegion region : List.copyOf(unlocked)) {
-            unlocked.remove(region);
+            reopening.remove(region);
             try {
-                Outcome cleared = store.execute(new Command.Clear(region.cacheId()));
-                LOG.warn(
-                        "Cleared region {}, in which transactions wrote without a lock: {}",
-                        region.getName(),
-                        cleared.status());
-            } catch (StoreException e) {
-                unlocked.add(region);
-                throw e;
+                region.reopen();
+            } catch (StoreException | CacheException e) {
+                warn("Region " + region.getName() + " cannot be opened yet", e);
             }
-        }
-    }
-
-    private void later(Runnable task, long millis) {
-        try {
-            var unused = timer.schedule(task, millis, TimeUnit.MILLISECONDS);
-        } catch (RejectedExecutionException e) {
-            // closed, and with it all that this is for
         }
     }
 
     /** Sends what may be lost; null if it was dropped at once. */
     @Nullable
     CompletableFuture<?> offer(StoreRegion region, Command command) {
-        if (down.get() || offered.get() >= MAX_OFFERED) {
+        if (!isUsable(region) || offered.get() >= MAX_OFFERED) {
             return null;
         }
         offered.incrementAndGet();
@@ -281,6 +233,7 @@ final class RegionStore implements AutoCloseable {
      * Takes a soft lock, and waits for it.
      *
      * @throws CacheException if the transaction must be rolled back
+     * @throws StoreException if the store does not acknowledge the lock
      */
     Locked lock(Command.SoftLock lock) {
         try {
@@ -299,15 +252,21 @@ final class RegionStore implements AutoCloseable {
             if (isTooLarge(e)) {
                 return Locked.TOO_LARGE;
             }
-            return notAcknowledged(lock, e);
-        } catch (StoreException e) {
-            return notAcknowledged(lock, e);
+            throw e;
         }
     }
 
-    private Locked notAcknowledged(Command.SoftLock lock, StoreException e) {
-        // It may have been taken nevertheless.
-        release(new Command.SoftUnlock(lock.id(), List.of(), List.of()), deadline());
+    /** Ends a soft lock that may be held; does not wait. */
+    void abandon(LockId id) {
+        release(new Command.SoftUnlock(id, List.of(), List.of()), deadline());
+    }
+
+    /**
+     * Applies the failure policy to a transaction whose lock was not acknowledged.
+     *
+     * @throws CacheException if the transaction must be rolled back
+     */
+    void checkMayCommitUnlocked(StoreException e) {
         if (settings.onUnavailable() == FailurePolicy.FAIL) {
             throw new CacheException(
                     "the second-level cache did not acknowledge what this transaction changes, and other"
@@ -315,15 +274,17 @@ final class RegionStore implements AutoCloseable {
                             + RegionSettings.PREFIX + "on-unavailable): " + e.getMessage(),
                     e);
         }
-        isDown(e);
-        return Locked.NOT;
+        warn("A transaction commits without a lock in the second-level cache", e);
+    }
+
+    /** To be called before a transaction commits without a lock. */
+    RegionRecovery.UnlockedWrite beginUnlockedWrite() {
+        return recovery.begin();
     }
 
     /** What came of asking for a soft lock. */
     enum Locked {
         YES,
-        /** The transaction commits without. */
-        NOT,
         /** A region was destroyed; nothing is locked. */
         NO_REGION,
         /** A key, or all of them, are more than the store takes; nothing is locked. */
@@ -381,7 +342,7 @@ final class RegionStore implements AutoCloseable {
     private void release(Command.SoftUnlock unlock, long deadline) {
         var unused = store.submit(unlock).whenComplete((outcomes, failure) -> {
             if (failure != null && System.nanoTime() - deadline < 0) {
-                later(() -> release(unlock, deadline), PROBE_MILLIS);
+                var unusedToo = timer.schedule(() -> release(unlock, deadline), RetryTimer.RETRY_DELAY);
             }
         });
     }
@@ -389,12 +350,14 @@ final class RegionStore implements AutoCloseable {
     /**
      * For what the user asks for outside of transactions.
      *
+     * @param command for the id of the region's cache
      * @throws CacheException if the store does not acknowledge it
      */
-    void execute(StoreRegion region, Command command) {
+    void execute(StoreRegion region, LongFunction<Command> command) {
         try {
-            if (store.execute(command).status() == Outcome.Status.NO_CACHE) {
-                region.reopen(); // and so it is empty
+            if (store.execute(command.apply(region.cacheId())).status() == Outcome.Status.NO_CACHE) {
+                region.reopen(); // another node may have recreated and filled it
+                var unused = store.execute(command.apply(region.cacheId()));
             }
         } catch (StoreException e) {
             throw new CacheException("region " + region.getName() + " was not changed for sure: " + e.getMessage(), e);
@@ -403,11 +366,13 @@ final class RegionStore implements AutoCloseable {
 
     @Override
     public void close() {
-        Outbox written = outbox;
+        outages.close();
+        Outbox written = outbox();
         if (written != null) {
             written.close();
         }
-        timer.shutdownNow();
+        timer.close();
+        recovery.close();
         closing.run();
     }
 }

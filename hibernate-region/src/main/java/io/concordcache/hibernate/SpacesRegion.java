@@ -20,7 +20,7 @@ final class SpacesRegion extends StoreRegion implements TimestampsRegion {
     public Object getFromCache(Object key, SharedSessionContractImplementor session) {
         Bytes space = Keys.ofSpace(key);
         TransactionSync transaction = TransactionSync.of(session);
-        if (transaction.isSpacePending(this, space)) {
+        if (!isUsable() || transaction.isSpacePending(this, space)) {
             return Long.MAX_VALUE;
         }
         Entry entry = entry(space);

@@ -93,9 +93,29 @@ class StoreRegion implements Region, ExtendedStatisticsSupport {
                         .build();
     }
 
-    /** @throws CacheException if it cannot be opened; the message says why and what to do */
+    /**
+     * Opens the region, or leaves that to the background if the store does not answer.
+     *
+     * @throws CacheException if the store or the settings refuse it; the message says why and what to do
+     */
     final void open() {
-        var unused = opened();
+        try {
+            var unused = opened();
+        } catch (RequestRejectedException e) {
+            throw new CacheException("region " + factory.qualify(name) + " cannot be opened: " + e.getMessage(), e);
+        } catch (StoreException e) {
+            store().reopenLater(this);
+        }
+    }
+
+    /** Once true it stays so. Until then {@link #cacheId} and {@link #slot} open the region, and may throw a {@link StoreException}. */
+    final boolean isOpen() {
+        return opened != null;
+    }
+
+    /** Whether it may be read and filled now. */
+    final boolean isUsable() {
+        return store().isUsable(this);
     }
 
     private Opened opened() {
@@ -113,14 +133,6 @@ class StoreRegion implements Region, ExtendedStatisticsSupport {
     }
 
     private Opened findOrCreate() {
-        try {
-            return find();
-        } catch (StoreException e) {
-            throw new CacheException("region " + factory.qualify(name) + " cannot be opened: " + e.getMessage(), e);
-        }
-    }
-
-    private Opened find() {
         CacheInfo existing = store().store().cache(definition.name());
         if (existing == null) {
             existing = create();
@@ -186,12 +198,17 @@ class StoreRegion implements Region, ExtendedStatisticsSupport {
     }
 
     /**
-     * After the cache was destroyed by somebody: opens or makes the one that took its place.
+     * Opens the cache that has the region's name now, or creates it.
      *
-     * @throws CacheException if it cannot
+     * @throws StoreException if the store does not answer, or refuses
+     * @throws CacheException if the region is missing and must not be created
      */
     synchronized void reopen() {
-        Opened before = opened();
+        Opened before = opened;
+        if (before == null) {
+            opened = findOrCreate();
+            return;
+        }
         Opened now = findOrCreate();
         if (now.cacheId == before.cacheId) {
             now.reader.close();
@@ -252,7 +269,7 @@ class StoreRegion implements Region, ExtendedStatisticsSupport {
         }
     }
 
-    /** Whether the value is there already, as far as this node can tell without a message. */
+    /** Whether the value is there already, as far as this node can tell without a message. For an open region. */
     final boolean holds(Bytes key, int tag) {
         Opened from = opened();
         Entry entry = store().read(
@@ -265,8 +282,11 @@ class StoreRegion implements Region, ExtendedStatisticsSupport {
 
     /** The value, null for none, or one that is of no use here: one of another tag. Keys of equal bytes have one tag. */
     final @Nullable Object value(Bytes key, int tag) {
+        if (!isUsable()) {
+            return null;
+        }
         CompletableFuture<?> sent = arriving.get(key);
-        if (sent != null && store().isUp()) {
+        if (sent != null) {
             await(sent);
         }
         return valueNow(key, tag);
@@ -314,7 +334,12 @@ class StoreRegion implements Region, ExtendedStatisticsSupport {
     /** Empties the region on all nodes; what transactions under way have read does not get in. */
     @Override
     public final void clear() {
-        store().execute(this, new Command.Clear(cacheId()));
+        store().execute(this, Command.Clear::new);
+    }
+
+    /** Removes an entry on all nodes; what transactions under way have read of it does not get in. */
+    final void invalidate(Bytes key) {
+        store().execute(this, cacheId -> new Command.Invalidate(new Slot(cacheId, key)));
     }
 
     /** Gives up what this node keeps of the region; the region stays. */

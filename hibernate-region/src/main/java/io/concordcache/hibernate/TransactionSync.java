@@ -4,6 +4,8 @@ import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.LockId;
 import io.concordcache.raft.core.Slot;
+import io.concordcache.raft.store.StoreException;
+import io.concordcache.raft.store.StoreUnavailableException;
 import jakarta.transaction.Status;
 import jakarta.transaction.Synchronization;
 import java.util.ArrayList;
@@ -45,8 +47,8 @@ final class TransactionSync implements CacheTransactionSynchronization {
     /** Without a transaction: what is locked and was not heard of again. */
     private final Set<Place> open = new HashSet<>();
 
-    /** Regions that the transaction changes without a lock, because the store did not answer; no lock is taken any more. */
-    private final Set<StoreRegion> unlocked = new LinkedHashSet<>();
+    /** Not null once the transaction goes on without a lock, because the store did not answer; no lock is taken any more. */
+    private RegionRecovery.@Nullable UnlockedWrite unlocked;
 
     private final SharedTransaction.OfJta ofJta;
     private SharedTransaction own;
@@ -86,7 +88,7 @@ final class TransactionSync implements CacheTransactionSynchronization {
 
     @Override
     public void transactionJoined() {
-        if (lock != null) {
+        if (lock != null || unlocked != null) {
             end(true); // of work before this transaction, of whose end nobody has told
         }
         own = ofJta.joined(session, store::now);
@@ -155,7 +157,7 @@ final class TransactionSync implements CacheTransactionSynchronization {
     void lock(StoreRegion region, Bytes key) {
         if (!mayWrite()) {
             // A refresh, which nobody says the end of.
-            store.execute(region, new Command.Invalidate(region.slot(key)));
+            region.invalidate(key);
             return;
         }
         Place place = new Place(region, key);
@@ -175,7 +177,12 @@ final class TransactionSync implements CacheTransactionSynchronization {
     void lockAll(StoreRegion region) {
         shared().changes(this);
         if (whole.add(region) && !collects) {
-            take(List.of(), Set.of(region));
+            try {
+                take(List.of(), Set.of(region));
+            } catch (CacheException e) {
+                forget(() -> whole.remove(region));
+                throw e;
+            }
             awaitEnd();
         }
     }
@@ -195,10 +202,26 @@ final class TransactionSync implements CacheTransactionSynchronization {
     }
 
     private void takeNow(Place place) {
-        take(List.of(place), Set.of());
+        try {
+            take(List.of(place), Set.of());
+        } catch (CacheException e) {
+            forget(() -> {
+                items.remove(place);
+                spaces.remove(place);
+            });
+            throw e;
+        }
         awaitEnd();
         if (!leads && !hearsOfTheEnd) {
             open.add(place);
+        }
+    }
+
+    /** Takes back a change that was refused, so that the session asks for its lock again if it retries. */
+    private void forget(Runnable removal) {
+        removal.run();
+        if (!hasChanged()) {
+            shared().settled(this);
         }
     }
 
@@ -240,29 +263,45 @@ final class TransactionSync implements CacheTransactionSynchronization {
     }
 
     private void take(Collection<Place> places, Set<StoreRegion> all) {
-        if (!unlocked.isEmpty()) {
+        if (unlocked != null) {
             goWithout(places, all);
             return;
         }
-        if (lock == null) {
-            lock = store.newLockId();
+        boolean isFirst = lock == null;
+        LockId id = lock == null ? store.newLockId() : lock;
+        lock = id;
+        try {
+            acquire(id, places, all);
+        } catch (StoreException e) {
+            if (isFirst) {
+                lock = null;
+                // In an outage every writer gets here at once; only a lock that may be held needs a release with retries.
+                if (!(e instanceof StoreUnavailableException)) {
+                    store.abandon(id);
+                }
+            }
+            store.checkMayCommitUnlocked(e);
+            // With this lock all that it held before is given up.
+            List<Place> held = new ArrayList<>(items.keySet());
+            held.addAll(spaces);
+            goWithout(held, whole);
+            if (!isFirst) {
+                store.abandon(id);
+            }
         }
-        RegionStore.Locked locked = store.lock(command(lock, places, all));
+    }
+
+    private void acquire(LockId id, Collection<Place> places, Set<StoreRegion> all) {
+        RegionStore.Locked locked = store.lock(command(id, places, all));
         if (locked == RegionStore.Locked.TOO_LARGE) {
-            locked = takeWhole(lock, places, regions(places, all));
+            locked = takeWhole(id, places, regions(places, all));
         }
         if (locked == RegionStore.Locked.NO_REGION) {
             regions(places, all).forEach(StoreRegion::reopen);
-            locked = store.lock(command(lock, places, all));
+            locked = store.lock(command(id, places, all));
         }
         switch (locked) {
             case YES -> {}
-            case NOT -> {
-                // With this lock all that it held before is given up.
-                List<Place> held = new ArrayList<>(items.keySet());
-                held.addAll(spaces);
-                goWithout(held, whole);
-            }
             case NO_REGION ->
                 throw new CacheException("a region was destroyed while this transaction wrote to it; try again");
             case TOO_LARGE ->
@@ -291,11 +330,17 @@ final class TransactionSync implements CacheTransactionSynchronization {
     }
 
     private void goWithout(Collection<Place> places, Set<StoreRegion> all) {
-        unlocked.addAll(regions(places, all));
         Outbox outbox = store.outbox();
-        if (outbox == null) {
-            return;
+        if (outbox != null) {
+            writeTo(outbox, places, all);
         }
+        if (unlocked == null) {
+            unlocked = store.beginUnlockedWrite();
+        }
+        unlocked.changes(regions(places, all));
+    }
+
+    private void writeTo(Outbox outbox, Collection<Place> places, Set<StoreRegion> all) {
         if (!session.isTransactionInProgress()) {
             throw new CacheException(
                     "the second-level cache did not acknowledge what is about to be changed, and without a"
@@ -343,11 +388,11 @@ final class TransactionSync implements CacheTransactionSynchronization {
     }
 
     private void end(boolean successful) {
-        if (lock != null && unlocked.isEmpty()) {
+        if (lock != null && unlocked == null) {
             List<RegionStore.Written> written = new ArrayList<>();
             if (successful) {
                 items.forEach((place, value) -> {
-                    if (value.isPresent() && !whole.contains(place.region)) {
+                    if (value.isPresent() && place.region.isOpen() && !whole.contains(place.region)) {
                         Slot slot = place.region.slot(place.key);
                         written.add(new RegionStore.Written(place.region, new Command.Fill(slot, value.get())));
                     }
@@ -356,13 +401,13 @@ final class TransactionSync implements CacheTransactionSynchronization {
             store.unlock(
                     lock,
                     written,
-                    spaces.stream().map(place -> place.region.slot(place.key)).toList());
+                    spaces.stream().filter(place -> place.region.isOpen()).map(place -> place.region.slot(place.key)).toList());
         }
-        if (!unlocked.isEmpty()) {
-            store.changedWithoutLock(unlocked);
+        if (unlocked != null) {
+            unlocked.end();
         }
         lock = null;
-        unlocked.clear();
+        unlocked = null;
         items.clear();
         refreshed.clear();
         whole.clear();

@@ -6,12 +6,18 @@ import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.StoreUnavailableException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 
-/** A store that is not reached while the way to it is cut. */
+/** A store that is in an outage while the way to it is cut, and whose single commands a test can intercept. */
 final class CutStore extends ForwardingStore {
     private final AtomicLong asked = new AtomicLong();
+    private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
+    private final AtomicLong submitted = new AtomicLong();
     private volatile boolean cut;
+    private volatile Consumer<Command> before = command -> {};
+    private volatile Consumer<Command> after = command -> {};
 
     CutStore(CacheStore store) {
         super(store);
@@ -19,10 +25,51 @@ final class CutStore extends ForwardingStore {
 
     void cut() {
         cut = true;
+        listeners.forEach(Runnable::run);
     }
 
     void mend() {
+        mendSilently();
+        listeners.forEach(Runnable::run);
+    }
+
+    /** The moment between the end of an outage and the calls of the listeners. */
+    void mendSilently() {
         cut = false;
+    }
+
+    /** Runs before each command that is waited for; may throw or block. */
+    void beforeExecute(Consumer<Command> action) {
+        before = action;
+    }
+
+    /** Runs when such a command has been applied. */
+    void afterExecute(Consumer<Command> action) {
+        after = action;
+    }
+
+    @Override
+    public Outcome execute(Command command) {
+        before.accept(command);
+        Outcome outcome = super.execute(command);
+        after.accept(command);
+        return outcome;
+    }
+
+    @Override
+    public String outage() {
+        return cut ? "no majority answers" : null;
+    }
+
+    @Override
+    public Subscription onOutageChange(Runnable listener) {
+        listeners.add(listener);
+        return () -> listeners.remove(listener);
+    }
+
+    /** How many commands were sent without a wait. */
+    long submitted() {
+        return submitted.get();
     }
 
     /** How many calls there were. */
@@ -40,6 +87,7 @@ final class CutStore extends ForwardingStore {
 
     @Override
     public CompletableFuture<List<Outcome>> submit(Command command) {
+        submitted.incrementAndGet();
         try {
             return super.submit(command);
         } catch (StoreUnavailableException e) {

@@ -65,7 +65,7 @@ class UnavailableTest {
         long asked = cut.asked();
         assertThat(name(behind)).isEqualTo("old");
         assertThat(name(behind)).isEqualTo("old");
-        assertThat(cut.asked() - asked).as("what does not answer is left alone").isLessThanOrEqualTo(1);
+        assertThat(cut.asked() - asked).as("what does not answer is left alone").isZero();
         other.inTransaction(session -> session.find(Item.class, 1L).name = "new");
         assertThat(name(behind)).isEqualTo("new");
         cut.mend();
@@ -117,7 +117,7 @@ class UnavailableTest {
                 @Override
                 public void beforeCompletion() {
                     cut.mend();
-                    await().atMost(20, TimeUnit.SECONDS).until(() -> isHit(behind));
+                    await().during(200, TimeUnit.MILLISECONDS).until(() -> !isHit(behind));
                     assertThat(name(other)).isEqualTo("old");
                 }
 

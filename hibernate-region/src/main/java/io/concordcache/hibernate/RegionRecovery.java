@@ -1,0 +1,170 @@
+package io.concordcache.hibernate;
+
+import io.concordcache.raft.core.CacheInfo;
+import io.concordcache.raft.core.Command;
+import io.concordcache.raft.log.Log;
+import io.concordcache.raft.store.CacheStore;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/**
+ * Invalidates what transactions changed without a soft lock, and keeps this node from reading the cache until that is done. It clears
+ * their regions, or replays the {@link Outbox}. Outages are detected by the store, not here. Thread-safe.
+ */
+final class RegionRecovery {
+    private static final Logger LOG = Log.of(RegionRecovery.class);
+
+    private final CacheStore store;
+    private final RetryTimer timer;
+    private final Duration lockTimeout;
+
+    /** Transactions without a lock that may commit at any moment. */
+    private final AtomicInteger inFlight = new AtomicInteger();
+
+    /** Caches to clear, by name. A new value marks a change that a clear under way may not cover. */
+    private final Map<String, Object> dirty = new ConcurrentHashMap<>();
+
+    /** A recovery covers the requests that were counted before it began. */
+    private final AtomicLong requested = new AtomicLong();
+
+    private final AtomicBoolean scheduled = new AtomicBoolean();
+    private volatile long covered;
+    private volatile @Nullable Outbox outbox;
+
+    /** Whether the last attempt failed. Guarded by this. */
+    private boolean failing;
+
+    RegionRecovery(CacheStore store, RetryTimer timer, Duration lockTimeout) {
+        this.store = store;
+        this.timer = timer;
+        this.lockTimeout = lockTimeout;
+    }
+
+    /** Whether the cache may be read. A transaction requests a recovery before it leaves {@link #inFlight}, hence the order. */
+    boolean isComplete() {
+        return store.outage() == null && inFlight.get() == 0 && covered == requested.get();
+    }
+
+    @Nullable
+    Outbox outbox() {
+        return outbox;
+    }
+
+    void use(Outbox table) {
+        outbox = table;
+        if (requested.get() > 0) {
+            request(); // an outage during the start may have ended without a replay
+        }
+    }
+
+    /** Stops reads until a recovery that begins after this call has succeeded. Does not block. */
+    void request() {
+        requested.incrementAndGet();
+        schedule(Duration.ZERO);
+    }
+
+    private void schedule(Duration delay) {
+        if (scheduled.compareAndSet(false, true)) {
+            var unused = timer.schedule(
+                    () -> {
+                        scheduled.set(false);
+                        recover();
+                    },
+                    delay);
+        }
+    }
+
+    private synchronized void recover() {
+        long target = requested.get();
+        if (covered == target || store.outage() != null) {
+            return; // the end of an outage requests another
+        }
+        try {
+            Map.copyOf(dirty).forEach(this::clear);
+            Outbox table = outbox;
+            if (table != null) {
+                table.replay();
+            }
+            covered = target;
+            failing = false;
+        } catch (SQLException | RuntimeException e) {
+            if (!failing) {
+                LOG.warn(
+                        "Changes made without a lock are not invalidated yet; this node retries, and reads from the"
+                                + " database meanwhile: {}",
+                        e.getMessage());
+            }
+            failing = true;
+            schedule(RetryTimer.RETRY_DELAY);
+        }
+    }
+
+    /** By name, because the region may have been recreated. One that is created later refuses loads that began earlier. */
+    private void clear(String cacheName, Object change) {
+        CacheInfo cache = store.cache(cacheName);
+        if (cache != null) {
+            var unused = store.execute(new Command.Clear(cache.id()));
+            LOG.warn("Cleared {}, in which transactions wrote without a lock", cacheName);
+        }
+        dirty.remove(cacheName, change);
+    }
+
+    /** A last attempt to clear, after the timer has stopped. Blocks for calls to the store, unless there is an outage. */
+    void close() {
+        if (!dirty.isEmpty()) {
+            recover();
+        }
+        if (!dirty.isEmpty()) {
+            LOG.warn(
+                    "The session factory closes before it could clear {}, in which transactions wrote without a lock."
+                            + " Other nodes may read old entries until these expire; clear the caches to prevent that",
+                    dirty.keySet());
+        }
+    }
+
+    /** To be called before a transaction commits without a lock. */
+    UnlockedWrite begin() {
+        return new UnlockedWrite();
+    }
+
+    /** One transaction without a lock. Like a soft lock it ends by itself after the lock timeout, in case nobody reports its end. */
+    final class UnlockedWrite {
+        private final Set<String> cacheNames = ConcurrentHashMap.newKeySet();
+        private final AtomicBoolean counted = new AtomicBoolean(true);
+        private final Future<?> timeout;
+
+        private UnlockedWrite() {
+            inFlight.incrementAndGet();
+            timeout = timer.schedule(this::invalidate, lockTimeout);
+        }
+
+        void changes(Set<StoreRegion> regions) {
+            regions.forEach(region -> cacheNames.add(region.cacheName()));
+        }
+
+        /** The transaction has committed or rolled back. */
+        void end() {
+            timeout.cancel(false);
+            invalidate();
+        }
+
+        private void invalidate() {
+            if (outbox == null) {
+                cacheNames.forEach(name -> dirty.put(name, new Object()));
+            }
+            request();
+            if (counted.getAndSet(false)) {
+                inFlight.decrementAndGet();
+            }
+        }
+    }
+}

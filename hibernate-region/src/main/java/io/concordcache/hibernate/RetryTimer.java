@@ -1,0 +1,38 @@
+package io.concordcache.hibernate;
+
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+
+/** The background thread of a session factory's cache, started by the first task. Thread-safe. */
+final class RetryTimer implements AutoCloseable {
+    /** Between attempts of work that must not be lost. */
+    static final Duration RETRY_DELAY = Duration.ofMillis(500);
+
+    private final ScheduledThreadPoolExecutor executor = new ScheduledThreadPoolExecutor(1, task -> {
+        Thread thread = new Thread(task, "concord-hibernate");
+        thread.setDaemon(true);
+        return thread;
+    });
+
+    RetryTimer() {
+        executor.setRemoveOnCancelPolicy(true);
+    }
+
+    /** Drops the task if this is closed. */
+    Future<?> schedule(Runnable task, Duration delay) {
+        try {
+            return executor.schedule(task, delay.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (RejectedExecutionException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+    }
+
+    @Override
+    public void close() {
+        executor.shutdownNow();
+    }
+}
