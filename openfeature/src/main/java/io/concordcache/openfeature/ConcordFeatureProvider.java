@@ -10,30 +10,18 @@ import dev.openfeature.sdk.ProviderEventDetails;
 import dev.openfeature.sdk.Reason;
 import dev.openfeature.sdk.Value;
 import dev.openfeature.sdk.exceptions.OpenFeatureError;
+import dev.openfeature.sdk.exceptions.ProviderNotReadyError;
 import io.concordcache.jcache.CacheUnavailableException;
-import io.concordcache.jcache.ConcordCache;
-import io.concordcache.jcache.ConcordConfiguration;
 import io.concordcache.raft.store.ReadLevel;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
-import javax.cache.Cache;
 import javax.cache.CacheException;
 import javax.cache.CacheManager;
-import javax.cache.configuration.CacheEntryListenerConfiguration;
-import javax.cache.configuration.MutableCacheEntryListenerConfiguration;
-import javax.cache.event.CacheEntryCreatedListener;
-import javax.cache.event.CacheEntryEvent;
-import javax.cache.event.CacheEntryExpiredListener;
-import javax.cache.event.CacheEntryListener;
-import javax.cache.event.CacheEntryRemovedListener;
-import javax.cache.event.CacheEntryUpdatedListener;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,9 +30,9 @@ import org.jspecify.annotations.Nullable;
  * describes it.
  *
  * <p>A check reads the cache at its level, {@link ReadLevel#LINEARIZABLE} unless it is set otherwise: after a change has been
- * made, the next check of every instance sees it. It costs no message while the instance has a read lease. While the cluster
- * does not answer, the flags keep the values that were last known here, with the reason {@code STALE}; the first checks
- * wait for an answer, at most for the operation timeout.
+ * made, the next check of every instance sees it. It costs no message while the instance has a read lease. In an outage
+ * of the store no check waits: the flags keep the values that were last known here, with the reason {@code STALE}. Checks wait only
+ * until the store has detected the outage, for one operation timeout. A cache that is destroyed or lost is created again.
  *
  * <p>Errors are those of OpenFeature's specification, and a flag that has one resolves to the default of the caller.
  * Thread-safe.
@@ -54,18 +42,14 @@ public final class ConcordFeatureProvider extends EventProvider {
     public static final String DEFAULT_CACHE = "flags";
 
     private static final String STALE = "STALE";
-    private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private final CacheManager manager;
     private final String cacheName;
     private final Map<String, Known> known = new ConcurrentHashMap<>();
-    private final AtomicBoolean stale = new AtomicBoolean();
-    private volatile @Nullable Open open;
+    private volatile @Nullable FlagCache open;
 
     /** A flag as it was read, so that it is parsed once. */
     private record Known(Object stored, Flag flag) {}
-
-    private record Open(ConcordCache<String, Object> cache, CacheEntryListenerConfiguration<String, Object> listener) {}
 
     /** Reads the flags in the cache {@value #DEFAULT_CACHE}. */
     public ConcordFeatureProvider(CacheManager manager) {
@@ -90,99 +74,69 @@ public final class ConcordFeatureProvider extends EventProvider {
     // Life
 
     /**
-     * Opens the cache. The SDK calls it.
+     * Opens the cache. The SDK calls it. If the store does not answer, as with {@code start-without-servers}, this returns normally;
+     * the provider then turns {@code STALE}, and {@code READY} when it has opened the cache in the background.
      *
-     * @throws CacheException if the store does not answer, or does not allow it
+     * @throws CacheException if the store does not allow it
      * @throws IllegalStateException if the cache manager is closed
      */
     @Override
     public synchronized void initialize(@Nullable EvaluationContext context) {
-        if (open != null) {
-            return;
+        if (open == null) {
+            open = FlagCache.open(manager, cacheName, new Emitter());
         }
-        Cache<String, Object> cache = manager.getCache(cacheName);
-        if (cache == null) {
-            cache = manager.createCache(
-                    cacheName,
-                    ConcordConfiguration.builder(String.class, Object.class)
-                            .unbounded()
-                            .build());
-        }
-        @SuppressWarnings("unchecked")
-        ConcordCache<String, Object> concord = cache.unwrap(ConcordCache.class);
-        CacheEntryListenerConfiguration<String, Object> listener =
-                new MutableCacheEntryListenerConfiguration<>(() -> new Changes(this::changed), null, false, false);
-        concord.registerCacheEntryListener(listener);
-        open = new Open(concord, listener);
     }
 
     /** Ends the provider for good; a second call does nothing. The cache stays open. */
     @Override
     public void shutdown() {
-        Open ended;
+        FlagCache ended;
         synchronized (this) {
             ended = open;
             open = null;
         }
-        if (ended != null && !ended.cache.isClosed()) {
-            ended.cache.deregisterCacheEntryListener(ended.listener);
+        if (ended != null) {
+            ended.close();
         }
         super.shutdown();
     }
 
-    private void changed(List<String> flags) {
-        if (open != null) {
-            var unused = emitProviderConfigurationChanged(
-                    ProviderEventDetails.builder().flagsChanged(flags).build());
-        }
-    }
-
-    /** Hears of all that changes the flags. */
-    private record Changes(java.util.function.Consumer<List<String>> to)
-            implements CacheEntryCreatedListener<String, Object>,
-                    CacheEntryUpdatedListener<String, Object>,
-                    CacheEntryRemovedListener<String, Object>,
-                    CacheEntryExpiredListener<String, Object>,
-                    CacheEntryListener<String, Object> {
-        private void tell(Iterable<CacheEntryEvent<? extends String, ?>> events) {
-            List<String> flags = new ArrayList<>();
-            events.forEach(event -> flags.add(event.getKey()));
-            to.accept(flags);
+    /** Waits for each change of state, because the SDK delivers events on a thread pool, in any order. */
+    private final class Emitter implements FlagCache.Events {
+        @Override
+        public void changed(List<String> flags) {
+            if (open != null) {
+                var unused = emitProviderConfigurationChanged(
+                        ProviderEventDetails.builder().flagsChanged(flags).build());
+            }
         }
 
         @Override
-        public void onCreated(Iterable<CacheEntryEvent<? extends String, ?>> events) {
-            tell(events);
+        public void reloaded(List<String> flags) {
+            Set<String> all = new TreeSet<>(known.keySet());
+            all.addAll(flags);
+            changed(List.copyOf(all));
         }
 
         @Override
-        public void onUpdated(Iterable<CacheEntryEvent<? extends String, ?>> events) {
-            tell(events);
+        public void stale(String why) {
+            emitProviderStale(ProviderEventDetails.builder().message(why).build()).await();
         }
 
         @Override
-        public void onRemoved(Iterable<CacheEntryEvent<? extends String, ?>> events) {
-            tell(events);
-        }
-
-        @Override
-        public void onExpired(Iterable<CacheEntryEvent<? extends String, ?>> events) {
-            tell(events);
+        public void ready() {
+            emitProviderReady(ProviderEventDetails.builder().build()).await();
         }
     }
 
     // Flags
 
-    private @Nullable Flag find(ConcordCache<String, Object> cache, String key) {
-        if (!stale.get()) {
-            try {
-                return parsed(key, cache.get(key));
-            } catch (CacheUnavailableException e) {
-                lost(cache, key, e);
-            }
+    private @Nullable Flag lastKnown(FlagCache cache, String key) {
+        if (!cache.wasOpened()) {
+            throw new ProviderNotReadyError("the cache '" + cacheName + "' is not open yet, because the store does not answer");
         }
         Known last = known.get(key);
-        return last != null ? last.flag : parsed(key, cache.get(key, ReadLevel.EVENTUAL));
+        return last != null ? last.flag : parsed(key, cache.getLocal(key));
     }
 
     private @Nullable Flag parsed(String key, @Nullable Object stored) {
@@ -202,41 +156,26 @@ public final class ConcordFeatureProvider extends EventProvider {
         return flag;
     }
 
-    /** The cluster does not answer: tells so, and when it does again. */
-    private void lost(ConcordCache<String, Object> cache, String key, CacheUnavailableException why) {
-        if (!stale.compareAndSet(false, true)) {
-            return;
-        }
-        var unused = emitProviderStale(ProviderEventDetails.builder()
-                .message(String.valueOf(why.getMessage()))
-                .build());
-        Thread thread = new Thread(() -> awaitAnswer(cache, key), "concord-flags");
-        thread.setDaemon(true);
-        thread.start();
-    }
-
-    private void awaitAnswer(ConcordCache<String, Object> cache, String key) {
-        while (open != null && !cache.isClosed()) {
-            try {
-                var unused = cache.get(key);
-                stale.set(false);
-                var unusedToo = emitProviderReady(ProviderEventDetails.builder().build());
-                return;
-            } catch (CacheException | IllegalStateException e) {
-                LockSupport.parkNanos(PAUSE_NANOS);
-            }
-        }
-    }
-
     private <T> ProviderEvaluation<T> evaluate(
             String key, T defaultValue, @Nullable EvaluationContext context, Function<Object, @Nullable T> as) {
-        Open current = open;
+        FlagCache current = open;
         if (current == null) {
             return failed(
                     ErrorCode.PROVIDER_NOT_READY, "the provider is not initialized, or was shut down", defaultValue);
         }
         try {
-            Flag flag = find(current.cache, key);
+            boolean stale = current.isInOutage();
+            Flag flag = null;
+            if (!stale) {
+                try {
+                    flag = parsed(key, current.get(key));
+                } catch (CacheUnavailableException e) {
+                    stale = true;
+                }
+            }
+            if (stale) {
+                flag = lastKnown(current, key);
+            }
             if (flag == null) {
                 return failed(
                         ErrorCode.FLAG_NOT_FOUND,
@@ -252,7 +191,7 @@ public final class ConcordFeatureProvider extends EventProvider {
                         "flag '" + key + "' is " + Flag.kind(found) + ", and was asked for as another type",
                         defaultValue);
             }
-            String reason = stale.get() ? STALE : resolved.reason().toString();
+            String reason = stale ? STALE : resolved.reason().toString();
             return new ProviderEvaluation<>(value, resolved.variant(), reason, null, null, flag.metadata());
         } catch (OpenFeatureError e) {
             return failed(e.getErrorCode(), String.valueOf(e.getMessage()), defaultValue);

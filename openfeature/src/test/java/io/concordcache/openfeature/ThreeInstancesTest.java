@@ -97,6 +97,7 @@ class ThreeInstancesTest {
         Client client = client(managers.get(0));
         Cache<String, Object> flags = managers.get(0).getCache("flags");
         flags.put("dark", "true");
+        flags.put("unchecked", "true");
         assertThat(client.getBooleanValue("dark", false)).isTrue();
         managers.get(1).close();
         managers.get(2).close();
@@ -105,6 +106,7 @@ class ThreeInstancesTest {
         assertThat(details.getValue()).isTrue();
         assertThat(details.getReason()).isEqualTo("STALE");
         await().atMost(PATIENCE).until(() -> client.getProviderState() == ProviderState.STALE);
+        assertThat(client.getBooleanValue("unchecked", false)).as("from the replica").isTrue();
 
         List<CacheManager> back = open(uris.stream().skip(1));
         await().atMost(PATIENCE).until(() -> client.getProviderState() == ProviderState.READY);

@@ -1,0 +1,231 @@
+package io.concordcache.openfeature;
+
+import io.concordcache.jcache.CacheHandle;
+import io.concordcache.jcache.CacheOutcomeUnknownException;
+import io.concordcache.jcache.CacheUnavailableException;
+import io.concordcache.jcache.ConcordCache;
+import io.concordcache.jcache.ConcordConfiguration;
+import io.concordcache.raft.store.CacheStore;
+import io.concordcache.raft.store.ReadLevel;
+import io.concordcache.raft.store.StoreHolder;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import javax.cache.CacheException;
+import javax.cache.CacheManager;
+import javax.cache.configuration.CacheEntryListenerConfiguration;
+import javax.cache.configuration.MutableCacheEntryListenerConfiguration;
+import org.jspecify.annotations.Nullable;
+
+/** The cache of a provider's flags. It stays open and observed across outages and destruction, also without checks. Thread-safe. */
+final class FlagCache implements AutoCloseable {
+    private static final long RETRY_MILLIS = 1_000;
+
+    /** What a provider reports to the SDK. */
+    interface Events {
+        void changed(List<String> flags);
+
+        /** Changes may have been missed; these flags exist now. */
+        void reloaded(List<String> flags);
+
+        void stale(String why);
+
+        void ready();
+    }
+
+    private final CacheManager manager;
+    private final CacheStore store;
+    private final CacheHandle<String, Object> handle;
+    private final Events events;
+    private final CacheEntryListenerConfiguration<String, Object> listener;
+    private final CacheStore.Subscription outages;
+    private final AtomicBoolean missedChanges = new AtomicBoolean();
+    private final AtomicBoolean retryScheduled = new AtomicBoolean();
+
+    /** Has a thread only while there is work. */
+    private final ScheduledThreadPoolExecutor worker = new ScheduledThreadPoolExecutor(1, task -> {
+        Thread thread = new Thread(task, "concord-flag-events");
+        thread.setDaemon(true);
+        return thread;
+    });
+
+    private volatile @Nullable ConcordCache<String, Object> current;
+
+    /** Only for the worker. */
+    private boolean reportedStale;
+
+    private FlagCache(CacheManager manager, String name, Events events) {
+        this.manager = manager;
+        this.store = manager.unwrap(StoreHolder.class).store();
+        this.events = events;
+        worker.setKeepAliveTime(RETRY_MILLIS, TimeUnit.MILLISECONDS);
+        worker.allowCoreThreadTimeOut(true);
+        listener = new MutableCacheEntryListenerConfiguration<>(
+                () -> new FlagListener(events::changed, this::refreshLater), null, false, false);
+        handle = new CacheHandle<>(
+                manager,
+                name,
+                () -> ConcordConfiguration.builder(String.class, Object.class)
+                        .unbounded()
+                        .build(),
+                this::opened);
+        outages = store.onOutageChange(() -> {
+            missedChanges.set(true);
+            schedule(this::refresh, 0);
+        });
+    }
+
+    /**
+     * Opens the cache, or leaves that to the background if the store does not answer.
+     *
+     * @throws CacheException if the store refuses it
+     * @throws IllegalStateException if the manager is closed
+     */
+    static FlagCache open(CacheManager manager, String name, Events events) {
+        FlagCache flags = new FlagCache(manager, name, events);
+        try {
+            var unused = flags.reopen();
+        } catch (CacheUnavailableException | CacheOutcomeUnknownException e) {
+            flags.missedChanges.set(true);
+        } catch (RuntimeException e) {
+            flags.close();
+            throw e;
+        }
+        if (flags.whyStale() != null) {
+            flags.refreshLater(); // not now: the SDK sets the state READY when the initialization returns
+        }
+        return flags;
+    }
+
+    private synchronized void opened(ConcordCache<String, Object> cache) {
+        if (worker.isShutdown()) {
+            return;
+        }
+        cache.registerCacheEntryListener(listener);
+        boolean isSuccessor = current != null;
+        current = cache;
+        if (isSuccessor) {
+            missedChanges.set(true);
+            schedule(this::refresh, 0);
+        }
+    }
+
+    private ConcordCache<String, Object> cache() {
+        ConcordCache<String, Object> cache = current;
+        return cache == null || cache.isClosed() ? reopen() : cache;
+    }
+
+    private ConcordCache<String, Object> reopen() {
+        // Opens an existing cache as it is. The handle would apply this node's default TTL and bounds to it.
+        var unused = manager.getCache(handle.name());
+        return handle.get();
+    }
+
+    boolean isInOutage() {
+        return store.outage() != null;
+    }
+
+    /** Whether the cache has ever been open. */
+    boolean wasOpened() {
+        return current != null;
+    }
+
+    /** The stored flag, read at the cache's level. */
+    @Nullable
+    Object get(String key) {
+        try {
+            return cache().get(key);
+        } catch (IllegalStateException e) {
+            return reopen().get(key); // it was destroyed
+        }
+    }
+
+    /** The stored flag as far as a replica or a near cache has it. */
+    @Nullable
+    Object getLocal(String key) {
+        return cache().get(key, ReadLevel.EVENTUAL);
+    }
+
+    private @Nullable String whyStale() {
+        String outage = store.outage();
+        return outage != null || wasOpened() ? outage : "the cache '" + handle.name() + "' is not open yet";
+    }
+
+    private void refresh() {
+        try {
+            if (!isInOutage()) {
+                var unused = cache();
+            }
+            reportState();
+            if (!isInOutage() && missedChanges.getAndSet(false)) {
+                events.reloaded(flagNames());
+            }
+        } catch (CacheException | IllegalStateException e) {
+            if (!manager.isClosed()) {
+                reportState();
+                missedChanges.set(true);
+                refreshLater();
+            }
+        }
+    }
+
+    private List<String> flagNames() {
+        List<String> flags = new ArrayList<>();
+        ConcordCache<String, Object> cache = cache();
+        try {
+            cache.forEach(entry -> flags.add(entry.getKey()));
+        } catch (CacheUnavailableException e) {
+            throw e;
+        } catch (CacheException e) {
+            // A value that this node cannot read ends the list; a retry would not help, and its check reports the error.
+        }
+        return flags;
+    }
+
+    private void reportState() {
+        String why = whyStale();
+        if (why != null && !reportedStale) {
+            events.stale(why);
+        } else if (why == null && reportedStale) {
+            events.ready();
+        }
+        reportedStale = why != null;
+    }
+
+    private void refreshLater() {
+        if (retryScheduled.compareAndSet(false, true)) {
+            schedule(
+                    () -> {
+                        retryScheduled.set(false);
+                        refresh();
+                    },
+                    RETRY_MILLIS);
+        }
+    }
+
+    private void schedule(Runnable task, long millis) {
+        try {
+            var unused = worker.schedule(task, millis, TimeUnit.MILLISECONDS);
+        } catch (RejectedExecutionException e) {
+            // closed
+        }
+    }
+
+    /** Stops observing; the cache stays open in its manager. */
+    @Override
+    public synchronized void close() {
+        outages.close();
+        worker.shutdownNow();
+        ConcordCache<String, Object> cache = current;
+        try {
+            if (cache != null) {
+                cache.deregisterCacheEntryListener(listener);
+            }
+        } catch (IllegalStateException e) {
+            // a closed cache has no listeners
+        }
+    }
+}
