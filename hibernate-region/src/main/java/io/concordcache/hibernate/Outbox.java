@@ -175,7 +175,8 @@ final class Outbox implements AutoCloseable {
         }
         slots.addAll(spaces);
         LockId lock = store.newLockId();
-        RegionStore.Locked locked = store.lock(new Command.SoftLock(lock, lockMillis, List.copyOf(slots), List.copyOf(caches)));
+        RegionStore.Locked locked =
+                store.lock(new Command.SoftLock(lock, lockMillis, List.copyOf(slots), List.copyOf(caches)));
         if (locked == RegionStore.Locked.TOO_LARGE) {
             slots.forEach(slot -> caches.add(slot.cacheId()));
             spaces.clear(); // a space without an entry counts as changed

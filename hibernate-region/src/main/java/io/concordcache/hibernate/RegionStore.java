@@ -169,7 +169,9 @@ final class RegionStore implements AutoCloseable {
     private void warn(String what, RuntimeException why) {
         long now = System.nanoTime();
         long next = nextWarningNanos.get();
-        if (store.outage() == null && now - next >= 0 && nextWarningNanos.compareAndSet(next, now + WARNING_INTERVAL_NANOS)) {
+        if (store.outage() == null
+                && now - next >= 0
+                && nextWarningNanos.compareAndSet(next, now + WARNING_INTERVAL_NANOS)) {
             LOG.warn("{}: {}", what, why.getMessage());
         }
     }

@@ -31,7 +31,9 @@ final class ResultsRegion extends StoreRegion implements QueryResultsRegion {
     /** Does not wait. Nothing of a session that has changed something: its results may hold what is not committed. */
     @Override
     public void putIntoCache(Object key, Object value, SharedSessionContractImplementor session) {
-        if (factory().settings().invalidateOnly() || !isUsable() || TransactionSync.of(session).hasPending()) {
+        if (factory().settings().invalidateOnly()
+                || !isUsable()
+                || TransactionSync.of(session).hasPending()) {
             return;
         }
         Bytes bytes = factory().values().write(getName(), tag, value);

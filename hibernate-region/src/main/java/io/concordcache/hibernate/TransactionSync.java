@@ -275,7 +275,8 @@ final class TransactionSync implements CacheTransactionSynchronization {
         } catch (StoreException e) {
             if (isFirst) {
                 lock = null;
-                // In an outage every writer gets here at once; only a lock that may be held needs a release with retries.
+                // In an outage every writer gets here at once; only a lock that may be held needs a release with
+                // retries.
                 if (!(e instanceof StoreUnavailableException)) {
                     store.abandon(id);
                 }
@@ -401,7 +402,10 @@ final class TransactionSync implements CacheTransactionSynchronization {
             store.unlock(
                     lock,
                     written,
-                    spaces.stream().filter(place -> place.region.isOpen()).map(place -> place.region.slot(place.key)).toList());
+                    spaces.stream()
+                            .filter(place -> place.region.isOpen())
+                            .map(place -> place.region.slot(place.key))
+                            .toList());
         }
         if (unlocked != null) {
             unlocked.end();

@@ -49,12 +49,18 @@ class RecoveryTest {
     private SessionFactory open(Object on, String policy) {
         SessionFactory factory = database.open(
                 Map.of(
-                        "hibernate.cache.region.factory_class", "concord",
-                        "hibernate.cache.concord.store", on,
-                        "hibernate.cache.concord.on-unavailable", policy,
-                        "hibernate.cache.concord.lock-timeout", lockTimeout,
-                        "hibernate.cache.concord.outbox-poll", "1m",
-                        "hibernate.cache.concord.time-to-live", "1h"),
+                        "hibernate.cache.region.factory_class",
+                        "concord",
+                        "hibernate.cache.concord.store",
+                        on,
+                        "hibernate.cache.concord.on-unavailable",
+                        policy,
+                        "hibernate.cache.concord.lock-timeout",
+                        lockTimeout,
+                        "hibernate.cache.concord.outbox-poll",
+                        "1m",
+                        "hibernate.cache.concord.time-to-live",
+                        "1h"),
                 Item.class);
         factories.add(factory);
         return factory;
@@ -124,7 +130,8 @@ class RecoveryTest {
                 @Override
                 public void beforeCompletion() {
                     // The commit is slow: there is time for a premature recovery, and for a load of the old state.
-                    await().pollDelay(Duration.ofMillis(700)).until(() -> name(other).equals("old"));
+                    await().pollDelay(Duration.ofMillis(700))
+                            .until(() -> name(other).equals("old"));
                 }
 
                 @Override
@@ -156,9 +163,12 @@ class RecoveryTest {
     void aChangeDuringAClearGetsAClearOfItsOwn() {
         start("degrade");
         CompletableFuture<Boolean> cleared = new CompletableFuture<>();
-        CompletableFuture<Boolean> resume = new CompletableFuture<Boolean>().completeOnTimeout(false, 30, TimeUnit.SECONDS);
+        CompletableFuture<Boolean> resume =
+                new CompletableFuture<Boolean>().completeOnTimeout(false, 30, TimeUnit.SECONDS);
         cut.afterExecute(command -> {
-            if (command instanceof Command.Clear && store.size(store.cache(REGION).id()) == 0 && cleared.complete(true)) {
+            if (command instanceof Command.Clear
+                    && store.size(store.cache(REGION).id()) == 0
+                    && cleared.complete(true)) {
                 resume.join();
             }
         });

@@ -38,7 +38,8 @@ class StartWithoutServersTest {
             uncached.inTransaction(session -> session.persist(new Item(1, "name 0")));
         }
         List<Member> servers = LocalCluster.freeMembers("m1");
-        String uri = "concord://127.0.0.1:" + servers.get(0).port() + "?start-without-servers=true&operation-timeout=1s";
+        String uri =
+                "concord://127.0.0.1:" + servers.get(0).port() + "?start-without-servers=true&operation-timeout=1s";
         try (SessionFactory factory = database.open(Map.of("hibernate.cache.concord.uri", uri), Item.class)) {
             for (int round = 0; round < 2; round++) {
                 String before = "name " + round;

@@ -120,7 +120,8 @@ public final class ConcordFeatureProvider extends EventProvider {
 
         @Override
         public void stale(String why) {
-            emitProviderStale(ProviderEventDetails.builder().message(why).build()).await();
+            emitProviderStale(ProviderEventDetails.builder().message(why).build())
+                    .await();
         }
 
         @Override
@@ -133,7 +134,8 @@ public final class ConcordFeatureProvider extends EventProvider {
 
     private @Nullable Flag lastKnown(FlagCache cache, String key) {
         if (!cache.wasOpened()) {
-            throw new ProviderNotReadyError("the cache '" + cacheName + "' is not open yet, because the store does not answer");
+            throw new ProviderNotReadyError(
+                    "the cache '" + cacheName + "' is not open yet, because the store does not answer");
         }
         Known last = known.get(key);
         return last != null ? last.flag : parsed(key, cache.getLocal(key));

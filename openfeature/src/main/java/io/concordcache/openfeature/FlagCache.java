@@ -180,7 +180,8 @@ final class FlagCache implements AutoCloseable {
         } catch (CacheUnavailableException e) {
             throw e;
         } catch (CacheException e) {
-            // A value that this node cannot read ends the list; a retry would not help, and its check reports the error.
+            // A value that this node cannot read ends the list; a retry would not help, and its check reports the
+            // error.
         }
         return flags;
     }

@@ -106,7 +106,9 @@ class ThreeInstancesTest {
         assertThat(details.getValue()).isTrue();
         assertThat(details.getReason()).isEqualTo("STALE");
         await().atMost(PATIENCE).until(() -> client.getProviderState() == ProviderState.STALE);
-        assertThat(client.getBooleanValue("unchecked", false)).as("from the replica").isTrue();
+        assertThat(client.getBooleanValue("unchecked", false))
+                .as("from the replica")
+                .isTrue();
 
         List<CacheManager> back = open(uris.stream().skip(1));
         await().atMost(PATIENCE).until(() -> client.getProviderState() == ProviderState.READY);
