@@ -33,6 +33,8 @@ final class ChangeFeeds {
     private static final Logger LOG = Log.of(ChangeFeeds.class);
     private static final long LOOK_MILLIS = 200;
 
+    private static final long FIRST_ANSWER_NANOS = TimeUnit.MILLISECONDS.toNanos(Servers.ATTEMPT_MILLIS);
+
     /** Between attempts to reconnect in an outage; there is a feed for each open cache. */
     private static final long OUTAGE_PAUSE_MILLIS = 200;
 
@@ -146,6 +148,9 @@ final class ChangeFeeds {
         private volatile Channels.@Nullable Stream stream;
         /** Whether the listener is at work: then it is not the member that is silent. */
         private volatile boolean busy;
+        /** When the stream was opened, while it has not answered; else null. */
+        private volatile @Nullable Long unansweredSince;
+
         /** Guarded by the watching thread: the stream that lagged at the last look, since when, and how far it was. */
         private Channels.@Nullable Stream behind;
 
@@ -173,19 +178,24 @@ final class ChangeFeeds {
                 return;
             }
             Member asked = servers.current();
+            unansweredSince = System.nanoTime();
             stream = channels.stream(
                     asked, new Request.Subscribe(cacheId), this::received, failure -> lost(asked, failure));
             stream.more(2);
         }
 
         /**
-         * Goes to another member if this one does not tell of what the client knows to be in the log: it stands still, or has
+         * Goes to another member if this one never answers, or does not tell of what the client knows to be in the log: it stands still, or has
          * lost the others. The writes of this client wait for it.
          */
         private void look() {
             Channels.Stream now = stream;
             long upTo = told.get();
-            if (now == null || busy || upTo >= reads.seenIndex()) {
+            Long opening = unansweredSince;
+            if (now != null && opening != null && System.nanoTime() - opening > FIRST_ANSWER_NANOS) {
+                unansweredSince = null;
+                now.abandon();
+            } else if (now == null || busy || upTo >= reads.seenIndex()) {
                 behind = null;
             } else if (now != behind || upTo != toldBefore) {
                 behind = now;
@@ -198,6 +208,7 @@ final class ChangeFeeds {
         }
 
         private void received(Response response) {
+            unansweredSince = null;
             busy = true;
             try {
                 take(response);

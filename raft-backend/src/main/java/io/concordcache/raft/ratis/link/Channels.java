@@ -148,15 +148,26 @@ public final class Channels implements AutoCloseable {
      * @param ended runs once, with null for a good end
      */
     public Stream stream(Member member, Request request, Consumer<Response> next, Consumer<@Nullable Throwable> ended) {
-        return new Stream(start(member, request, next, ended));
+        return new Stream(start(member, request, next, ended), channel(member));
     }
 
     /** A stream of answers, one for each that is asked for. */
     public static final class Stream implements AutoCloseable {
         private final ClientCall<ByteBuffer, ByteBuffer> call;
 
-        private Stream(ClientCall<ByteBuffer, ByteBuffer> call) {
+        private final ManagedChannel channel;
+
+        private Stream(ClientCall<ByteBuffer, ByteBuffer> call, ManagedChannel channel) {
             this.call = call;
+            this.channel = channel;
+        }
+
+        /** Closes a stream that has never answered, and a connection that is stuck in its handshake, for which gRPC has no timeout. */
+        public void abandon() {
+            close();
+            if (channel.getState(false) == ConnectivityState.CONNECTING) {
+                channel.enterIdle();
+            }
         }
 
         public void more(int count) {

@@ -12,9 +12,11 @@ import java.nio.channels.Selector;
 import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.thirdparty.io.netty.buffer.ByteBuf;
@@ -61,6 +63,10 @@ public final class SharedPort extends NioServerSocketChannel {
     private final byte[] wanted;
     private final byte[] refused;
     private final Queue<SocketChannel> accepted = new ConcurrentLinkedQueue<>();
+
+    /** Taken from the queue and not handed on yet; a closed selector does not tell. Used by the looking thread. */
+    private final Set<SocketChannel> undecided = new HashSet<>();
+
     private final Selector selector;
 
     /**
@@ -107,6 +113,7 @@ public final class SharedPort extends NioServerSocketChannel {
             while (selector.isOpen()) {
                 selector.select(LOOK_MILLIS);
                 for (SocketChannel next = accepted.poll(); next != null; next = accepted.poll()) {
+                    undecided.add(next);
                     register(next);
                 }
                 List<SelectionKey> started = selector.selectedKeys().stream()
@@ -119,6 +126,7 @@ public final class SharedPort extends NioServerSocketChannel {
                     started.forEach(this::hand);
                 }
                 closeSilent();
+                undecided.removeIf(channel -> !channel.isOpen());
                 connections.forgetClosed();
             }
         } catch (java.nio.channels.ClosedSelectorException e) {
@@ -127,6 +135,7 @@ public final class SharedPort extends NioServerSocketChannel {
             LOG.error("no more connections are accepted", e);
         } finally {
             accepted.forEach(SharedPort::close);
+            undecided.forEach(SharedPort::close);
         }
     }
 
@@ -178,6 +187,7 @@ public final class SharedPort extends NioServerSocketChannel {
 
     private void hand(SelectionKey key) {
         SocketChannel channel = (SocketChannel) key.channel();
+        undecided.remove(channel);
         ByteBuffer read = ((Start) key.attachment()).bytes.flip();
         byte[] start = new byte[read.remaining()];
         read.get(start);
@@ -208,8 +218,12 @@ public final class SharedPort extends NioServerSocketChannel {
                 return;
             }
             eventLoop().execute(() -> {
-                pipeline().fireChannelRead(new Started(this, channel, start));
-                pipeline().fireChannelReadComplete();
+                if (isOpen()) {
+                    pipeline().fireChannelRead(new Started(this, channel, start));
+                    pipeline().fireChannelReadComplete();
+                } else {
+                    close(channel);
+                }
             });
         } catch (IOException | RuntimeException e) {
             LOG.debug("a connection was lost", e);
