@@ -1,0 +1,139 @@
+package io.concordcache.annotations;
+
+import java.lang.annotation.Annotation;
+import java.time.Duration;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import javax.cache.Cache;
+import javax.cache.annotation.GeneratedCacheKey;
+import org.jspecify.annotations.Nullable;
+
+/** What happens around the calls of one {@code @CachePut}, {@code @CacheRemove} or {@code @CacheRemoveAll} method. Thread-safe. */
+final class ChangeHandler<A extends Annotation> {
+    private final ResolvedMethod<A> resolved;
+    private final CacheMethod<A> method;
+    private final TransactionScopes transactions;
+    private final Completions completions;
+
+    ChangeHandler(ResolvedMethod<A> resolved, TransactionScopes transactions, Completions completions) {
+        this.resolved = resolved;
+        this.method = resolved.method;
+        this.transactions = transactions;
+        this.completions = completions;
+    }
+
+    @Nullable
+    Object put(Call<A> call, Invocation invocation) throws Exception {
+        Object value = call.argument(method.valuePosition());
+        GeneratedCacheKey key = resolved.key(call);
+        Cache<GeneratedCacheKey, Object> cache = resolved.cache(resolved.resolver, call);
+        return around(invocation, () -> {
+            if (value == null) {
+                throw new NullPointerException(method
+                        + ": the parameter marked @CacheValue is null, which a cache of JSR-107 cannot hold; "
+                        + (method.afterInvocation() ? "the method has run" : "the method was not called"));
+            }
+            TransactionScope transaction = transactions.join();
+            if (transaction == null) {
+                CacheAccess.change(cache, key, () -> putNow(cache, key, value));
+            } else {
+                transaction.changed(
+                        cache, key, new TransactionScope.Change(value, putLater(cache, key, value, transaction)));
+            }
+        });
+    }
+
+    private void putNow(Cache<GeneratedCacheKey, Object> cache, GeneratedCacheKey key, Object value) {
+        var unused = resolved.putValue(cache, CacheAccess.plainPut(cache, key).apply(value), value, "its @CacheValue");
+    }
+
+    /** Removes the old value now, and returns what stores the new one after the commit. */
+    private BooleanSupplier putLater(
+            Cache<GeneratedCacheKey, Object> cache, GeneratedCacheKey key, Object value, TransactionScope transaction) {
+        transaction.changed(cache, key, TransactionScope.Change.REMOVAL); // in case the cache fails here
+        CacheAccess access = CacheAccess.of(cache);
+        if (CacheAccess.writesThrough(cache)) {
+            putNow(cache, key, value); // the writer takes part in the transaction, and must not run again
+            access.invalidate(key);
+            return () -> false;
+        }
+        Supplier<BooleanSupplier> prepare = () -> {
+            access.invalidate(key);
+            return access.beginReload(key, Duration.ZERO).prepare().apply(value);
+        };
+        BooleanSupplier store = resolved.withValue(cache, prepare, value, "its @CacheValue");
+        return () -> resolved.putValue(cache, store, value, "its @CacheValue");
+    }
+
+    @Nullable
+    Object remove(Call<A> call, Invocation invocation) throws Exception {
+        GeneratedCacheKey key = resolved.key(call);
+        Cache<GeneratedCacheKey, Object> cache = resolved.cache(resolved.resolver, call);
+        return around(invocation, () -> {
+            TransactionScope transaction = transactions.join();
+            if (transaction != null) {
+                transaction.changed(cache, key, TransactionScope.Change.REMOVAL);
+            }
+            counted(() -> CacheAccess.change(cache, key, () -> cache.remove(key)));
+        });
+    }
+
+    @Nullable
+    Object removeAll(Call<A> call, Invocation invocation) throws Exception {
+        Cache<GeneratedCacheKey, Object> cache = resolved.cache(resolved.resolver, call);
+        return around(invocation, () -> {
+            TransactionScope transaction = transactions.join();
+            if (transaction != null) {
+                transaction.emptied(cache);
+            }
+            counted(() -> CacheAccess.change(cache, null, cache::removeAll));
+        });
+    }
+
+    private void counted(Runnable removal) {
+        try {
+            removal.run();
+        } catch (RuntimeException e) {
+            resolved.meter.error();
+            throw e;
+        }
+        resolved.meter.removal();
+    }
+
+    /** The action before the call, or after it if it returns, or throws what the annotation lists. */
+    private @Nullable Object around(Invocation invocation, Runnable action) throws Exception {
+        if (!method.afterInvocation()) {
+            action.run();
+            return invocation.proceed();
+        }
+        Object result;
+        try {
+            result = invocation.proceed();
+        } catch (Throwable e) {
+            afterFailure(e, action);
+            throw e;
+        }
+        if (result != null && method.isAsynchronous()) {
+            return completions.then(result, method.getMethod().getReturnType(), (value, failure) -> {
+                if (failure == null) {
+                    action.run();
+                } else {
+                    afterFailure(failure, action);
+                }
+            });
+        }
+        action.run();
+        return result;
+    }
+
+    /** The caller gets the method's exception in any case, with that of the cache beside it. */
+    private void afterFailure(Throwable failure, Runnable action) {
+        if (method.filter().accepts(failure)) {
+            try {
+                action.run();
+            } catch (RuntimeException e) {
+                failure.addSuppressed(e);
+            }
+        }
+    }
+}

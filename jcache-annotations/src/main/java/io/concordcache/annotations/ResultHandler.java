@@ -1,0 +1,286 @@
+package io.concordcache.annotations;
+
+import java.lang.annotation.Annotation;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
+import javax.cache.Cache;
+import javax.cache.CacheException;
+import javax.cache.annotation.GeneratedCacheKey;
+import org.jspecify.annotations.Nullable;
+
+/** What happens around the calls of one {@code @CacheResult} method. Thread-safe. */
+final class ResultHandler<A extends Annotation> {
+    private static final System.Logger LOG = System.getLogger(CacheMethods.class.getName());
+
+    /** What the methods of an application share. */
+    record Shared(
+            TransactionScopes transactions,
+            Completions completions,
+            Flights flights,
+            OutagePolicy outages,
+            Duration snapshotAge) {}
+
+    private final ResolvedMethod<A> resolved;
+    private final CacheMethod<A> method;
+    private final TransactionScopes transactions;
+    private final Completions completions;
+    private final Flights flights;
+    private final OutagePolicy outages;
+    private final Duration snapshotAge;
+    private final AtomicBoolean saidNull = new AtomicBoolean();
+
+    ResultHandler(ResolvedMethod<A> resolved, Shared shared) {
+        this.resolved = resolved;
+        this.method = resolved.method;
+        this.transactions = shared.transactions;
+        this.completions = shared.completions;
+        this.flights = shared.flights;
+        this.outages = shared.outages;
+        this.snapshotAge = shared.snapshotAge;
+    }
+
+    /** Knows whether the method has been called. */
+    private static final class TrackedInvocation implements Invocation {
+        private final Invocation invocation;
+        private volatile boolean hasRun;
+
+        TrackedInvocation(Invocation invocation) {
+            this.invocation = invocation;
+        }
+
+        @Override
+        public @Nullable Object proceed() throws Exception {
+            hasRun = true;
+            return invocation.proceed();
+        }
+    }
+
+    /** Only a failure from before the method runs leads here to running it; {@code skipGet} writes, and fails as a put. */
+    @Nullable
+    Object result(Call<A> call, Invocation invocation) throws Exception {
+        GeneratedCacheKey key = resolved.key(call);
+        if (method.skipGet()) {
+            return result(call, key, invocation);
+        }
+        TrackedInvocation tracked = new TrackedInvocation(invocation);
+        Object result;
+        try {
+            result = result(call, key, tracked);
+        } catch (CacheException e) {
+            if (tracked.hasRun || !outages.tolerates(e, resolved.meter)) {
+                throw e;
+            }
+            return invocation.proceed();
+        }
+        if (tracked.hasRun || method.once() == null || !method.isAsynchronous() || result == null) {
+            return result;
+        }
+        CompletionStage<?> following = (CompletionStage<?>) result;
+        return Flights.stage(() -> following)
+                .exceptionallyCompose(
+                        failure -> !tracked.hasRun && outages.tolerates(Completions.unwrapped(failure), resolved.meter)
+                                ? Flights.stage(invocation::proceed)
+                                : CompletableFuture.failedFuture(failure));
+    }
+
+    private @Nullable Object result(Call<A> call, GeneratedCacheKey key, Invocation invocation) throws Exception {
+        Cache<GeneratedCacheKey, Object> cache = resolved.cache(resolved.resolver, call);
+        Cache<GeneratedCacheKey, Throwable> exceptions =
+                resolved.exceptionResolver == null ? null : resolved.cache(resolved.exceptionResolver, call);
+        TransactionScope.Change own = transactions.change(cache, key);
+        if (!method.skipGet()) {
+            Object cached = own == null ? cached(cache, key) : own.value();
+            if (cached != null) {
+                resolved.meter.hit();
+                return method.isAsynchronous() ? CompletableFuture.completedFuture(cached) : cached;
+            }
+            Throwable exception = exceptions == null ? null : cached(exceptions, key);
+            if (exception != null) {
+                resolved.meter.hit();
+                throw Flights.asException(exception);
+            }
+        }
+        resolved.meter.miss();
+        Computation computation = new Computation(cache, exceptions, key, invocation);
+        ComputeOnce once = method.once();
+        if (once == null || own != null) { // what a transaction has changed is its own
+            return computation.compute();
+        }
+        return method.isAsynchronous()
+                ? flights.runStage(cache, key, once, computation)
+                : flights.run(cache, key, once, computation);
+    }
+
+    private <V> @Nullable V cached(Cache<GeneratedCacheKey, V> cache, GeneratedCacheKey key) {
+        try {
+            V value = cache.get(key);
+            outages.cacheAnswered();
+            return value;
+        } catch (RuntimeException e) {
+            resolved.meter.error();
+            throw e;
+        }
+    }
+
+    /** One call that has missed. */
+    private final class Computation implements Flights.Search {
+        private final Cache<GeneratedCacheKey, Object> cache;
+        private final @Nullable Cache<GeneratedCacheKey, Throwable> exceptions;
+        private final GeneratedCacheKey key;
+        private final Invocation invocation;
+
+        /** The loads whose keys must be unwritten for a result or failure to be shared; none until the method runs. */
+        private final List<CacheAccess.Load> loads = new CopyOnWriteArrayList<>();
+
+        Computation(
+                Cache<GeneratedCacheKey, Object> cache,
+                @Nullable Cache<GeneratedCacheKey, Throwable> exceptions,
+                GeneratedCacheKey key,
+                Invocation invocation) {
+            this.cache = cache;
+            this.exceptions = exceptions;
+            this.key = key;
+            this.invocation = invocation;
+        }
+
+        @Override
+        public @Nullable Object look() throws Exception {
+            Object cached = cached(cache, key);
+            Throwable exception = cached != null || exceptions == null ? null : cached(exceptions, key);
+            if (exception != null) {
+                throw Flights.asException(exception);
+            }
+            return cached;
+        }
+
+        @Override
+        public boolean isCurrent() {
+            return !loads.isEmpty()
+                    && loads.stream().allMatch(load -> load.isCurrent().getAsBoolean());
+        }
+
+        @Override
+        public @Nullable Object compute() throws Exception {
+            TransactionScope transaction = transactions.join();
+            CacheAccess.Load ofResult = begin(cache, transaction);
+            CacheAccess.Load ofException = exceptions == null ? null : begin(exceptions, transaction);
+            loads.add(ofResult);
+            Object result;
+            try {
+                result = invocation.proceed();
+            } catch (Throwable e) {
+                if (exceptions != null && ofException != null && method.filter().accepts(e)) {
+                    loads.add(ofException);
+                    keepException(exceptions, ofException, e);
+                }
+                throw e;
+            }
+            if (result != null && method.isAsynchronous()) {
+                return completions.then(result, method.getMethod().getReturnType(), (value, failure) -> {
+                    if (failure == null) {
+                        keepResult(cache, ofResult, value);
+                    }
+                });
+            }
+            keepResult(cache, ofResult, result);
+            return result;
+        }
+
+        private CacheAccess.Load begin(Cache<GeneratedCacheKey, ?> into, @Nullable TransactionScope transaction) {
+            CacheAccess access = CacheAccess.of(into);
+            Duration age = transaction == null ? Duration.ZERO : snapshotAge;
+            CacheAccess.Load begun = method.skipGet() ? access.beginReload(key, age) : access.beginLoad(key, age);
+            return new CacheAccess.Load(
+                    value -> {
+                        BooleanSupplier store = begun.prepare().apply(value);
+                        if (method.skipGet()) {
+                            return () -> replace(into, transaction, value, store);
+                        }
+                        return () ->
+                                storeOrSkip(transaction == null ? store : () -> transaction.store(into, key, store));
+                    },
+                    () -> (transaction == null || !transaction.isPrivate(into, key))
+                            && begun.isCurrent().getAsBoolean());
+        }
+
+        private boolean storeOrSkip(BooleanSupplier store) {
+            try {
+                return store.getAsBoolean();
+            } catch (CacheException e) {
+                if (outages.tolerates(e, resolved.meter)) {
+                    return false;
+                }
+                throw e;
+            }
+        }
+
+        /** A method with {@code skipGet} may itself change the source, so what got into the cache beside it may be older. */
+        private boolean replace(
+                Cache<GeneratedCacheKey, ?> into,
+                @Nullable TransactionScope transaction,
+                Object value,
+                BooleanSupplier store) {
+            if (transaction != null && !CacheAccess.writesThrough(into)) {
+                transaction.changed(into, key, new TransactionScope.Change(value, store));
+                return true;
+            }
+            AtomicBoolean isStored = new AtomicBoolean();
+            CacheAccess.change(into, key, () -> {
+                isStored.set(store.getAsBoolean());
+                if (!isStored.get() || transaction != null) {
+                    CacheAccess.of(into).invalidate(key);
+                }
+            });
+            if (transaction != null) {
+                transaction.changed(into, key, TransactionScope.Change.REMOVAL);
+            }
+            return isStored.get();
+        }
+    }
+
+    private void keepResult(Cache<GeneratedCacheKey, Object> cache, CacheAccess.Load load, @Nullable Object result) {
+        if (result == null) {
+            resolved.meter.nullResult();
+            if (saidNull.compareAndSet(false, true)) {
+                LOG.log(
+                        System.Logger.Level.DEBUG,
+                        "{0} has returned null, which a cache of JSR-107 cannot hold: it runs at each such call",
+                        method);
+            }
+            return;
+        }
+        if (result instanceof Future || result instanceof CompletionStage) {
+            throw new CacheException(
+                    method + " has returned a " + result.getClass().getName()
+                            + ", which cannot be cached; declare CompletionStage, CompletableFuture or Future, and the value"
+                            + " is cached when it is there");
+        }
+        var unused = resolved.putValue(cache, () -> load.prepare().apply(result).getAsBoolean(), result, "its result");
+    }
+
+    /** The caller gets the method's exception in any case. */
+    private void keepException(Cache<GeneratedCacheKey, Throwable> cache, CacheAccess.Load load, Throwable exception) {
+        try {
+            if (load.prepare().apply(exception).getAsBoolean()) {
+                resolved.meter.put();
+            }
+        } catch (RuntimeException e) {
+            resolved.meter.error();
+            exception.addSuppressed(new CacheException(
+                    method + ": its " + exception.getClass().getName() + " could not be put into the cache '"
+                            + cache.getName() + "'",
+                    e));
+            LOG.log(
+                    System.Logger.Level.WARNING,
+                    method + ": its " + exception.getClass().getName() + " could not be put into the cache '"
+                            + cache.getName() + "'",
+                    e);
+        }
+    }
+}
