@@ -9,18 +9,23 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.util.ClassUtils;
 
 /** Contexts as Spring Boot makes them, with the auto-configurations that a test names. */
-final class Boot {
+public final class Boot {
     private static final ClassLoader LOADER = Boot.class.getClassLoader();
 
     private Boot() {}
 
     /** Whether the tests run in Spring Boot 4. */
-    static boolean is4() {
+    public static boolean is4() {
         return ClassUtils.isPresent("org.springframework.boot.health.contributor.Health", LOADER);
     }
 
     /** With the starter, Spring Boot's own support of caches, and what else is named by simple names. */
     static ApplicationContextRunner with(String... names) {
+        return new ApplicationContextRunner().withConfiguration(autoConfigurations(names));
+    }
+
+    /** The auto-configurations of {@link #with}, for a context that outlives one test. */
+    public static AutoConfigurations autoConfigurations(String... names) {
         List<String> wanted = Arrays.asList(names);
         Class<?>[] found = ImportCandidates.load(AutoConfiguration.class, LOADER).getCandidates().stream()
                 .filter(each -> each.startsWith("io.concordcache.")
@@ -28,6 +33,6 @@ final class Boot {
                         || wanted.contains(ClassUtils.getShortName(each)))
                 .map(each -> ClassUtils.resolveClassName(each, LOADER))
                 .toArray(Class<?>[]::new);
-        return new ApplicationContextRunner().withConfiguration(AutoConfigurations.of(found));
+        return AutoConfigurations.of(found);
     }
 }

@@ -1,0 +1,106 @@
+package io.concordcache.spring.contract;
+
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Path;
+import java.nio.file.Files;
+import java.util.List;
+import java.util.Arrays;
+import java.util.Map;
+import java.util.HashMap;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import java.util.stream.IntStream;
+import java.util.stream.Collectors;
+import io.concordcache.jcache.ConcordCacheManager;
+import io.concordcache.jcache.ConcordCachingProvider;
+import io.concordcache.raft.config.SettingsLoader;
+import io.concordcache.raft.store.Member;
+import io.concordcache.raft.member.LocalCluster;
+import io.concordcache.raft.cluster.Disks;
+
+/** Members with disks in this JVM, which a test stops and starts by index. An application may be member 0. */
+final class Cluster implements AutoCloseable {
+    /** Short, since tests wait for it to pass. It also bounds the start of a client. */
+    static final String SHORT_TIMEOUT = "concord.operation-timeout=2s";
+
+    private final Path directory;
+    private final List<Member> members;
+    private final Map<Integer, ConcordCacheManager> running = new HashMap<>();
+
+    /** Starts no member. */
+    Cluster(int size) throws IOException {
+        directory = Files.createTempDirectory("concord-spring-");
+        members = LocalCluster.freeMembers(
+                IntStream.range(0, size).mapToObj(i -> "m" + i).toArray(String[]::new));
+    }
+
+    /** Returns at once, since members wait for each other. */
+    Cluster start(int... indexes) {
+        ClassLoader loader = Cluster.class.getClassLoader();
+        for (int index : indexes) {
+            URI uri = URI.create("concord:local?" + String.join("&", settings(index)));
+            running.put(
+                    index,
+                    ConcordCachingProvider.opening(
+                            new SettingsLoader(Map.of(), Map.of()).load(uri, loader, null), loader));
+        }
+        return this;
+    }
+
+    Cluster awaitServing() {
+        running.values().forEach(ConcordCacheManager::store);
+        return this;
+    }
+
+    void stop(int... indexes) {
+        Arrays.stream(indexes)
+                .mapToObj(running::remove)
+                .map(member -> CompletableFuture.runAsync(member::close, task -> new Thread(task).start()))
+                .toList()
+                .forEach(Waits::result);
+    }
+
+    /** Deletes the data of all members, which must be stopped. */
+    void wipe() throws IOException {
+        Disks.delete(directory);
+    }
+
+    ConcordCacheManager member(int index) {
+        return Objects.requireNonNull(running.get(index));
+    }
+
+    int leader() {
+        String name = member(0).store().admin().status().leaderName();
+        return members.stream().map(Member::name).toList().indexOf(name);
+    }
+
+    /** The properties of an application that is member 0. */
+    List<String> asMember(String... more) {
+        return Stream.concat(settings(0).stream().map(each -> "concord." + each), Stream.of(more))
+                .toList();
+    }
+
+    /** The properties of an application that is a client. */
+    List<String> asClient(String... more) {
+        String servers = members.stream().map(Member::address).collect(Collectors.joining(","));
+        return Stream.concat(Stream.of("concord.servers=" + servers), Stream.of(more))
+                .toList();
+    }
+
+    private List<String> settings(int index) {
+        String name = members.get(index).name();
+        return List.of(
+                "members=" + members.stream().map(Member::toString).collect(Collectors.joining(",")),
+                "member=" + name,
+                "durability=disk",
+                "directory=" + directory.resolve(name));
+    }
+
+    @Override
+    public void close() throws IOException {
+        stop(running.keySet().stream().mapToInt(Integer::intValue).toArray());
+        wipe();
+    }
+}
