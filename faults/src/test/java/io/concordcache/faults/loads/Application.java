@@ -57,7 +57,7 @@ public final class Application {
         Application application = new Application(new Rows(url), new Ledger(ledger));
         try {
             for (LoadPath path : LoadPath.values()) {
-                application.add(path, path.open(manager, row -> application.load(path, row)));
+                application.add(path, path.open(manager, row -> application.load(path, row), application.rows));
             }
         } catch (RuntimeException e) {
             application.subjects.forEach(subject -> subject.reader.cache().close());
@@ -164,6 +164,11 @@ public final class Application {
             Cache<K, ?> cache = reader.cache();
             int percentile = ThreadLocalRandom.current().nextInt(100);
             List<Integer> changed = someRows(percentile < 80 ? 1 : ROWS_PER_CALL);
+            if (percentile < 80 && reader.update() != null) {
+                ledger.acknowledge(changed.get(0), reader.update().applyAsLong(changed.get(0)));
+                ledger.add(path, Count.REMOVALS, 1);
+                return;
+            }
             Map<Integer, Long> versions = new HashMap<>();
             changed.forEach(row -> versions.put(row, rows.increment(row)));
             if (percentile < 80) {

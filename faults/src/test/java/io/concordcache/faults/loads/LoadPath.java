@@ -17,7 +17,13 @@ public enum LoadPath {
     COMPUTE_ONCE(context -> MethodReaders.of(context, "once")),
     COMPUTE_ONCE_IN_CLUSTER(context -> MethodReaders.of(context, "onceInCluster")),
     CACHE_RESULT_ASYNC(context -> MethodReaders.of(context, "plainAsync")),
-    COMPUTE_ONCE_ASYNC(context -> MethodReaders.of(context, "onceAsync"));
+    COMPUTE_ONCE_ASYNC(context -> MethodReaders.of(context, "onceAsync")),
+    SPRING(context -> SpringReaders.of(context, SpringRepository::plain)),
+    SPRING_SYNC(context -> SpringReaders.of(context, SpringRepository::sync)),
+    SPRING_FUTURE(context -> SpringReaders.ofFuture(context, SpringRepository::future)),
+    SPRING_SYNC_FUTURE(context -> SpringReaders.ofFuture(context, SpringRepository::syncFuture)),
+    SPRING_MONO(SpringReaders::ofMono),
+    SPRING_TRANSACTION(SpringReaders::inTransactions);
 
     /** Few, so that loads and removals of a row often overlap. */
     static final int ROWS = 8;
@@ -27,8 +33,9 @@ public enum LoadPath {
      *
      * @param name for its cache
      * @param loader the slow read of a row's version from the database
+     * @param rows the database, for a reader that has more to do there
      */
-    record Context(CacheManager manager, String name, Function<Integer, Long> loader) {}
+    record Context(CacheManager manager, String name, Function<Integer, Long> loader, Rows rows) {}
 
     @SuppressWarnings("ImmutableEnumChecker") // the functions have no state
     private final Function<Context, Reader<?>> factory;
@@ -37,8 +44,8 @@ public enum LoadPath {
         this.factory = factory;
     }
 
-    Reader<?> open(CacheManager manager, Function<Integer, Long> loader) {
-        return factory.apply(new Context(manager, text(), loader));
+    Reader<?> open(CacheManager manager, Function<Integer, Long> loader, Rows rows) {
+        return factory.apply(new Context(manager, text(), loader, rows));
     }
 
     /** The id of one of its rows, from 0 to {@link #ROWS}, among the rows of all paths. */

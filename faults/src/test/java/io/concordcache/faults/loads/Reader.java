@@ -3,14 +3,21 @@ package io.concordcache.faults.loads;
 import java.util.List;
 import java.util.Map;
 import java.util.function.IntFunction;
+import java.util.function.IntToLongFunction;
 import javax.cache.Cache;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One way to read rows through a cache.
  *
  * @param key the cache key of a row, which writers remove
+ * @param update changes one row and removes its key in the framework's way, and returns the new version; null if there is none
  */
-record Reader<K>(Cache<K, ?> cache, IntFunction<K> key, Read read) {
+record Reader<K>(Cache<K, ?> cache, IntFunction<K> key, Read read, @Nullable IntToLongFunction update) {
+    Reader(Cache<K, ?> cache, IntFunction<K> key, Read read) {
+        this(cache, key, read, null);
+    }
+
     /** One call of the application. */
     @FunctionalInterface
     interface Read {

@@ -1,0 +1,21 @@
+package io.concordcache.faults.outage;
+
+import org.springframework.cache.annotation.Cacheable;
+import org.springframework.cache.annotation.CacheEvict;
+
+import java.util.function.LongSupplier;
+
+/** The application's bean: one method with and without a cache, and its eviction. */
+public class Catalog {
+    @Cacheable(cacheNames = "catalog", key = "#row")
+    public long cached(int row, LongSupplier body) {
+        return body.getAsLong();
+    }
+
+    public long uncached(int row, LongSupplier body) {
+        return body.getAsLong();
+    }
+
+    @CacheEvict("catalog")
+    public void evict(int row) {}
+}
