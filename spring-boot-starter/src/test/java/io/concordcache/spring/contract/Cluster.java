@@ -1,5 +1,8 @@
 package io.concordcache.spring.contract;
 
+import static io.concordcache.spring.contract.Waits.result;
+import static io.concordcache.spring.contract.Waits.inBackground;
+
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
@@ -27,7 +30,7 @@ final class Cluster implements AutoCloseable {
 
     private final Path directory;
     private final List<Member> members;
-    private final Map<Integer, ConcordCacheManager> running = new HashMap<>();
+    private final Map<Integer, CompletableFuture<ConcordCacheManager>> running = new HashMap<>();
 
     /** Starts no member. */
     Cluster(int size) throws IOException {
@@ -38,26 +41,24 @@ final class Cluster implements AutoCloseable {
 
     /** Returns at once, since members wait for each other. */
     Cluster start(int... indexes) {
-        ClassLoader loader = Cluster.class.getClassLoader();
         for (int index : indexes) {
             URI uri = URI.create("concord:local?" + String.join("&", settings(index)));
             running.put(
                     index,
-                    ConcordCachingProvider.opening(
-                            new SettingsLoader(Map.of(), Map.of()).load(uri, loader, null), loader));
+                    inBackground(() -> new ConcordCachingProvider().getCacheManager(uri, null).unwrap(ConcordCacheManager.class)));
         }
         return this;
     }
 
     Cluster awaitServing() {
-        running.values().forEach(ConcordCacheManager::store);
+        running.values().forEach(Waits::result);
         return this;
     }
 
     void stop(int... indexes) {
         Arrays.stream(indexes)
                 .mapToObj(running::remove)
-                .map(member -> CompletableFuture.runAsync(member::close, task -> new Thread(task).start()))
+                .map(member -> member.thenAcceptAsync(ConcordCacheManager::close, task -> new Thread(task).start()))
                 .toList()
                 .forEach(Waits::result);
     }
@@ -67,8 +68,9 @@ final class Cluster implements AutoCloseable {
         Disks.delete(directory);
     }
 
+    /** Waits until it serves. */
     ConcordCacheManager member(int index) {
-        return Objects.requireNonNull(running.get(index));
+        return result(Objects.requireNonNull(running.get(index)));
     }
 
     int leader() {

@@ -52,6 +52,29 @@ class RecoveryTest {
         }
     }
 
+    /** With a weaker read level, the near cache still has hits during the outage. */
+    @Test
+    void hitsDuringAnOutageDoNotRepeatTheWarning() throws IOException {
+        try (Cluster server = new Cluster(1).start(0).awaitServing();
+                Application client = new Application(server.asClient(
+                        Cluster.SHORT_TIMEOUT,
+                        "concord.caches.values.read-level=eventual",
+                        "concord.caches.values.near-cache-max-staleness=1m"));
+                StarterWarnings warnings = new StarterWarnings()) {
+            for (int i = 0; i < 5; i++) {
+                client.read(Style.VALUE, "hot", "cached");
+            }
+            server.stop(0);
+
+            for (int i = 0; i < 5; i++) {
+                client.read(Style.VALUE, newKey(), "computed");
+                client.read(Style.VALUE, "hot", "computed");
+            }
+
+            assertThat(warnings.messages()).hasSize(1);
+        }
+    }
+
     @Test
     void failedWritesLeaveNoStaleValueWhenTheQuorumReturns() throws IOException {
         try (Cluster cluster = new Cluster(3).start(1, 2);

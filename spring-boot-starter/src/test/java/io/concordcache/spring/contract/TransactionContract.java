@@ -109,11 +109,19 @@ interface TransactionContract extends Contract {
             entry.cache.clear();
         });
         assertThat(entry.value()).isNull();
+    }
+
+    /** The clear is repeated after the commit, and the put is then stored like a load that raced it. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    default void differenceAPutAfterAClearInTheSameTransactionLeavesNoValue(boolean isAware) {
+        Entry entry = new Entry(subject(), isAware);
+        entry.put("old");
         entry.commit(() -> {
             entry.cache.clear();
-            entry.put("last");
+            entry.put("new");
         });
-        assertThat(entry.value()).isEqualTo("last");
+        assertThat(entry.value()).isEqualTo(subject().differs(null, "new"));
     }
 
     @ParameterizedTest
