@@ -65,9 +65,9 @@ final class ErrorPolicy {
         return true;
     }
 
-    /** The next outage gets a warning of its own. */
-    void lookupSucceeded() {
-        if (warned.get()) {
+    /** The next outage gets a warning of its own. A hit alone does not end this one: weaker read levels still have hits. */
+    void lookupSucceeded(SpringCache cache) {
+        if (warned.get() && !cache.isInOutage()) {
             warned.set(false);
         }
     }

@@ -88,7 +88,7 @@ final class OperationCache implements Cache {
                 GuardedLoad begun = cache.beginLoad(key, transaction, null);
                 load = missed -> begun;
             }
-            errors.lookupSucceeded();
+            errors.lookupSucceeded(cache);
             return hit;
         } catch (RuntimeException e) {
             load = null;
@@ -111,7 +111,7 @@ final class OperationCache implements Cache {
         MemoizedLoader loader = new MemoizedLoader(key, valueLoader);
         try {
             Object value = cache.get(key, loader);
-            errors.lookupSucceeded();
+            errors.lookupSucceeded(cache);
             return (T) value;
         } catch (ValueRetrievalException e) {
             throw e;
@@ -164,7 +164,7 @@ final class OperationCache implements Cache {
                 cache.transaction(),
                 EventLoops.offloadingTo(cache.pool()),
                 (value, failure) -> storeFailed(key, value, failure)));
-        var unused = retrieved.thenRun(errors::lookupSucceeded);
+        var unused = retrieved.thenRun(() -> errors.lookupSucceeded(cache));
         return AsyncLoads.compose(
                 Runnable::run,
                 () -> retrieved.exceptionallyCompose(failure -> !hasRun.get() && errors.tolerates(failure, cache)
@@ -176,15 +176,24 @@ final class OperationCache implements Cache {
 
     @Override
     public void put(Object key, @Nullable Object value) {
-        write(
-                () -> {
-                    if (kind == Kind.LOAD) {
-                        store(key, value);
-                    } else {
-                        cache.put(key, value);
-                    }
-                },
-                e -> errors.handler().handleCachePutError(e, cache, key, value));
+        Consumer<RuntimeException> report = e -> errors.handler().handleCachePutError(e, cache, key, value);
+        try {
+            write(
+                    () -> {
+                        if (kind == Kind.LOAD) {
+                            store(key, value);
+                        } else {
+                            cache.put(key, value);
+                        }
+                    },
+                    report);
+        } catch (RuntimeException e) {
+            if (invocation == null) {
+                throw e;
+            }
+            // Spring stores a Flux in a subscriber of its own; if that throws, the caller's Flux never terminates.
+            invocation.queue(() -> report.accept(e), Runnable::run);
+        }
     }
 
     private void store(Object key, @Nullable Object value) {

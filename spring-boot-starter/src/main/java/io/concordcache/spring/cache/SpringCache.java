@@ -46,6 +46,10 @@ final class SpringCache extends JCacheCache {
         return fallbacks;
     }
 
+    boolean isInOutage() {
+        return manager.store().outage() != null;
+    }
+
     Executor pool() {
         return pool;
     }
