@@ -13,7 +13,11 @@ import org.jspecify.annotations.Nullable;
  * @param key the cache key of a row, which writers remove
  * @param update changes one row and removes its key in the framework's way, and returns the new version; null if there is none
  */
-record Reader<K>(Cache<K, ?> cache, IntFunction<K> key, Read read, @Nullable IntToLongFunction update) {
+record Reader<K>(
+        Cache<K, ?> cache,
+        IntFunction<K> key,
+        Read read,
+        @Nullable IntToLongFunction update) {
     Reader(Cache<K, ?> cache, IntFunction<K> key, Read read) {
         this(cache, key, read, null);
     }

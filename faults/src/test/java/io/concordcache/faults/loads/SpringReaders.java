@@ -1,34 +1,33 @@
 package io.concordcache.faults.loads;
 
+import io.concordcache.faults.loads.LoadPath.Context;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.IntToLongFunction;
 import java.util.function.Supplier;
+import javax.cache.Cache;
+import javax.cache.CacheManager;
+import javax.cache.configuration.MutableConfiguration;
 import org.jspecify.annotations.Nullable;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.cache.annotation.EnableCaching;
 import org.springframework.cache.interceptor.CacheResolver;
+import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
-import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 import org.springframework.transaction.TransactionDefinition;
-import javax.cache.configuration.MutableConfiguration;
-import reactor.core.publisher.Mono;
-import reactor.core.scheduler.Schedulers;
-
-import io.concordcache.faults.loads.LoadPath.Context;
-import java.util.function.IntToLongFunction;
-import javax.cache.Cache;
-import javax.cache.CacheManager;
-import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.transaction.support.AbstractPlatformTransactionManager;
 import org.springframework.transaction.support.DefaultTransactionStatus;
+import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Schedulers;
 
 /** The readers that call Spring's {@code @Cacheable} and write through {@code @CacheEvict}, on the JCache manager of the process. */
 final class SpringReaders {
@@ -47,12 +46,14 @@ final class SpringReaders {
 
     static Reader<?> of(Context context, Method<Long> method) {
         SpringRepository bean = repository(context.manager());
-        return reader(context, row -> method.call(bean, row, () -> context.loader().apply(row)), evicting(context));
+        return reader(
+                context, row -> method.call(bean, row, () -> context.loader().apply(row)), evicting(context));
     }
 
     static Reader<?> ofFuture(Context context, Method<CompletableFuture<Long>> method) {
         SpringRepository bean = repository(context.manager());
-        return reader(context, row -> method.call(bean, row, () -> load(context, row)).join(), evicting(context));
+        return reader(
+                context, row -> method.call(bean, row, () -> load(context, row)).join(), evicting(context));
     }
 
     /** Calls and results are on event loops. */
@@ -60,7 +61,8 @@ final class SpringReaders {
         SpringRepository bean = repository(context.manager());
         return reader(
                 context,
-                row -> onEventLoop(() -> bean.mono(row, Mono.fromFuture(() -> load(context, row)).publishOn(Schedulers.parallel()))),
+                row -> onEventLoop(() ->
+                        bean.mono(row, Mono.fromFuture(() -> load(context, row)).publishOn(Schedulers.parallel()))),
                 row -> {
                     long version = context.rows().increment(row);
                     return onEventLoop(() -> bean.evictMono(row, Mono.just(version)));
@@ -75,7 +77,8 @@ final class SpringReaders {
                 row -> bean.inTransaction(() -> {
                     long snapshot = context.rows().version(row);
                     pause(TRANSACTION_MILLIS / 5);
-                    return bean.transactional(row, () -> Math.min(snapshot, context.loader().apply(row)));
+                    return bean.transactional(
+                            row, () -> Math.min(snapshot, context.loader().apply(row)));
                 }),
                 row -> bean.inTransaction(() -> {
                     bean.evict(context.name(), row, () -> 0);
@@ -106,7 +109,8 @@ final class SpringReaders {
         if (cache == null) {
             cache = context.manager().createCache(context.name(), new MutableConfiguration<>());
         }
-        return new Reader<>(cache, Integer::valueOf, rows -> Map.of(rows.get(0), read.applyAsLong(rows.get(0))), update);
+        return new Reader<>(
+                cache, Integer::valueOf, rows -> Map.of(rows.get(0), read.applyAsLong(rows.get(0))), update);
     }
 
     /** Starts the one Spring application of this process at the first call. */

@@ -1,13 +1,12 @@
 package io.concordcache.faults.loads;
 
 import java.util.concurrent.CompletableFuture;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
-import org.springframework.cache.annotation.Cacheable;
 import org.springframework.cache.annotation.CacheEvict;
+import org.springframework.cache.annotation.Cacheable;
 import org.springframework.transaction.annotation.Transactional;
 import reactor.core.publisher.Mono;
-
-import java.util.function.LongSupplier;
 
 /** The Spring application's bean. Each method runs the body that it is given, and has the cache of its {@link LoadPath}. */
 public class SpringRepository {

@@ -1,12 +1,12 @@
 package io.concordcache.faults.operator;
 
+import io.concordcache.raft.cluster.Disks;
+import io.concordcache.raft.store.Member;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.stream.IntStream;
 import java.util.stream.Collectors;
-import io.concordcache.raft.store.Member;
-import io.concordcache.raft.cluster.Disks;
+import java.util.stream.IntStream;
 
 /** Three servers with disks that fail together, for tests of their clients. Closing it kills them. */
 public final class FixedCluster implements AutoCloseable {
@@ -43,7 +43,8 @@ public final class FixedCluster implements AutoCloseable {
 
     /** Whether a server answers its readiness probe with success. */
     public boolean isReady() {
-        return servers.all().stream().anyMatch(server -> server.admin().get("/health/ready").isOk());
+        return servers.all().stream()
+                .anyMatch(server -> server.admin().get("/health/ready").isOk());
     }
 
     public void kill() throws InterruptedException {

@@ -1,9 +1,8 @@
 package io.concordcache.faults.outage;
 
-import org.springframework.cache.annotation.Cacheable;
-import org.springframework.cache.annotation.CacheEvict;
-
 import java.util.function.LongSupplier;
+import org.springframework.cache.annotation.CacheEvict;
+import org.springframework.cache.annotation.Cacheable;
 
 /** The application's bean: one method with and without a cache, and its eviction. */
 public class Catalog {

@@ -1,17 +1,16 @@
 package io.concordcache.faults.outage;
 
-import java.util.List;
 import java.util.ArrayList;
+import java.util.List;
 import java.util.Queue;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.LockSupport;
-import javax.cache.CacheException;
-
 import java.util.function.LongSupplier;
+import javax.cache.CacheException;
 
 /**
  * Request threads that call the cached and the uncached method in turn, and a writer that changes rows and evicts them. Each cached
@@ -95,8 +94,8 @@ final class RequestLoad implements AutoCloseable {
         long version = catalog.cached(row, query);
         query.record(System.nanoTime() - start, current.cached, current.addedCached);
         if (version < oldestAllowed || query.runs > 1) {
-            throw new IllegalStateException("row " + row + ": read version " + version + " after the eviction for " + oldestAllowed
-                    + ", and the method ran " + query.runs + " times");
+            throw new IllegalStateException("row " + row + ": read version " + version + " after the eviction for "
+                    + oldestAllowed + ", and the method ran " + query.runs + " times");
         }
         if (query.runs == 0) {
             hits.increment();

@@ -1,33 +1,33 @@
 package io.concordcache.faults.outage;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.concordcache.faults.operator.FixedCluster;
+import io.concordcache.faults.outage.RequestLoad.Measurement;
+import io.concordcache.jcache.ConcordCacheManager;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
-import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import org.awaitility.Awaitility;
+import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.springframework.cache.annotation.EnableCaching;
-import org.springframework.context.annotation.Configuration;
-import org.springframework.context.annotation.Import;
-import org.springframework.context.annotation.AnnotationConfigApplicationContext;
-import io.concordcache.jcache.ConcordCacheManager;
-import static org.assertj.core.api.Assertions.assertThat;
-
-import io.concordcache.faults.operator.FixedCluster;
-import io.concordcache.faults.outage.RequestLoad.Measurement;
-import org.awaitility.Awaitility;
-import org.awaitility.core.ConditionFactory;
 import org.springframework.boot.actuate.health.HealthIndicator;
 import org.springframework.boot.actuate.health.Status;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.cache.annotation.EnableCaching;
+import org.springframework.context.annotation.AnnotationConfigApplicationContext;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Import;
 import org.springframework.core.env.MapPropertySource;
 
 /** No cached read fails or is stale while all servers are away. Prints the figures of docs/faults.md, and bounds them loosely. */
@@ -55,16 +55,20 @@ class SpringOutageIT {
     @EnumSource
     void readsContinueWithoutTheServers(Failure failure) throws Exception {
         Path home = Path.of(System.getProperty("faults.server", "../server/target/concord"));
-        Path output = Path.of("target", "faults", "spring-outage", failure.name().toLowerCase(Locale.ROOT));
+        Path output =
+                Path.of("target", "faults", "spring-outage", failure.name().toLowerCase(Locale.ROOT));
         try (FixedCluster servers = new FixedCluster(home, output)) {
             servers.start();
             await().until(servers::isReady);
             try (AnnotationConfigApplicationContext application = start(servers);
                     RequestLoad load = new RequestLoad(application.getBean(Catalog.class))) {
                 HealthIndicator health = application.getBean("concordHealthIndicator", HealthIndicator.class);
-                Duration timeout = application.getBean(ConcordCacheManager.class).store().operationTimeout();
+                Duration timeout =
+                        application.getBean(ConcordCacheManager.class).store().operationTimeout();
                 awaitHits(load, WARM_UP_HITS);
-                System.out.printf("servers %s, %d threads, a method of %d ms%n", failure, RequestLoad.THREADS, RequestLoad.METHOD_MILLIS);
+                System.out.printf(
+                        "servers %s, %d threads, a method of %d ms%n",
+                        failure, RequestLoad.THREADS, RequestLoad.METHOD_MILLIS);
 
                 fail(servers, failure);
                 observeOutage(load, health, timeout);

@@ -3,7 +3,6 @@ package io.concordcache.faults.outage;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
-
 import org.HdrHistogram.ConcurrentHistogram;
 import org.HdrHistogram.Histogram;
 

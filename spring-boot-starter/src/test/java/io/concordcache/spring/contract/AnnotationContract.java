@@ -1,25 +1,26 @@
 package io.concordcache.spring.contract;
-import io.concordcache.raft.store.StoreUnavailableException;
 
+import static io.concordcache.spring.contract.Application.newKey;
+import static io.concordcache.spring.contract.Waits.eventually;
+import static io.concordcache.spring.contract.Waits.inBackground;
+import static io.concordcache.spring.contract.Waits.onAnotherThread;
+import static io.concordcache.spring.contract.Waits.result;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.concordcache.jcache.CacheUnavailableException;
+import io.concordcache.raft.store.StoreUnavailableException;
 import java.util.List;
-import java.util.Set;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Supplier;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
-import io.concordcache.jcache.CacheUnavailableException;
-import static io.concordcache.spring.contract.Application.newKey;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static io.concordcache.spring.contract.Waits.result;
-import static io.concordcache.spring.contract.Waits.eventually;
-import static io.concordcache.spring.contract.Waits.inBackground;
-import static io.concordcache.spring.contract.Waits.onAnotherThread;
 
 /** Spring's annotations. Tests with a {@link Style} hold for every kind of method, also for those of JSR-107. */
 interface AnnotationContract extends Contract {
@@ -81,8 +82,10 @@ interface AnnotationContract extends Contract {
         String key = newKey();
         RuntimeException failure = new IllegalArgumentException("from the method");
         application().read(style, key, "loaded");
-        assertThatThrownBy(() -> result(style.put(methods(), key, Source.failing(failure)))).isSameAs(failure);
-        assertThatThrownBy(() -> result(style.evict(methods(), key, Source.failing(failure)))).isSameAs(failure);
+        assertThatThrownBy(() -> result(style.put(methods(), key, Source.failing(failure))))
+                .isSameAs(failure);
+        assertThatThrownBy(() -> result(style.evict(methods(), key, Source.failing(failure))))
+                .isSameAs(failure);
         assertThat(application().read(style, key, "reloaded")).isEqualTo("loaded");
     }
 
@@ -107,7 +110,9 @@ interface AnnotationContract extends Contract {
                 }))
                 .toList();
         source.awaitCall();
-        eventually(() -> assertThat(callers).hasSize(calls.size()).noneMatch(caller -> caller.getState() == Thread.State.RUNNABLE));
+        eventually(() -> assertThat(callers)
+                .hasSize(calls.size())
+                .noneMatch(caller -> caller.getState() == Thread.State.RUNNABLE));
 
         source.complete("value");
 
@@ -139,7 +144,8 @@ interface AnnotationContract extends Contract {
     @EnumSource
     default void differenceALoadThatRacedAnEvictionIsNotStored(Style style) {
         String cached = afterRace(style, key -> application().evict(style, key));
-        assertThat(cached).isEqualTo(style.isSynchronized() ? "reloaded" : subject().differs("reloaded", "stale"));
+        assertThat(cached)
+                .isEqualTo(style.isSynchronized() ? "reloaded" : subject().differs("reloaded", "stale"));
     }
 
     @ParameterizedTest
@@ -148,8 +154,10 @@ interface AnnotationContract extends Contract {
         if (subject().isReference() && style == Style.SYNC_VALUE) {
             return; // undefined: Caffeine's clear may skip a running load
         }
-        String cached = afterRace(style, key -> application().cache(style.cacheName()).invalidate());
-        assertThat(cached).isEqualTo(style.isSynchronized() ? "reloaded" : subject().differs("reloaded", "stale"));
+        String cached =
+                afterRace(style, key -> application().cache(style.cacheName()).invalidate());
+        assertThat(cached)
+                .isEqualTo(style.isSynchronized() ? "reloaded" : subject().differs("reloaded", "stale"));
     }
 
     @ParameterizedTest
@@ -259,7 +267,11 @@ interface AnnotationContract extends Contract {
         String byManager = newKey();
         String byResolver = newKey();
         methods().byManager(byManager, () -> onAnotherThread(() -> application().evict(Style.VALUE, byManager)));
-        methods().named("values", byResolver, () -> onAnotherThread(() -> application().evict(Style.VALUE, byResolver)));
+        methods()
+                .named(
+                        "values",
+                        byResolver,
+                        () -> onAnotherThread(() -> application().evict(Style.VALUE, byResolver)));
         assertThat(cache().get(byManager, String.class)).isEqualTo(subject().differs(null, "evicted"));
         assertThat(cache().get(byResolver, String.class)).isEqualTo(subject().differs(null, "evicted"));
     }

@@ -1,27 +1,28 @@
 package io.concordcache.spring.contract;
 
-import java.util.List;
+import static io.concordcache.spring.contract.Waits.eventually;
+import static io.concordcache.spring.contract.Waits.result;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
+
+import io.concordcache.jcache.ConcordCacheManager;
+import io.concordcache.raft.store.CacheStore;
+import io.concordcache.spring.Boot;
+import io.micrometer.core.instrument.MeterRegistry;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Objects;
-import java.util.UUID;
+import java.util.concurrent.atomic.AtomicLong;
+import org.springframework.boot.context.annotation.Configurations;
+import org.springframework.boot.test.util.TestPropertyValues;
 import org.springframework.cache.Cache;
 import org.springframework.cache.CacheManager;
 import org.springframework.cache.annotation.EnableCaching;
 import org.springframework.cache.interceptor.CacheResolver;
+import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
-import org.springframework.context.annotation.AnnotationConfigApplicationContext;
-import org.springframework.boot.test.util.TestPropertyValues;
-import org.springframework.boot.context.annotation.Configurations;
-import io.micrometer.core.instrument.MeterRegistry;
-import io.concordcache.spring.Boot;
-import io.concordcache.jcache.ConcordCacheManager;
-import io.concordcache.raft.store.CacheStore;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.catchThrowable;
-import static io.concordcache.spring.contract.Waits.result;
-import static io.concordcache.spring.contract.Waits.eventually;
 
 /** A running Spring Boot application with {@link CachedMethods}, transactions and metrics, which tests share. */
 final class Application implements AutoCloseable {
@@ -35,6 +36,7 @@ final class Application implements AutoCloseable {
         "TransactionAutoConfiguration",
         "TransactionManagerCustomizationAutoConfiguration"
     };
+    private static final AtomicLong KEYS = new AtomicLong();
 
     @Configuration(proxyBeanMethods = false)
     @EnableCaching
@@ -62,7 +64,7 @@ final class Application implements AutoCloseable {
     }
 
     static String newKey() {
-        return UUID.randomUUID().toString();
+        return "key-" + KEYS.incrementAndGet();
     }
 
     <T> T bean(Class<T> type) {
@@ -122,7 +124,9 @@ final class Application implements AutoCloseable {
         eventually(() -> {
             String key = newKey();
             read(style, key, "first");
-            assertThat(read(style, key, "second")).as("second call of %s", style).isEqualTo("first");
+            assertThat(read(style, key, "second"))
+                    .as("second call of %s", style)
+                    .isEqualTo("first");
         });
     }
 

@@ -1,5 +1,10 @@
 package io.concordcache.spring.contract;
 
+import static io.concordcache.spring.contract.Application.newKey;
+import static io.concordcache.spring.contract.Waits.result;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -8,13 +13,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.springframework.cache.Cache;
-import reactor.core.publisher.Mono;
 import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
 import reactor.util.context.Context;
-import static io.concordcache.spring.contract.Application.newKey;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static io.concordcache.spring.contract.Waits.result;
 
 /** What is particular to {@code retrieve}, futures and publishers. */
 interface AsyncContract extends Contract {
@@ -151,8 +152,10 @@ interface AsyncContract extends Contract {
 
     @Test
     default void aMonoKeepsItsSubscriberContext() {
-        Mono<String> call = methods().mono(newKey(), () -> Mono.deferContextual(context -> Mono.just(context.<String>get("user"))));
-        assertThat(result(call.contextWrite(Context.of("user", "ann")).toFuture())).isEqualTo("ann");
+        Mono<String> call =
+                methods().mono(newKey(), () -> Mono.deferContextual(context -> Mono.just(context.<String>get("user"))));
+        assertThat(result(call.contextWrite(Context.of("user", "ann")).toFuture()))
+                .isEqualTo("ann");
     }
 
     @Test
@@ -160,6 +163,7 @@ interface AsyncContract extends Contract {
         String key = newKey();
         result(methods().futureInTwoCaches(key, Source.of("first")));
         application().cache("futures").evict(key);
-        assertThat(result(methods().futureInTwoCaches(key, Source.of("second")))).isEqualTo("first");
+        assertThat(result(methods().futureInTwoCaches(key, Source.of("second"))))
+                .isEqualTo("first");
     }
 }

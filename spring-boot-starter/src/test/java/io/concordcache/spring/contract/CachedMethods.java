@@ -4,18 +4,18 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
-import org.springframework.cache.annotation.Cacheable;
-import org.springframework.cache.annotation.CachePut;
-import org.springframework.cache.annotation.CacheEvict;
-import org.springframework.cache.annotation.Caching;
-import org.springframework.transaction.annotation.Transactional;
-import javax.cache.annotation.CacheResult;
 import javax.cache.annotation.CacheKey;
-import javax.cache.annotation.CacheValue;
 import javax.cache.annotation.CacheRemove;
 import javax.cache.annotation.CacheRemoveAll;
-import reactor.core.publisher.Mono;
+import javax.cache.annotation.CacheResult;
+import javax.cache.annotation.CacheValue;
+import org.springframework.cache.annotation.CacheEvict;
+import org.springframework.cache.annotation.CachePut;
+import org.springframework.cache.annotation.Cacheable;
+import org.springframework.cache.annotation.Caching;
+import org.springframework.transaction.annotation.Transactional;
 import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
 
 /** An application's bean with every kind of caching annotation. Each method runs the body that the test passes. */
 public class CachedMethods {
@@ -119,17 +119,23 @@ public class CachedMethods {
         return body.get();
     }
 
-    @Cacheable(cacheNames = {"values", "others"}, key = "#key")
+    @Cacheable(
+            cacheNames = {"values", "others"},
+            key = "#key")
     public <T> T inTwoCaches(String key, Supplier<T> body) {
         return body.get();
     }
 
-    @Cacheable(cacheNames = {"futures", "others"}, key = "#key")
+    @Cacheable(
+            cacheNames = {"futures", "others"},
+            key = "#key")
     public <T> CompletableFuture<T> futureInTwoCaches(String key, Supplier<CompletableFuture<T>> body) {
         return body.get();
     }
 
-    @Caching(put = @CachePut(cacheNames = "values", key = "#key"), evict = @CacheEvict(cacheNames = "others", key = "#key"))
+    @Caching(
+            put = @CachePut(cacheNames = "values", key = "#key"),
+            evict = @CacheEvict(cacheNames = "others", key = "#key"))
     public <T> T putAndEvict(String key, Supplier<T> body) {
         return body.get();
     }

@@ -1,12 +1,13 @@
 package io.concordcache.spring.contract;
 
+import static io.concordcache.spring.contract.Application.newKey;
+import static io.concordcache.spring.contract.Waits.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.io.IOException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
-import static io.concordcache.spring.contract.Application.newKey;
-import static org.assertj.core.api.Assertions.assertThat;
-import static io.concordcache.spring.contract.Waits.eventually;
 
 @Tag("slow")
 class ClientBehaviourTest extends BehaviourSuite {

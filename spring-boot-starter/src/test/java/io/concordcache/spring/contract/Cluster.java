@@ -1,27 +1,26 @@
 package io.concordcache.spring.contract;
 
-import static io.concordcache.spring.contract.Waits.result;
 import static io.concordcache.spring.contract.Waits.inBackground;
+import static io.concordcache.spring.contract.Waits.result;
 
-import java.io.IOException;
-import java.net.URI;
-import java.nio.file.Path;
-import java.nio.file.Files;
-import java.util.List;
-import java.util.Arrays;
-import java.util.Map;
-import java.util.HashMap;
-import java.util.Objects;
-import java.util.concurrent.CompletableFuture;
-import java.util.stream.Stream;
-import java.util.stream.IntStream;
-import java.util.stream.Collectors;
 import io.concordcache.jcache.ConcordCacheManager;
 import io.concordcache.jcache.ConcordCachingProvider;
-import io.concordcache.raft.config.SettingsLoader;
-import io.concordcache.raft.store.Member;
-import io.concordcache.raft.member.LocalCluster;
 import io.concordcache.raft.cluster.Disks;
+import io.concordcache.raft.member.LocalCluster;
+import io.concordcache.raft.store.Member;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** Members with disks in this JVM, which a test stops and starts by index. An application may be member 0. */
 final class Cluster implements AutoCloseable {
@@ -45,7 +44,9 @@ final class Cluster implements AutoCloseable {
             URI uri = URI.create("concord:local?" + String.join("&", settings(index)));
             running.put(
                     index,
-                    inBackground(() -> new ConcordCachingProvider().getCacheManager(uri, null).unwrap(ConcordCacheManager.class)));
+                    inBackground(() -> new ConcordCachingProvider()
+                            .getCacheManager(uri, null)
+                            .unwrap(ConcordCacheManager.class)));
         }
         return this;
     }

@@ -1,5 +1,7 @@
 package io.concordcache.spring.contract;
 
+import static io.concordcache.spring.contract.Waits.result;
+
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -8,11 +10,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import reactor.core.publisher.Mono;
-import reactor.core.scheduler.Schedulers;
-import reactor.core.scheduler.Scheduler;
 import reactor.blockhound.BlockHound;
-import static io.concordcache.spring.contract.Waits.result;
+import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Scheduler;
+import reactor.core.scheduler.Schedulers;
 
 /** A Reactor thread that must not block, watched by BlockHound. Instruments its JVM for good. */
 final class EventLoop {
@@ -34,7 +35,8 @@ final class EventLoop {
 
     /** A method body that completes later, on the event loop. */
     Supplier<CompletableFuture<String>> later(String value) {
-        return () -> Mono.just(value).delayElement(Duration.ofMillis(1), scheduler).toFuture();
+        return () ->
+                Mono.just(value).delayElement(Duration.ofMillis(1), scheduler).toFuture();
     }
 
     /** The blocking calls since the last time. */

@@ -1,31 +1,32 @@
 package io.concordcache.spring.contract;
 
-import java.io.IOException;
-import java.util.List;
-import java.util.Arrays;
-import java.util.Objects;
-import java.util.concurrent.CompletableFuture;
-import java.util.function.Supplier;
-import java.util.stream.Stream;
-import java.util.stream.IntStream;
-import org.jspecify.annotations.Nullable;
-import org.springframework.cache.Cache;
-import javax.cache.CacheException;
-import reactor.core.publisher.Mono;
 import static io.concordcache.spring.contract.Application.newKey;
+import static io.concordcache.spring.contract.Waits.result;
+import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
-import static io.concordcache.spring.contract.Waits.result;
-import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
+import java.io.IOException;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import javax.cache.CacheException;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
+import org.springframework.cache.Cache;
+import reactor.core.publisher.Mono;
 
 /** The program that {@link EventLoopTest} runs in a JVM of its own. It prints each finding, and then exits with 1. */
 public final class EventLoopCheck {
-    private static final List<Style> ASYNCHRONOUS = Arrays.stream(Style.values()).filter(Style::isAsynchronous).toList();
+    private static final List<Style> ASYNCHRONOUS =
+            Arrays.stream(Style.values()).filter(Style::isAsynchronous).toList();
     /** An eviction that is only started would lose one of so many races. */
     private static final int EVICTIONS = 5;
 
@@ -64,8 +65,10 @@ public final class EventLoopCheck {
     /** The synchronous API waits for the cluster, and BlockHound must see that. */
     private void checkCanary(Application client) {
         @SuppressWarnings("unchecked")
-        javax.cache.Cache<Object, Object> cache = (javax.cache.Cache<Object, Object>) client.cache("values").getNativeCache();
-        loop.call(() -> completedFuture(IntStream.range(0, 20).filter(cache::remove).count()));
+        javax.cache.Cache<Object, Object> cache =
+                (javax.cache.Cache<Object, Object>) client.cache("values").getNativeCache();
+        loop.call(() ->
+                completedFuture(IntStream.range(0, 20).filter(cache::remove).count()));
         assertThat(loop.takeBlockingCalls()).as("blocking calls of the canary").isNotEmpty();
     }
 
@@ -81,27 +84,45 @@ public final class EventLoopCheck {
             for (int i = 0; i < EVICTIONS; i++) {
                 String value = "value " + i;
                 expect(subject + ", eviction", null, () -> style.evict(methods, key, Source.of(null)));
-                check(subject + ", acknowledged eviction", () -> assertThat(application.cache(style.cacheName()).get(key)).isNull());
+                check(
+                        subject + ", acknowledged eviction",
+                        () -> assertThat(application.cache(style.cacheName()).get(key))
+                                .isNull());
                 expect(subject + ", late result", value, () -> style.read(methods, key, loop.later(value)));
             }
             // Here only the result comes on the event loop.
             check(subject + ", call from another thread", () -> {
                 result(style.evict(methods, key, loop.later("evicted")));
-                assertThat(result(style.read(methods, key, loop.later("loaded")))).isEqualTo("loaded");
+                assertThat(result(style.read(methods, key, loop.later("loaded"))))
+                        .isEqualTo("loaded");
                 assertThat(result(style.put(methods, key, loop.later("put")))).isEqualTo("put");
             });
         }
-        expect(role + ", all entries", "done", () -> methods.evictAllMono("unused", () -> Mono.just("done")).toFuture());
+        expect(
+                role + ", all entries",
+                "done",
+                () -> methods.evictAllMono("unused", () -> Mono.just("done")).toFuture());
         checkFirstUse(role, application);
         Cache unused = application.cache(newKey());
         expect(role + ", retrieve", "loaded", () -> unused.retrieve("key", loop.later("loaded")));
-        expect(role + ", retrieve without a loader", true, () -> unused.retrieve("key").thenApply(Objects::nonNull));
+        expect(
+                role + ", retrieve without a loader",
+                true,
+                () -> unused.retrieve("key").thenApply(Objects::nonNull));
     }
 
     private void checkFirstUse(String role, Application application) {
         CachedMethods methods = application.methods();
-        expect(role + ", first use", "value", () -> methods.namedMono(newKey(), "key", () -> Mono.just("value")).toFuture());
-        expect(role + ", synchronized first use", "value", () -> methods.namedSyncMono(newKey(), "key", () -> Mono.just("value")).toFuture());
+        expect(
+                role + ", first use",
+                "value",
+                () -> methods.namedMono(newKey(), "key", () -> Mono.just("value"))
+                        .toFuture());
+        expect(
+                role + ", synchronized first use",
+                "value",
+                () -> methods.namedSyncMono(newKey(), "key", () -> Mono.just("value"))
+                        .toFuture());
     }
 
     /** The first call discovers the outage. */
@@ -110,10 +131,14 @@ public final class EventLoopCheck {
         for (Style style : ASYNCHRONOUS) {
             String subject = role + " in an outage, " + style;
             expect(subject + ", read", "computed", () -> style.read(methods, newKey(), Source.of("computed")));
-            check(subject + ", eviction", () -> assertThatThrownBy(() -> loop.call(() -> style.evict(methods, newKey(), Source.of("done"))))
-                    .isInstanceOf(CacheException.class));
-            check(subject + ", put", () -> assertThatThrownBy(() -> loop.call(() -> style.put(methods, newKey(), Source.of("put"))))
-                    .isInstanceOf(CacheException.class));
+            check(
+                    subject + ", eviction",
+                    () -> assertThatThrownBy(() -> loop.call(() -> style.evict(methods, newKey(), Source.of("done"))))
+                            .isInstanceOf(CacheException.class));
+            check(
+                    subject + ", put",
+                    () -> assertThatThrownBy(() -> loop.call(() -> style.put(methods, newKey(), Source.of("put"))))
+                            .isInstanceOf(CacheException.class));
         }
         checkFirstUse(role + " in an outage", application);
     }
@@ -124,10 +149,12 @@ public final class EventLoopCheck {
 
     private void check(String subject, Runnable step) {
         Throwable failure = catchThrowable(step::run);
-        Stream.concat(Stream.ofNullable(failure), loop.takeBlockingCalls().stream()).findFirst().ifPresent(finding -> {
-            findings++;
-            System.out.print("FINDING " + subject + ": ");
-            finding.printStackTrace(System.out);
-        });
+        Stream.concat(Stream.ofNullable(failure), loop.takeBlockingCalls().stream())
+                .findFirst()
+                .ifPresent(finding -> {
+                    findings++;
+                    System.out.print("FINDING " + subject + ": ");
+                    finding.printStackTrace(System.out);
+                });
     }
 }

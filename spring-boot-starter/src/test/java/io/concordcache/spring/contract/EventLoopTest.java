@@ -1,13 +1,14 @@
 package io.concordcache.spring.contract;
 
-import java.nio.file.Path;
-import java.nio.file.Files;
-import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.io.TempDir;
-import io.concordcache.raft.cluster.Jvm;
 import static org.assertj.core.api.Assertions.assertThat;
+
+import io.concordcache.raft.cluster.Jvm;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Asynchronous cached methods and {@code retrieve} block no event loop, in any role and in an outage. */
 @Tag("slow")
@@ -30,7 +31,8 @@ class EventLoopTest {
             System.out.println(output);
 
             assertThat(hasEnded).as("the check has ended").isTrue();
-            assertThat(output.lines().filter(line -> line.startsWith("FINDING"))).isEmpty();
+            assertThat(output.lines().filter(line -> line.startsWith("FINDING")))
+                    .isEmpty();
             assertThat(check.exitValue()).as(output).isZero();
         } finally {
             check.destroyForcibly();

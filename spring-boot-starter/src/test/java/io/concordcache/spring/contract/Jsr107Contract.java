@@ -1,10 +1,11 @@
 package io.concordcache.spring.contract;
 
-import org.junit.jupiter.api.Test;
 import static io.concordcache.spring.contract.Application.newKey;
+import static io.concordcache.spring.contract.Waits.result;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static io.concordcache.spring.contract.Waits.result;
+
+import org.junit.jupiter.api.Test;
 
 /** The annotations of JSR-107 as Spring implements them, beyond what {@link Style#JSR107} covers. */
 interface Jsr107Contract extends Contract {

@@ -1,5 +1,10 @@
 package io.concordcache.spring.contract;
 
+import static io.concordcache.spring.contract.Application.newKey;
+import static io.concordcache.spring.contract.Waits.result;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.concordcache.jcache.ConcordCacheManager;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -7,10 +12,6 @@ import org.springframework.cache.CacheManager;
 import org.springframework.cache.jcache.JCacheCache;
 import org.springframework.cache.jcache.JCacheCacheManager;
 import reactor.core.publisher.Mono;
-import io.concordcache.jcache.ConcordCacheManager;
-import static io.concordcache.spring.contract.Application.newKey;
-import static org.assertj.core.api.Assertions.assertThat;
-import static io.concordcache.spring.contract.Waits.result;
 
 /** The cache manager: names, types and Actuator's meters. */
 interface ManagerContract extends Contract {
@@ -30,13 +31,16 @@ interface ManagerContract extends Contract {
         if (subject().isReference()) {
             return;
         }
-        assertThat(application().bean(JCacheCacheManager.class)).isSameAs(application().bean(CacheManager.class));
+        assertThat(application().bean(JCacheCacheManager.class))
+                .isSameAs(application().bean(CacheManager.class));
         assertThat(application().bean(javax.cache.CacheManager.class)).isInstanceOf(ConcordCacheManager.class);
-        assertThat(application().bean(JCacheCacheManager.class).getCacheManager()).isNotNull();
+        assertThat(application().bean(JCacheCacheManager.class).getCacheManager())
+                .isNotNull();
         assertThat(cache()).isInstanceOf(JCacheCache.class);
         String key = newKey();
         cache().put(key, "value");
-        assertThat(((javax.cache.Cache<Object, Object>) cache().getNativeCache()).get(key)).isEqualTo("value");
+        assertThat(((javax.cache.Cache<Object, Object>) cache().getNativeCache()).get(key))
+                .isEqualTo("value");
     }
 
     @ParameterizedTest
@@ -61,7 +65,9 @@ interface ManagerContract extends Contract {
         }
         assertThat(gets(name, "hit")).as("hits").isEqualTo(subject().differs(2.0, 0.0));
         assertThat(gets(name, "miss")).as("misses").isEqualTo(subject().differs(1.0, 0.0));
-        assertThat(application().meter("cache.puts", "cache", name)).as("puts").isEqualTo(subject().differs(1.0, 0.0));
+        assertThat(application().meter("cache.puts", "cache", name))
+                .as("puts")
+                .isEqualTo(subject().differs(1.0, 0.0));
     }
 
     private double gets(String cache, String result) {

@@ -1,23 +1,24 @@
 package io.concordcache.spring.contract;
 
+import static io.concordcache.spring.contract.Application.newKey;
+import static io.concordcache.spring.contract.Waits.result;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.concordcache.jcache.CacheUnavailableException;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import reactor.core.publisher.Mono;
-import io.concordcache.jcache.CacheUnavailableException;
-import static io.concordcache.spring.contract.Application.newKey;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static io.concordcache.spring.contract.Waits.result;
 
 /** Calls during one outage, which all tests share: two of three members are stopped, and every node knows it. */
 @Tag("slow")
@@ -49,7 +50,8 @@ class OutageTest {
         }
         cluster.stop(1, 2);
         all.stream()
-                .map(application -> CompletableFuture.runAsync(application::awaitOutage, task -> new Thread(task).start()))
+                .map(application ->
+                        CompletableFuture.runAsync(application::awaitOutage, task -> new Thread(task).start()))
                 .toList()
                 .forEach(Waits::result);
     }
@@ -92,7 +94,8 @@ class OutageTest {
             CachedMethods methods = application.methods();
             assertThat(methods.named(newKey(), "key", () -> "computed")).isEqualTo("computed");
             assertThat(methods.namedSync(newKey(), "key", () -> "computed")).isEqualTo("computed");
-            assertThat(result(methods.namedSyncMono(newKey(), "key", () -> Mono.just("computed")).toFuture()))
+            assertThat(result(methods.namedSyncMono(newKey(), "key", () -> Mono.just("computed"))
+                            .toFuture()))
                     .isEqualTo("computed");
         }
     }
@@ -112,7 +115,8 @@ class OutageTest {
     @EnumSource
     void aSettingMakesReadsFail(Style style) {
         Source source = Source.of("computed");
-        assertThatThrownBy(() -> failing.read(style, CACHED_BEFORE, source)).isInstanceOf(CacheUnavailableException.class);
+        assertThatThrownBy(() -> failing.read(style, CACHED_BEFORE, source))
+                .isInstanceOf(CacheUnavailableException.class);
         assertThat(source.calls()).isZero();
         assertThat(failing.fallbacks()).isZero();
     }
@@ -121,14 +125,19 @@ class OutageTest {
     @EnumSource
     void evictionsAndPutsFail(Style style) {
         for (Application application : List.of(member, client, failing)) {
-            assertThatThrownBy(() -> application.evict(style, newKey())).as("evict").isInstanceOf(CacheUnavailableException.class);
-            assertThatThrownBy(() -> application.put(style, newKey(), "put")).as("put").isInstanceOf(CacheUnavailableException.class);
+            assertThatThrownBy(() -> application.evict(style, newKey()))
+                    .as("evict")
+                    .isInstanceOf(CacheUnavailableException.class);
+            assertThatThrownBy(() -> application.put(style, newKey(), "put"))
+                    .as("put")
+                    .isInstanceOf(CacheUnavailableException.class);
         }
     }
 
     @Test
     void anEvictionOfAllEntriesFails() {
-        assertThatThrownBy(() -> client.methods().evictAll("unused", () -> "done")).isInstanceOf(CacheUnavailableException.class);
+        assertThatThrownBy(() -> client.methods().evictAll("unused", () -> "done"))
+                .isInstanceOf(CacheUnavailableException.class);
         assertThatThrownBy(client.methods()::jsr107RemoveAll).isInstanceOf(CacheUnavailableException.class);
     }
 

@@ -1,38 +1,40 @@
 package io.concordcache.spring.contract;
 
+import static io.concordcache.spring.contract.Application.newKey;
+import static io.concordcache.spring.contract.Waits.eventually;
+import static io.concordcache.spring.contract.Waits.inBackground;
+import static io.concordcache.spring.contract.Waits.result;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.concordcache.jcache.ConcordCacheManager;
+import io.concordcache.raft.backup.Backup;
+import io.concordcache.spring.Boot;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
-import org.junit.jupiter.api.Test;
+import javax.cache.CacheException;
+import javax.cache.configuration.MutableConfiguration;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.cache.CacheManager;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
-import javax.cache.configuration.MutableConfiguration;
-import javax.cache.CacheException;
-import io.concordcache.spring.Boot;
-import io.concordcache.jcache.ConcordCacheManager;
-import io.concordcache.raft.backup.Backup;
-import static io.concordcache.spring.contract.Application.newKey;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static io.concordcache.spring.contract.Waits.result;
-import static io.concordcache.spring.contract.Waits.eventually;
-import static io.concordcache.spring.contract.Waits.inBackground;
 
 /** What an application finds when its servers return, change their leader, or lose its caches. */
 @Tag("slow")
 @Timeout(120)
 class RecoveryTest {
-    private static final List<Style> ONE_PER_CACHE = List.of(Style.VALUE, Style.FUTURE, Style.MONO, Style.FLUX, Style.JSR107);
+    private static final List<Style> ONE_PER_CACHE =
+            List.of(Style.VALUE, Style.FUTURE, Style.MONO, Style.FLUX, Style.JSR107);
 
     @Test
     void eachOutageIsLoggedOnce() throws IOException {
@@ -65,6 +67,7 @@ class RecoveryTest {
                 client.read(Style.VALUE, "hot", "cached");
             }
             server.stop(0);
+            client.awaitOutage();
 
             for (int i = 0; i < 5; i++) {
                 client.read(Style.VALUE, newKey(), "computed");
@@ -101,7 +104,8 @@ class RecoveryTest {
             });
             writes.forEach(FailedWrite::checkAtTheWriter);
             writes.forEach(FailedWrite::awaitAtTheOther);
-            eventually(() -> assertThat(client.methods().named("others", "untouched", () -> "lost")).isEqualTo("kept"));
+            eventually(() -> assertThat(client.methods().named("others", "untouched", () -> "lost"))
+                    .isEqualTo("kept"));
         }
     }
 
@@ -137,7 +141,8 @@ class RecoveryTest {
             client.read(Style.JSR107, "key", "old");
             client.read(Style.MONO, "kept", "old");
             server.stop(0);
-            assertThatThrownBy(() -> client.methods().evictInTransaction("key", () -> "done")).isInstanceOf(CacheException.class);
+            assertThatThrownBy(() -> client.methods().evictInTransaction("key", () -> "done"))
+                    .isInstanceOf(CacheException.class);
             assertThatThrownBy(client.methods()::jsr107RemoveAll).isInstanceOf(CacheException.class);
 
             ConcordCacheManager restarted = server.start(0).member(0);
@@ -182,10 +187,13 @@ class RecoveryTest {
 
             ConcordCacheManager started = server.start(0).member(0);
 
-            eventually(() -> assertThat(started.getCacheNames()).contains("values", "listed", "customized"));
+            eventually(() -> assertThat(started.store().caches())
+                    .extracting(cache -> cache.definition().name())
+                    .contains("values", "listed", "customized"));
             Arrays.stream(Style.values()).forEach(plain::awaitHit);
             listing.awaitHit(Style.VALUE);
-            eventually(() -> assertThat(listing.bean(CacheManager.class).getCache("customized")).isNotNull());
+            eventually(() -> assertThat(listing.bean(CacheManager.class).getCache("customized"))
+                    .isNotNull());
             assertThat(listing.bean(CacheManager.class).getCache("unlisted")).isNull();
         }
     }
@@ -255,7 +263,8 @@ class RecoveryTest {
             server.start(0).awaitServing();
 
             Arrays.stream(Style.values()).forEach(client::awaitHit);
-            ONE_PER_CACHE.forEach(style -> assertThat(client.read(style, "restarted", "new")).isEqualTo("new"));
+            ONE_PER_CACHE.forEach(
+                    style -> assertThat(client.read(style, "restarted", "new")).isEqualTo("new"));
         }
     }
 
@@ -284,7 +293,9 @@ class RecoveryTest {
         Backup.restore(operator.store(), file, progress -> {});
 
         for (Style style : ONE_PER_CACHE) {
-            assertThat(application.read(style, "restored", "loaded")).as("%s", style).isEqualTo("from the backup");
+            assertThat(application.read(style, "restored", "loaded"))
+                    .as("%s", style)
+                    .isEqualTo("from the backup");
             application.awaitHit(style);
         }
     }

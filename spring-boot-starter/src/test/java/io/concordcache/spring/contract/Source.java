@@ -1,12 +1,13 @@
 package io.concordcache.spring.contract;
 
+import static io.concordcache.spring.contract.Waits.result;
+import static java.util.concurrent.CompletableFuture.completedFuture;
+import static java.util.concurrent.CompletableFuture.failedFuture;
+
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import static io.concordcache.spring.contract.Waits.result;
-import static java.util.concurrent.CompletableFuture.completedFuture;
-import static java.util.concurrent.CompletableFuture.failedFuture;
 
 /** The body of a cached method, which counts its calls. Thread-safe. */
 final class Source implements Supplier<CompletableFuture<String>> {

@@ -1,11 +1,12 @@
 package io.concordcache.spring.contract;
 
-import java.util.concurrent.CompletableFuture;
-import java.util.function.Supplier;
-import reactor.core.publisher.Mono;
-import reactor.core.publisher.Flux;
 import static io.concordcache.spring.contract.Waits.result;
 import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
 
 /** The kinds of cached method, behind one signature. Calls of the synchronous kinds block, and throw what the method throws. */
 enum Style {

@@ -1,5 +1,7 @@
 package io.concordcache.spring.contract;
 
+import com.github.benmanes.caffeine.cache.Caffeine;
+import io.concordcache.spring.Boot;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.springframework.cache.CacheManager;
@@ -8,8 +10,6 @@ import org.springframework.cache.jcache.JCacheCacheManager;
 import org.springframework.cache.transaction.TransactionAwareCacheManagerProxy;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
-import com.github.benmanes.caffeine.cache.Caffeine;
-import io.concordcache.spring.Boot;
 
 /**
  * What the behaviour suite runs against.
@@ -27,7 +27,9 @@ record Subject(Application application, Application transactionAware, boolean is
 
     static Subject concord(List<String> properties) {
         return new Subject(
-                new Application(properties), new Application(properties, Boot.is4() ? Aware4.class : Aware3.class), false);
+                new Application(properties),
+                new Application(properties, Boot.is4() ? Aware4.class : Aware3.class),
+                false);
     }
 
     /** What a test expects where Concord differs from the reference on purpose. */

@@ -1,5 +1,9 @@
 package io.concordcache.spring.contract;
 
+import static io.concordcache.spring.contract.Application.newKey;
+import static io.concordcache.spring.contract.Waits.onAnotherThread;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -8,9 +12,6 @@ import org.springframework.cache.Cache;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.support.TransactionTemplate;
-import static io.concordcache.spring.contract.Application.newKey;
-import static org.assertj.core.api.Assertions.assertThat;
-import static io.concordcache.spring.contract.Waits.onAnotherThread;
 
 /**
  * Caches inside transactions. Concord behaves the same with and without {@code setTransactionAware}. Caffeine ignores transactions
@@ -176,7 +177,8 @@ interface TransactionContract extends Contract {
             assertThat(entry.load("loaded")).isEqualTo(subject().differs("new", isAware ? "loaded" : "new"));
             String outside = subject().differs(null, isAware ? null : "new");
             assertThat(entry.valueOutside()).isEqualTo(outside);
-            entry.commit(() -> assertThat(entry.value()).as("in an inner transaction").isEqualTo(outside));
+            entry.commit(() ->
+                    assertThat(entry.value()).as("in an inner transaction").isEqualTo(outside));
         });
     }
 
