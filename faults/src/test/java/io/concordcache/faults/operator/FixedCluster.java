@@ -24,9 +24,11 @@ public final class FixedCluster implements AutoCloseable {
      * @param home the server distribution
      * @param output for logs and data; what is there is deleted
      */
-    public FixedCluster(Path home, Path output) throws IOException {
+    public FixedCluster(Path home, Path output) throws IOException, InterruptedException {
         Disks.delete(output);
-        servers = new Servers(new Launcher(home, output.resolve("temporary")), Topology.FIXED_DISK, output);
+        Launcher launcher = new Launcher(home, output.resolve("temporary"));
+        launcher.archiveClasses();
+        servers = new Servers(launcher, Topology.FIXED_DISK, output);
     }
 
     /** The value of a client's setting {@code servers}. */

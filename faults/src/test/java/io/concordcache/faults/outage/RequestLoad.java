@@ -24,6 +24,9 @@ final class RequestLoad implements AutoCloseable {
     /** The others stay cached through an outage. */
     private static final int WRITTEN_ROWS = 100;
 
+    /** On average. Without a pause 200 threads saturate a small machine, and starve the servers that restart on it. */
+    private static final long REQUEST_PAUSE_MILLIS = 90;
+
     private static final long WRITE_PAUSE_MILLIS = 20;
     private static final long JOIN_MILLIS = 30_000;
 
@@ -105,6 +108,8 @@ final class RequestLoad implements AutoCloseable {
         start = System.nanoTime();
         catalog.uncached(row, plain);
         plain.record(System.nanoTime() - start, current.uncached, current.addedUncached);
+        LockSupport.parkNanos(
+                ThreadLocalRandom.current().nextLong(TimeUnit.MILLISECONDS.toNanos(2 * REQUEST_PAUSE_MILLIS)));
     }
 
     private void write() {

@@ -37,7 +37,8 @@ import org.springframework.core.env.MapPropertySource;
 @DisabledOnOs(value = OS.WINDOWS, disabledReason = "sends signals")
 class SpringOutageIT {
     private static final Duration MEASURED = Duration.ofSeconds(Long.getLong("outage.seconds", 20));
-    private static final long WARM_UP_HITS = 200_000;
+    /** Before the outage as a warm-up, and after it in search of stale values. */
+    private static final long HITS = 10_000;
 
     /** How the servers fail. */
     enum Failure {
@@ -65,7 +66,7 @@ class SpringOutageIT {
                 HealthIndicator health = application.getBean("concordHealthIndicator", HealthIndicator.class);
                 Duration timeout =
                         application.getBean(ConcordCacheManager.class).store().operationTimeout();
-                awaitHits(load, WARM_UP_HITS);
+                awaitHits(load, HITS);
                 System.out.printf(
                         "servers %s, %d threads, a method of %d ms%n",
                         failure, RequestLoad.THREADS, RequestLoad.METHOD_MILLIS);
@@ -74,7 +75,7 @@ class SpringOutageIT {
                 observeOutage(load, health, timeout);
                 observeReturn(servers, failure, load);
 
-                awaitHits(load, WARM_UP_HITS);
+                awaitHits(load, HITS);
                 await().until(() -> health.health().getStatus().equals(Status.UP));
                 assertThat(load.problems()).isEmpty();
                 assertThat(load.failedEvictions()).as("failed evictions").isPositive();
