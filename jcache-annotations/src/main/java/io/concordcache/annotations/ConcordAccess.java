@@ -2,6 +2,7 @@ package io.concordcache.annotations;
 
 import io.concordcache.jcache.ConcordCache;
 import io.concordcache.jcache.DeferredInvalidations;
+import io.concordcache.raft.store.StoreHolder;
 import java.time.Duration;
 import javax.cache.Cache;
 import javax.cache.annotation.GeneratedCacheKey;
@@ -22,6 +23,12 @@ final class ConcordAccess implements CacheAccess {
 
     static boolean isOutage(Throwable failure) {
         return DeferredInvalidations.isTransient(failure);
+    }
+
+    /** False also for a cache of another provider. */
+    static boolean isAvailable(Cache<?, ?> cache) {
+        return cache instanceof ConcordCache
+                && cache.getCacheManager().unwrap(StoreHolder.class).store().outage() == null;
     }
 
     /** @param key null for all entries */

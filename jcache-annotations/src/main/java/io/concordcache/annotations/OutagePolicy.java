@@ -1,6 +1,7 @@
 package io.concordcache.annotations;
 
 import java.util.concurrent.atomic.AtomicBoolean;
+import javax.cache.Cache;
 import org.jspecify.annotations.Nullable;
 
 /** Decides whether a {@code @CacheResult} method goes on without its cache, and warns once for each outage. Thread-safe. */
@@ -30,9 +31,9 @@ final class OutagePolicy {
         return true;
     }
 
-    /** A lookup succeeded. */
-    void cacheAnswered() {
-        if (warned.get()) {
+    /** A lookup succeeded, which one at a weaker read level may do during an outage. */
+    void cacheAnswered(Cache<?, ?> cache) {
+        if (warned.get() && ConcordAccess.isAvailable(cache)) {
             warned.set(false);
         }
     }

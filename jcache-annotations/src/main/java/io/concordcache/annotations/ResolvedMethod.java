@@ -93,7 +93,7 @@ final class ResolvedMethod<A extends Annotation> {
             return step.get();
         } catch (RuntimeException e) {
             meter.error();
-            if (isOfTheValue(e, value)) {
+            if (!CacheAccess.isOutage(e) && isOfTheValue(e, value)) {
                 throw new CacheException(
                         method + ": " + what + ", of class "
                                 + value.getClass().getTypeName()

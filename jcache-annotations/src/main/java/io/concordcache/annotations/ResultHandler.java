@@ -120,7 +120,7 @@ final class ResultHandler<A extends Annotation> {
     private <V> @Nullable V cached(Cache<GeneratedCacheKey, V> cache, GeneratedCacheKey key) {
         try {
             V value = cache.get(key);
-            outages.cacheAnswered();
+            outages.cacheAnswered(cache);
             return value;
         } catch (RuntimeException e) {
             resolved.meter.error();

@@ -70,6 +70,10 @@ public sealed class ConcordCache<K, V> implements Cache<K, V> permits TracedCach
     private final ConcordCacheManager manager;
     private final DeferredInvalidations deferred;
     private final String name;
+
+    /** The stamp of the cache's creation, unless this manager has known an earlier cache of its name; then 0. */
+    private final long createdStamp;
+
     private final OpenCache<K, V> open;
     private final Binding<K, V> binding;
     private final ReadPath<K, V> reads;
@@ -86,6 +90,7 @@ public sealed class ConcordCache<K, V> implements Cache<K, V> permits TracedCach
         this.deferred = manager.deferred();
         this.name = info.definition().name();
         open = new OpenCache<>(this, manager, info, configuration, objects);
+        createdStamp = manager.isFirstOpening(name) ? info.id() : 0;
         binding = open.binding;
         reads = open.reads;
         writes = open.writes;
@@ -473,12 +478,12 @@ public sealed class ConcordCache<K, V> implements Cache<K, V> permits TracedCach
         return beginLoadAt(key, open.client.backdated(open.client.loadStamp(), sourceAge));
     }
 
-    /** As {@link #beginLoad(Object)} for a source that may show the data of this moment: refused if the key was written since. */
+    /** As {@link #beginLoad(Object)} for a source that may show the data of this moment: refused if the key was written since. The cache may be younger than the mark. */
     public Load<V> beginLoadSince(K key, LoadMark mark) {
         long now = open.client.loadStamp();
         // Both are safe. A client's stamp may lag by seconds, and the clock has only milliseconds.
         long then = Math.max(mark.stampOf(manager.node().store()), open.client.backdated(now, mark.age()));
-        return beginLoadAt(key, Math.min(now, then));
+        return beginLoadAt(key, Math.min(now, Math.max(then, createdStamp)));
     }
 
     private Load<V> beginLoadAt(K key, long stamp) {

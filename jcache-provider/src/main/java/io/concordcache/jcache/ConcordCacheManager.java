@@ -61,6 +61,7 @@ public final class ConcordCacheManager implements CacheManager, StoreHolder {
     private final ExecutorService executor;
     private final Remains remains;
     private final Map<String, OpenCache<?, ?>> caches = new ConcurrentHashMap<>();
+    private final Set<String> everOpened = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean closed = new AtomicBoolean();
     private final DeferredInvalidations deferred = new DeferredInvalidations(this);
 
@@ -218,6 +219,11 @@ public final class ConcordCacheManager implements CacheManager, StoreHolder {
     /** The caches that are open here now. */
     List<OpenCache<?, ?>> openCaches() {
         return List.copyOf(caches.values());
+    }
+
+    /** True once for each name. */
+    boolean isFirstOpening(String cacheName) {
+        return everOpened.add(cacheName);
     }
 
     /** Null unless it is open here. */

@@ -106,10 +106,12 @@ public final class DeferredInvalidations {
 
     /** Returns whether none is left. */
     private boolean flushAll() {
-        try {
-            byCache.keySet().forEach(this::flush);
-        } catch (CacheException e) {
-            LOG.debug("Deferred invalidations failed again", e);
+        for (String cacheName : byCache.keySet()) {
+            try {
+                flush(cacheName);
+            } catch (CacheException e) {
+                LOG.debug("Deferred invalidations failed again", e);
+            }
         }
         return !hasPending;
     }

@@ -96,12 +96,17 @@ class OutageTest {
         @CachePut
         public void put(String item, @CacheValue Integer price) {}
 
+        @CachePut
+        public void putRecord(String item, @CacheValue Price price) {}
+
         @CacheRemove
         public void remove(String item) {}
 
         @CacheRemoveAll(cacheName = "totals")
         public void removeTotals() {}
     }
+
+    public record Price(int cents) {}
 
     private static volatile Runnable midway;
 
@@ -182,6 +187,8 @@ class OutageTest {
                 assertThat(READS).hasValue(5);
                 assertThatThrownBy(() -> prices.remove("removed")).isInstanceOf(CacheUnavailableException.class);
                 assertThatThrownBy(() -> prices.put("replaced", 2)).isInstanceOf(CacheUnavailableException.class);
+                assertThatThrownBy(() -> prices.putRecord("record", new Price(2)))
+                        .isInstanceOf(CacheUnavailableException.class);
                 assertThatThrownBy(prices::removeTotals).isInstanceOf(CacheUnavailableException.class);
             }
             try (SeContainer container = Container.WELD.start(Prices.class, Managers.class, Failing.class)) {

@@ -29,10 +29,10 @@ public final class CircuitBreaker implements AutoCloseable {
     private static final Logger LOG = Log.STORES;
     private static final long SLOW_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
-    /** After a longer gap between polls this process was paused, and answers may be waiting to be read. */
+    /** After a longer gap between polls this process was paused, and the timeout starts again: it may have to reconnect. */
     private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /** Polls without a pause that must fail before the breaker opens. */
+    /** Polls that must fail before the breaker opens, however short the timeout is. */
     private static final int MIN_POLLS = 4;
 
     /** Linearizable reads that bypass the breaker, for one suspected outage. Used by one thread. */
@@ -106,8 +106,9 @@ public final class CircuitBreaker implements AutoCloseable {
     public void waitingSince(long beganNanos) {
         long succeeded = lastSuccessNanos;
         long since = beganNanos - succeeded > 0 ? beganNanos : succeeded;
-        if (nanoTime.getAsLong() - since >= slowNanos) {
-            startProbe(since);
+        long now = nanoTime.getAsLong();
+        if (now - since >= slowNanos) {
+            startProbe(now - since > PAUSE_NANOS ? now : since);
         }
     }
 
@@ -150,12 +151,14 @@ public final class CircuitBreaker implements AutoCloseable {
     private void probe(Supplier<Probe> source, long sinceNanos) {
         try (Probe probe = source.get()) {
             long lastPoll = nanoTime.getAsLong();
+            long failingSince = sinceNanos;
             int polls = 0;
             while (!closed && !probe.await(POLL_NANOS)) {
                 long now = nanoTime.getAsLong();
-                polls = now - lastPoll > PAUSE_NANOS ? 0 : Math.min(MIN_POLLS, polls + 1);
+                failingSince = now - lastPoll > PAUSE_NANOS ? now : failingSince;
+                polls = Math.min(MIN_POLLS, polls + 1);
                 lastPoll = now;
-                if (polls == MIN_POLLS && now - sinceNanos >= timeout.toNanos() && !closed) {
+                if (polls == MIN_POLLS && now - failingSince >= timeout.toNanos() && !closed) {
                     failed(probe.failure());
                 }
             }
@@ -166,6 +169,9 @@ public final class CircuitBreaker implements AutoCloseable {
             } finally {
                 probing.set(false);
             }
+        }
+        if (outage != null) { // opened just now, by a caller that found this probe still running
+            startProbe(nanoTime.getAsLong());
         }
     }
 

@@ -95,9 +95,10 @@ class CircuitBreakerTest {
             if (at == 1_000) {
                 millis += 60_000;
             }
-            return at >= 61_100;
+            return (at >= 63_000 && at < 100_000) || at >= 202_000;
         };
         callWaits(0, 250);
+        callWaits(100_000, 200_000);
         assertThat(changes).isEmpty();
     }
 

@@ -5,7 +5,6 @@ import io.concordcache.jcache.DeferredInvalidations;
 import io.concordcache.raft.log.Log;
 import io.concordcache.raft.store.CacheStore;
 import java.util.Collections;
-import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Set;
@@ -16,8 +15,10 @@ import javax.cache.Cache;
 import javax.cache.CacheManager;
 import javax.cache.configuration.Configuration;
 import javax.cache.configuration.MutableConfiguration;
+import org.aopalliance.intercept.MethodInterceptor;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
@@ -28,13 +29,13 @@ import org.springframework.core.env.Environment;
 public final class CacheSetup {
     private static final Logger LOG = Log.of(CacheSetup.class);
 
+    /** Causes may form a cycle. */
+    private static final int MAX_CAUSES = 32;
+
     private final List<String> names;
     private final ObjectProvider<Configuration<?, ?>> configuration;
     private final Set<JCacheCacheManager> ofBoot =
             Collections.synchronizedSet(Collections.newSetFromMap(new IdentityHashMap<>()));
-
-    /** Opened by an attempt that failed halfway; a customizer could not create them again. Guarded by this. */
-    private final Set<String> leftOver = new HashSet<>();
 
     /** The set-up that is still to be done; null for none. */
     private volatile @Nullable Runnable pending;
@@ -70,31 +71,37 @@ public final class CacheSetup {
     }
 
     /** Creates the listed caches, and runs the customizers. Blocks, and throws what they do. */
-    public void run(ConcordCacheManager manager, Consumer<CacheManager> customizers) {
+    public void run(CacheManager manager, Consumer<CacheManager> customizers) {
         names.forEach(name -> manager.createCache(name, configuration()));
         customizers.accept(manager);
     }
 
     /** As {@link #run}; in an outage it returns, and the set-up is done when the store is available. */
     public void runWhenAvailable(ConcordCacheManager manager, Consumer<CacheManager> customizers) {
-        pending = () -> attempt(manager, customizers);
         try {
-            complete();
+            run(manager, customizers);
         } catch (RuntimeException e) {
-            if (!isOutage(e)) {
+            if (outageIn(e) == null) {
                 throw e;
             }
             CacheStore store = manager.store();
+            pending = () -> runLate(manager, customizers);
             var unused = store.onOutageChange(() -> completeInBackground(store));
             completeInBackground(store);
         }
     }
 
-    /** A customizer may have wrapped it. */
-    private static boolean isOutage(Throwable failure) {
-        return Stream.iterate(failure, each -> each != null, Throwable::getCause)
-                .limit(32)
-                .anyMatch(DeferredInvalidations::isTransient);
+    boolean isPending() {
+        return pending != null;
+    }
+
+    /** The failure of the store, which a customizer may have wrapped; null if there is none. */
+    private static @Nullable RuntimeException outageIn(Throwable failure) {
+        return (RuntimeException) Stream.iterate(failure, each -> each != null, Throwable::getCause)
+                .limit(MAX_CAUSES)
+                .filter(DeferredInvalidations::isTransient)
+                .findFirst()
+                .orElse(null);
     }
 
     private void completeInBackground(CacheStore store) {
@@ -122,27 +129,42 @@ public final class CacheSetup {
         }
     }
 
-    private void attempt(ConcordCacheManager manager, Consumer<CacheManager> customizers) {
-        for (String name : Set.copyOf(leftOver)) {
-            Cache<?, ?> cache = manager.getCache(name);
-            if (cache != null) {
-                cache.close();
-            }
-            leftOver.remove(name);
-        }
-        Set<String> before = openNames(manager);
+    /** The application, or an attempt that failed halfway, may have opened some of the caches. */
+    private void runLate(ConcordCacheManager manager, Consumer<CacheManager> customizers) {
         try {
             run(manager, customizers);
-        } catch (RuntimeException e) {
-            leftOver.addAll(openNames(manager));
-            leftOver.removeAll(before);
-            throw e;
+        } catch (RuntimeException first) {
+            rethrowOutage(first);
+            try {
+                run(reopening(manager), customizers);
+            } catch (RuntimeException second) {
+                rethrowOutage(second);
+                throw second;
+            }
         }
     }
 
-    private static Set<String> openNames(CacheManager manager) {
-        Set<String> open = new HashSet<>();
-        manager.getCacheNames().forEach(open::add);
-        return open;
+    private static void rethrowOutage(RuntimeException failure) {
+        RuntimeException outage = outageIn(failure);
+        if (outage != null) {
+            throw outage;
+        }
+    }
+
+    /** The manager, except that {@code createCache} first closes an open cache of that name. A {@code CacheHandle} follows. */
+    private static CacheManager reopening(ConcordCacheManager manager) {
+        ProxyFactory factory = new ProxyFactory(CacheManager.class, (MethodInterceptor) call -> {
+            if (call.getMethod().getName().equals("createCache") && call.getArguments()[0] instanceof String name) {
+                for (String open : manager.getCacheNames()) {
+                    Cache<?, ?> cache = open.equals(name) ? manager.getCache(name) : null;
+                    if (cache != null) {
+                        cache.close();
+                    }
+                }
+            }
+            return call.proceed();
+        });
+        factory.setTarget(manager);
+        return (CacheManager) factory.getProxy(manager.getClassLoader());
     }
 }

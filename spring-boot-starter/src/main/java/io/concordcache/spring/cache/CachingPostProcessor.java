@@ -100,7 +100,7 @@ public final class CachingPostProcessor implements BeanPostProcessor, PriorityOr
 
     private void joinTransaction() {
         for (SpringCacheManager manager : managers.values()) {
-            var unused = manager.transactions().current();
+            manager.transactions().begun();
         }
     }
 }

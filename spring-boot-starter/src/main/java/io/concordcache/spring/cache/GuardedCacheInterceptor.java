@@ -31,20 +31,13 @@ final class GuardedCacheInterceptor extends CacheInterceptor {
 
     @Override
     protected @Nullable Object execute(CacheOperationInvoker invoker, Object target, Method method, Object[] args) {
-        if (!Invocation.isAsynchronous(method)) {
-            return super.execute(invoker, target, method, args);
-        }
-        Invocation invocation = new Invocation();
+        Invocation invocation = new Invocation(method.getReturnType());
         Invocation outer = resolving.get();
         resolving.set(invocation);
         try {
-            return invocation.completingAfterWrites(super.execute(invoker, target, method, args));
+            return invocation.complete(() -> super.execute(() -> invocation.invoke(invoker), target, method, args));
         } finally {
-            if (outer == null) {
-                resolving.remove();
-            } else {
-                resolving.set(outer);
-            }
+            resolving.set(outer);
         }
     }
 
@@ -57,7 +50,7 @@ final class GuardedCacheInterceptor extends CacheInterceptor {
                         ? OperationCache.Kind.LOAD
                         : OperationCache.Kind.CHANGE,
                 errors,
-                Invocation.isAsynchronous(context.getMethod()) ? resolving.get() : null);
+                resolving.get());
     }
 
     @Override

@@ -31,7 +31,7 @@ final class OperationCache implements Cache {
     private final Kind kind;
     private final ErrorPolicy errors;
 
-    /** Null unless the method has an asynchronous result. */
+    /** Null for an annotation of JSR-107, which has one cache and no asynchronous results. */
     private final @Nullable Invocation invocation;
 
     /** Stores the result of the method; null if it must not be stored. */
@@ -45,7 +45,9 @@ final class OperationCache implements Cache {
         if (invocation != null) {
             invocation.usesConcord();
         }
-        if (invocation != null && kind == Kind.LOAD) { // Spring may look into the first of several caches only
+        if (invocation != null
+                && invocation.isAsynchronous()
+                && kind == Kind.LOAD) { // Spring may look into the first of several caches only
             LoadMark began = cache.mark();
             TransactionScope transaction = cache.transaction();
             load = key -> cache.beginLoad(key, transaction, began);
@@ -176,24 +178,15 @@ final class OperationCache implements Cache {
 
     @Override
     public void put(Object key, @Nullable Object value) {
-        Consumer<RuntimeException> report = e -> errors.handler().handleCachePutError(e, cache, key, value);
-        try {
-            write(
-                    () -> {
-                        if (kind == Kind.LOAD) {
-                            store(key, value);
-                        } else {
-                            cache.put(key, value);
-                        }
-                    },
-                    report);
-        } catch (RuntimeException e) {
-            if (invocation == null) {
-                throw e;
-            }
-            // Spring stores a Flux in a subscriber of its own; if that throws, the caller's Flux never terminates.
-            invocation.queue(() -> report.accept(e), Runnable::run);
-        }
+        write(
+                () -> {
+                    if (kind == Kind.LOAD) {
+                        store(key, value);
+                    } else {
+                        cache.put(key, value);
+                    }
+                },
+                e -> errors.handler().handleCachePutError(e, cache, key, value));
     }
 
     private void store(Object key, @Nullable Object value) {
@@ -219,10 +212,10 @@ final class OperationCache implements Cache {
         write(() -> cache.evict(key), e -> errors.handler().handleCacheEvictError(e, cache, key));
     }
 
-    /** Spring does not use the answer. */
+    /** Spring calls this before the method, and does not use the answer. */
     @Override
     public boolean evictIfPresent(Object key) {
-        evict(key);
+        writeEarly(() -> cache.evict(key), e -> errors.handler().handleCacheEvictError(e, cache, key));
         return false;
     }
 
@@ -231,20 +224,38 @@ final class OperationCache implements Cache {
         write(cache::clear, e -> errors.handler().handleCacheClearError(e, cache));
     }
 
-    /** @param onQueuedFailure in place of Spring, which hears only of a write on its own thread */
-    private void write(Runnable write, Consumer<RuntimeException> onQueuedFailure) {
-        if (invocation == null || !EventLoops.isCurrent()) {
+    /** As {@link #evictIfPresent}. */
+    @Override
+    public boolean invalidate() {
+        writeEarly(cache::clear, e -> errors.handler().handleCacheClearError(e, cache));
+        return false;
+    }
+
+    /** @param handler is asked in place of Spring, which does not see the failure */
+    private void write(Runnable write, Consumer<RuntimeException> handler) {
+        if (invocation == null) {
             write.run();
-            return;
+        } else {
+            invocation.write(handled(write, handler), cache.pool());
         }
-        invocation.queue(
-                () -> {
-                    try {
-                        write.run();
-                    } catch (RuntimeException e) {
-                        onQueuedFailure.accept(e);
-                    }
-                },
-                cache.pool());
+    }
+
+    /** Where it blocks, Spring sees the failure and asks the handler itself. */
+    private void writeEarly(Runnable write, Consumer<RuntimeException> handler) {
+        if (invocation != null && invocation.mustQueue()) {
+            invocation.queueEarly(handled(write, handler), cache.pool());
+        } else {
+            write.run();
+        }
+    }
+
+    private static Runnable handled(Runnable write, Consumer<RuntimeException> handler) {
+        return () -> {
+            try {
+                write.run();
+            } catch (RuntimeException e) {
+                handler.accept(e);
+            }
+        };
     }
 }

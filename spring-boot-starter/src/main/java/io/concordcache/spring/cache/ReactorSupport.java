@@ -20,6 +20,14 @@ final class ReactorSupport {
         return type == Mono.class || type == Flux.class || type == Publisher.class;
     }
 
+    /** A publisher of this type that continues with the one that a future brings; empty if that is null. */
+    static Object flatten(CompletableFuture<?> publisher, Class<?> type) {
+        Mono<?> outer = Mono.fromFuture(publisher, true);
+        return type == Mono.class
+                ? outer.flatMap(inner -> (Mono<?>) inner)
+                : outer.flatMapMany(inner -> (Publisher<?>) inner);
+    }
+
     /** A publisher that completes after the writes that its source has caused; a {@link Mono} also emits after them. */
     static Object completingAfter(Object result, Supplier<CompletableFuture<Void>> writes) {
         Mono<Void> written = Mono.defer(() -> Mono.fromFuture(writes.get(), true));

@@ -46,10 +46,6 @@ final class SpringCache extends JCacheCache {
         return fallbacks;
     }
 
-    boolean isInOutage() {
-        return manager.store().outage() != null;
-    }
-
     Executor pool() {
         return pool;
     }
@@ -57,6 +53,10 @@ final class SpringCache extends JCacheCache {
     @Nullable
     TransactionScope transaction() {
         return transactions.current();
+    }
+
+    boolean isInOutage() {
+        return manager.store().outage() != null;
     }
 
     LoadMark mark() {

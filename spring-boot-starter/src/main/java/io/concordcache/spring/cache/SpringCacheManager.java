@@ -68,17 +68,28 @@ final class SpringCacheManager extends JCacheCacheManager {
 
     @Override
     protected @Nullable Cache getMissingCache(String name) {
-        return createsAnyCache || EventLoops.isCurrent() || mayExist(name) ? cache(name) : null;
+        return createsAnyCache || mayExist(name) ? cache(name) : null;
     }
 
-    /** True also if that cannot be found out now. */
+    /** A {@link SpringCache} follows transactions by itself; Spring's decorator would hide a transaction's changes from it. */
+    @Override
+    protected Cache decorateCache(Cache cache) {
+        return cache;
+    }
+
+    /** Another manager may have the name, so in an outage only a set-up that is still to come counts. */
     private boolean mayExist(String name) {
+        for (String open : manager.getCacheNames()) {
+            if (open.equals(name)) {
+                return true;
+            }
+        }
         try {
             completeSetup();
             return manager.getCache(name) != null;
         } catch (CacheException e) {
             if (DeferredInvalidations.isTransient(e)) {
-                return true;
+                return setup != null && setup.isPending();
             }
             throw e;
         }

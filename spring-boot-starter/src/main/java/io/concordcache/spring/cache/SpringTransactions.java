@@ -1,6 +1,8 @@
 package io.concordcache.spring.cache;
 
 import io.concordcache.jcache.ConcordCacheManager;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.cache.interceptor.CacheErrorHandler;
@@ -28,7 +30,10 @@ final class SpringTransactions implements Transactions {
     /** If the bean is a transaction manager, has it run an action at the start of each transaction, before any query. */
     static void onBegin(Object bean, Runnable action) {
         if (bean instanceof AbstractPlatformTransactionManager transactions) {
-            transactions.addListener(new TransactionExecutionListener() {
+            // The application may have set an immutable collection.
+            List<TransactionExecutionListener> listeners =
+                    new ArrayList<>(transactions.getTransactionExecutionListeners());
+            listeners.add(new TransactionExecutionListener() {
                 @Override
                 public void afterBegin(TransactionExecution transaction, @Nullable Throwable failure) {
                     if (failure == null) {
@@ -36,28 +41,48 @@ final class SpringTransactions implements Transactions {
                     }
                 }
             });
+            transactions.setTransactionExecutionListeners(listeners);
+        }
+    }
+
+    @Override
+    public void begun() {
+        Completion completion = completion();
+        if (completion != null) {
+            completion.isOwnedBySpring = true;
         }
     }
 
     @Override
     public @Nullable TransactionScope current() {
+        Completion completion = completion();
+        return completion == null || completion.scope.hasEnded() ? null : completion.scope;
+    }
+
+    private @Nullable Completion completion() {
         if (!TransactionSynchronizationManager.isSynchronizationActive()
                 || !TransactionSynchronizationManager.isActualTransactionActive()) {
             return null;
         }
-        if (TransactionSynchronizationManager.getResource(this) instanceof TransactionScope bound) {
-            return bound.hasEnded() ? null : bound;
+        if (TransactionSynchronizationManager.getResource(this) instanceof Completion bound) {
+            if (bound.isOwnedBySpring || !bound.scope.hasEnded()) {
+                return bound;
+            }
+            bound.unbind(); // of an earlier transaction, which ended on another thread
         }
-        TransactionScope scope = new TransactionScope(manager.mark(), errorHandler);
-        TransactionSynchronizationManager.registerSynchronization(new Completion(scope));
-        TransactionSynchronizationManager.bindResource(this, scope);
-        return scope;
+        Completion completion = new Completion(new TransactionScope(manager.mark(), errorHandler));
+        TransactionSynchronizationManager.registerSynchronization(completion);
+        completion.resume();
+        return completion;
     }
 
     /** Runs first, so that the application's callbacks find the caches updated. */
     private final class Completion implements TransactionSynchronization {
         private final TransactionScope scope;
         private @Nullable RuntimeException failure;
+
+        /** If Spring has only joined a JTA transaction, its {@code afterCommit} comes before the commit. */
+        private boolean isOwnedBySpring;
 
         Completion(TransactionScope scope) {
             this.scope = scope;
@@ -75,7 +100,7 @@ final class SpringTransactions implements Transactions {
 
         @Override
         public void resume() {
-            TransactionSynchronizationManager.bindResource(SpringTransactions.this, scope);
+            TransactionSynchronizationManager.bindResource(SpringTransactions.this, this);
         }
 
         @Override
@@ -86,7 +111,9 @@ final class SpringTransactions implements Transactions {
         /** A callback that throws skips those behind it, so the last one does. */
         @Override
         public void beforeCompletion() {
-            if (scope.hasChanges()) {
+            if (!isOwnedBySpring) {
+                unbind();
+            } else if (scope.hasChanges()) {
                 TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
                     @Override
                     public void afterCommit() {
@@ -100,7 +127,9 @@ final class SpringTransactions implements Transactions {
 
         @Override
         public void afterCommit() {
-            failure = scope.complete(true);
+            if (isOwnedBySpring) {
+                failure = scope.complete(true);
+            }
         }
 
         /** With a JTA transaction that Spring did not begin, or that timed out, this may come on another thread. */
@@ -111,7 +140,7 @@ final class SpringTransactions implements Transactions {
         }
 
         private void unbind() {
-            if (scope.equals(TransactionSynchronizationManager.getResource(SpringTransactions.this))) {
+            if (equals(TransactionSynchronizationManager.getResource(SpringTransactions.this))) {
                 TransactionSynchronizationManager.unbindResource(SpringTransactions.this);
             }
         }

@@ -20,4 +20,7 @@ interface Transactions {
     /** Null outside of a transaction, and after its commit or rollback. Does not block. */
     @Nullable
     TransactionScope current();
+
+    /** Spring has just begun a transaction on the calling thread. */
+    default void begun() {}
 }

@@ -145,6 +145,16 @@ public class CachedMethods {
         return body.get();
     }
 
+    @CacheEvict(cacheNames = "monos", key = "#key", beforeInvocation = true)
+    public <T> Mono<T> evictBeforeMono(String key, Supplier<Mono<T>> body) {
+        return body.get();
+    }
+
+    @CacheEvict(cacheNames = "futures", key = "#key", beforeInvocation = true)
+    public <T> CompletableFuture<T> evictBeforeFuture(String key, Supplier<CompletableFuture<T>> body) {
+        return body.get();
+    }
+
     @CacheEvict(cacheNames = "values", allEntries = true)
     public <T> T evictAll(String key, Supplier<T> body) {
         return body.get();

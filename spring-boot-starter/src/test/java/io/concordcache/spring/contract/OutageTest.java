@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Schedulers;
 
 /** Calls during one outage, which all tests share: two of three members are stopped, and every node knows it. */
 @Tag("slow")
@@ -139,6 +140,21 @@ class OutageTest {
         assertThatThrownBy(() -> client.methods().evictAll("unused", () -> "done"))
                 .isInstanceOf(CacheUnavailableException.class);
         assertThatThrownBy(client.methods()::jsr107RemoveAll).isInstanceOf(CacheUnavailableException.class);
+    }
+
+    @Test
+    void aFailedEvictionBeforeTheMethodStopsItAlsoOnAnEventLoop() {
+        CachedMethods methods = client.methods();
+        Source source = Source.of("changed");
+        List<Mono<String>> calls = List.of(
+                Mono.defer(() -> methods.evictBeforeMono(newKey(), () -> Mono.fromFuture(source.get()))),
+                Mono.fromFuture(() -> methods.evictBeforeFuture(newKey(), source)));
+        for (Mono<String> call : calls) {
+            assertThatThrownBy(call::block).isInstanceOf(CacheUnavailableException.class);
+            assertThatThrownBy(call.subscribeOn(Schedulers.parallel())::block)
+                    .isInstanceOf(CacheUnavailableException.class);
+        }
+        assertThat(source.calls()).isZero();
     }
 
     @Test

@@ -7,9 +7,11 @@ import static io.concordcache.spring.contract.Waits.result;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.concordcache.jcache.CacheHandle;
 import io.concordcache.jcache.ConcordCacheManager;
 import io.concordcache.raft.backup.Backup;
 import io.concordcache.spring.Boot;
+import io.concordcache.spring.cache.CacheSetup;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -20,6 +22,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import javax.cache.CacheException;
+import javax.cache.configuration.CompleteConfiguration;
 import javax.cache.configuration.MutableConfiguration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -140,8 +143,11 @@ class RecoveryTest {
             client.read(Style.VALUE, "key", "old");
             client.read(Style.JSR107, "key", "old");
             client.read(Style.MONO, "kept", "old");
+            client.methods().inTwoCaches("both", () -> "old");
             server.stop(0);
             assertThatThrownBy(() -> client.methods().evictInTransaction("key", () -> "done"))
+                    .isInstanceOf(CacheException.class);
+            assertThatThrownBy(() -> client.methods().putAndEvict("both", () -> "new"))
                     .isInstanceOf(CacheException.class);
             assertThatThrownBy(client.methods()::jsr107RemoveAll).isInstanceOf(CacheException.class);
 
@@ -149,6 +155,8 @@ class RecoveryTest {
 
             eventually(() -> {
                 assertThat(restarted.getCache("values").containsKey("key")).isFalse();
+                assertThat(restarted.getCache("values").containsKey("both")).isFalse();
+                assertThat(restarted.getCache("others").containsKey("both")).isFalse();
                 assertThat(restarted.getCache("results").containsKey("key")).isFalse();
             });
             assertThat(restarted.getCache("monos").containsKey("kept")).isTrue();
@@ -195,6 +203,33 @@ class RecoveryTest {
             eventually(() -> assertThat(listing.bean(CacheManager.class).getCache("customized"))
                     .isNotNull());
             assertThat(listing.bean(CacheManager.class).getCache("unlisted")).isNull();
+        }
+    }
+
+    @Test
+    @SuppressWarnings("unchecked") // a class literal has no type arguments
+    void theLateSetUpToleratesCachesThatTheApplicationHasOpened() throws IOException {
+        CompletableFuture<Void> opened = new CompletableFuture<>();
+        try (Cluster server = new Cluster(1);
+                Application client =
+                        new Application(server.asClient(Cluster.SHORT_TIMEOUT, "concord.start-without-servers=true"))) {
+            ConcordCacheManager manager = client.bean(ConcordCacheManager.class);
+            CacheHandle<Object, Object> handle = new CacheHandle<>(manager, "shared", MutableConfiguration::new);
+            client.bean(CacheSetup.class).runWhenAvailable(manager, caches -> {
+                if (!opened.isDone()) {
+                    var unused = handle.get();
+                    opened.complete(null);
+                }
+                caches.createCache("shared", new MutableConfiguration<>().setManagementEnabled(true));
+            });
+
+            server.start(0);
+
+            client.awaitHit(Style.VALUE);
+            assertThat(handle.get()
+                            .getConfiguration(CompleteConfiguration.class)
+                            .isManagementEnabled())
+                    .isTrue();
         }
     }
 

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.cache.Cache;
@@ -110,6 +111,25 @@ interface TransactionContract extends Contract {
             entry.cache.clear();
         });
         assertThat(entry.value()).isNull();
+    }
+
+    @Test
+    default void aCacheWorksInTheTransactionThatCreatesIt() {
+        String name = newKey();
+        new Entry(subject(), false).commit(() -> {
+            methods().named(name, "key", () -> "first");
+            assertThat(methods().named(name, "key", () -> "second")).isEqualTo("first");
+        });
+    }
+
+    @Test
+    default void differenceDirectCallsOfATransactionAwareCacheSeeTheirOwnChanges() {
+        Entry entry = new Entry(subject(), true);
+        entry.cache.put(entry.key, "old");
+        entry.commit(() -> {
+            entry.cache.put(entry.key, "new");
+            assertThat(entry.value()).isEqualTo(subject().differs("new", "old"));
+        });
     }
 
     /** The clear is repeated after the commit, and the put is then stored like a load that raced it. */
