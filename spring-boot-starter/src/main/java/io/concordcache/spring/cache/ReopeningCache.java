@@ -2,11 +2,13 @@ package io.concordcache.spring.cache;
 
 import io.concordcache.jcache.CacheHandle;
 import io.concordcache.jcache.ConcordCache;
+import io.concordcache.jcache.DeferredInvalidations;
 import java.util.Iterator;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import javax.cache.Cache;
 import javax.cache.CacheManager;
 import javax.cache.configuration.CacheEntryListenerConfiguration;
@@ -20,12 +22,19 @@ import org.jspecify.annotations.Nullable;
 final class ReopeningCache implements Cache<Object, Object> {
     private final CacheManager manager;
     private final CacheHandle<Object, Object> handle;
+    private final Supplier<Configuration<Object, Object>> planned;
     private final Runnable beforeUse;
+    private volatile boolean wasOpened;
 
-    /** @param beforeUse completes the application's set-up of its caches, or throws */
-    ReopeningCache(CacheManager manager, CacheHandle<Object, Object> handle, Runnable beforeUse) {
+    /**
+     * @param planned the configuration with which the cache is created
+     * @param beforeUse completes the application's set-up of its caches, or throws
+     */
+    ReopeningCache(
+            CacheManager manager, String name, Supplier<Configuration<Object, Object>> planned, Runnable beforeUse) {
         this.manager = manager;
-        this.handle = handle;
+        this.handle = new CacheHandle<>(manager, name, planned, opened -> wasOpened = true);
+        this.planned = planned;
         this.beforeUse = beforeUse;
     }
 
@@ -150,9 +159,20 @@ final class ReopeningCache implements Cache<Object, Object> {
         run(cache -> cache.clear());
     }
 
+    /** The planned one if the cache cannot be opened now. Micrometer asks when it binds a new cache, also on an event loop or in an outage. */
     @Override
     public <C extends Configuration<Object, Object>> C getConfiguration(Class<C> type) {
-        return call(cache -> cache.getConfiguration(type));
+        if (!wasOpened && EventLoops.isCurrent() && type.isInstance(planned.get())) {
+            return type.cast(planned.get());
+        }
+        try {
+            return call(cache -> cache.getConfiguration(type));
+        } catch (RuntimeException e) {
+            if (DeferredInvalidations.isTransient(e) && type.isInstance(planned.get())) {
+                return type.cast(planned.get());
+            }
+            throw e;
+        }
     }
 
     @Override

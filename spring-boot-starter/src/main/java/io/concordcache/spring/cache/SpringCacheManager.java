@@ -1,6 +1,5 @@
 package io.concordcache.spring.cache;
 
-import io.concordcache.jcache.CacheHandle;
 import io.concordcache.jcache.ConcordCacheManager;
 import io.concordcache.jcache.DeferredInvalidations;
 import java.util.Collection;
@@ -102,8 +101,7 @@ final class SpringCacheManager extends JCacheCacheManager {
     }
 
     private SpringCache cache(String name) {
-        ReopeningCache jcache = new ReopeningCache(
-                manager, new CacheHandle<>(manager, name, () -> configuration(name)), this::completeSetup);
+        ReopeningCache jcache = new ReopeningCache(manager, name, () -> configuration(name), this::completeSetup);
         SpringCache made = new SpringCache(jcache, isAllowNullValues(), transactions, pool);
         SpringCache known = caches.putIfAbsent(name, made);
         if (known != null) {
