@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordcache.jcache.ConcordCacheManager;
 import io.concordcache.raft.config.ConfigurationException;
+import io.concordcache.spring.contract.StarterWarnings;
 import io.concordcache.spring.session.ConcordSession;
 import io.concordcache.spring.session.ConcordSessionRepository;
 import jakarta.servlet.FilterChain;
@@ -22,7 +23,6 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.asm.ClassWriter;
 import org.springframework.asm.Opcodes;
@@ -32,8 +32,6 @@ import org.springframework.boot.context.annotation.ImportCandidates;
 import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.assertj.AssertableWebApplicationContext;
 import org.springframework.boot.test.context.runner.WebApplicationContextRunner;
-import org.springframework.boot.test.system.CapturedOutput;
-import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.boot.web.servlet.DelegatingFilterProxyRegistrationBean;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
@@ -182,10 +180,9 @@ class SessionsTest {
     }
 
     @Test
-    @ExtendWith(OutputCaptureExtension.class)
-    void namespacesSeparateApplicationsAndSharingIsReported(@TempDir Path directory, CapturedOutput log)
-            throws Exception {
-        try (Server server = new Server(directory)) {
+    void namespacesSeparateApplicationsAndSharingIsReported(@TempDir Path directory) throws Exception {
+        try (Server server = new Server(directory);
+                StarterWarnings log = new StarterWarnings()) {
             WebApplicationContextRunner client = application.withPropertyValues("concord.servers=" + server.address());
             WebApplicationContextRunner shop = client.withPropertyValues("spring.application.name=shop");
             WebApplicationContextRunner office = client.withPropertyValues("spring.application.name=office");
@@ -202,9 +199,9 @@ class SessionsTest {
                             .extracting(cache -> cache.definition().name())
                             .containsExactly("spring-sessions", "spring-sessions-office");
                 });
-                assertThat(log).doesNotContain("share the HTTP sessions");
+                assertThat(log.messages()).noneMatch(line -> line.contains("share the HTTP sessions"));
                 office.run(sharing -> assertThat(hasSession(sharing, cookie)).isTrue());
-                assertThat(log.getAll().lines().filter(line -> line.contains("'office' and 'shop'")))
+                assertThat(log.messages().stream().filter(line -> line.contains("'office' and 'shop'")))
                         .singleElement()
                         .asString()
                         .contains("share the HTTP sessions in cache 'spring-sessions'", "concord.session.namespace");

@@ -132,6 +132,10 @@ class RoutineOperationsIT {
         c.assertReads("k", "old");
 
         a.write("k", "changed");
+        b.concord("restore --replace", backup).succeeded();
+        c.assertReads("k", "old");
+
+        a.write("k", "changed");
         b.concord("import orders", export).succeeded();
         c.assertReads("k", "old");
     }

@@ -9,11 +9,11 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.slf4j.LoggerFactory;
 
 /** The warnings and errors that the starter logs from now on. */
-final class StarterWarnings extends AppenderBase<ILoggingEvent> implements AutoCloseable {
+public final class StarterWarnings extends AppenderBase<ILoggingEvent> implements AutoCloseable {
     private final Logger logger = (Logger) LoggerFactory.getLogger("io.concordcache.spring");
     private final List<String> messages = new CopyOnWriteArrayList<>();
 
-    StarterWarnings() {
+    public StarterWarnings() {
         start();
         logger.addAppender(this);
     }
@@ -25,7 +25,7 @@ final class StarterWarnings extends AppenderBase<ILoggingEvent> implements AutoC
         }
     }
 
-    List<String> messages() {
+    public List<String> messages() {
         return messages;
     }
 
