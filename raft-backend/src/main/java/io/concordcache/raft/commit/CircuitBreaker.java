@@ -94,7 +94,7 @@ public final class CircuitBreaker implements AutoCloseable {
         return () -> listeners.remove(listener);
     }
 
-    /** @throws StoreUnavailableException if the breaker is open */
+    /** Throws {@link StoreUnavailableException} if the breaker is open. */
     public void check() {
         String why = outage;
         if (why != null) {

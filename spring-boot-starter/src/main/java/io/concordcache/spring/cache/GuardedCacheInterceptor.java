@@ -17,7 +17,7 @@ import org.springframework.cache.interceptor.CacheableOperation;
 @SuppressWarnings("serial") // as its superclass, whose collaborators are not serializable either
 final class GuardedCacheInterceptor extends CacheInterceptor {
     /** Spring resolves all caches of a call on its thread, before any method runs. */
-    private final ThreadLocal<@Nullable Invocation> resolving = new ThreadLocal<>();
+    private static final ThreadLocal<@Nullable Invocation> RESOLVING = new ThreadLocal<>();
 
     private final ErrorPolicy errors;
 
@@ -32,12 +32,12 @@ final class GuardedCacheInterceptor extends CacheInterceptor {
     @Override
     protected @Nullable Object execute(CacheOperationInvoker invoker, Object target, Method method, Object[] args) {
         Invocation invocation = new Invocation(method.getReturnType());
-        Invocation outer = resolving.get();
-        resolving.set(invocation);
+        Invocation outer = RESOLVING.get();
+        RESOLVING.set(invocation);
         try {
             return invocation.complete(() -> super.execute(() -> invocation.invoke(invoker), target, method, args));
         } finally {
-            resolving.set(outer);
+            RESOLVING.set(outer);
         }
     }
 
@@ -50,7 +50,7 @@ final class GuardedCacheInterceptor extends CacheInterceptor {
                         ? OperationCache.Kind.LOAD
                         : OperationCache.Kind.CHANGE,
                 errors,
-                resolving.get());
+                RESOLVING.get());
     }
 
     @Override

@@ -12,7 +12,7 @@ interface Transactions {
     boolean ARE_PRESENT = ClassUtils.isPresent(
             "org.springframework.transaction.TransactionExecutionListener", Transactions.class.getClassLoader());
 
-    /** @param errorHandler hears of failures after a commit */
+    /** Those of the application; the error handler hears of failures after a commit. */
     static Transactions of(ConcordCacheManager manager, Supplier<CacheErrorHandler> errorHandler) {
         return ARE_PRESENT ? SpringTransactions.create(manager, errorHandler) : () -> null;
     }
