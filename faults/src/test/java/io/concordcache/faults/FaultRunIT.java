@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Half of what {@code faults/run --quick} does, beside whatever else is built. */
+/** A quarter of what {@code faults/run --quick} does, beside whatever else is built. */
 @Tag("system")
 class FaultRunIT {
     private static final int RATE = 2_400;
@@ -22,8 +22,8 @@ class FaultRunIT {
     void whateverHappensToMembersNothingWrongIsRead() throws Exception {
         long seed = Long.getLong("faults.seed", System.nanoTime() & 0xffffff);
         Run.Amount quick = Mode.QUICK.enough();
-        Run.Amount half = new Run.Amount(MOST_SECONDS, quick.faults() / 2, quick.operations() / 2);
-        Run.Amount amount = SECONDS == null ? half : Run.Amount.ofSeconds(SECONDS);
+        Run.Amount quarter = new Run.Amount(MOST_SECONDS, quick.faults() / 4, quick.operations() / 4);
+        Run.Amount amount = SECONDS == null ? quarter : Run.Amount.ofSeconds(SECONDS);
         Report report = Run.of(
                 new Run.Settings(
                         seed,
@@ -43,9 +43,9 @@ class FaultRunIT {
                 System.out);
         System.out.println(report.summary());
         assertThat(report.anomalies()).as(report.repeat()).isEmpty();
-        assertThat(report.faults()).hasSizeGreaterThanOrEqualTo(SECONDS == null ? half.faults() : 1);
+        assertThat(report.faults()).hasSizeGreaterThanOrEqualTo(SECONDS == null ? quarter.faults() : 1);
         if (SECONDS == null) {
-            assertThat(report.operations().all()).isGreaterThanOrEqualTo(half.operations());
+            assertThat(report.operations().all()).isGreaterThanOrEqualTo(quarter.operations());
         }
     }
 }

@@ -13,11 +13,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** All instances are replaced, one after the other, as a platform for containers does it: empty disks, new addresses. */
 @Timeout(3600)
+@Tag("long")
 class DeploymentIT extends FaultsFixture {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final long LONGEST_GAP_MILLIS = 5_000;
