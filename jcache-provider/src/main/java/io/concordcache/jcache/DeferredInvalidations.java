@@ -162,6 +162,9 @@ public final class DeferredInvalidations {
             if (isTransient(e)) {
                 throw e;
             }
+            if (manager.isClosed()) {
+                throw new CacheException("not done: the cache manager is closed", e); // which reports what is left
+            }
             LOG.error(
                     "Cache '{}' may hold stale entries, because their invalidation was rejected; clear it",
                     cacheName,

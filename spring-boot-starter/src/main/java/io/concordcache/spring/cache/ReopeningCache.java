@@ -10,9 +10,11 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import javax.cache.Cache;
+import javax.cache.CacheException;
 import javax.cache.CacheManager;
 import javax.cache.configuration.CacheEntryListenerConfiguration;
 import javax.cache.configuration.Configuration;
+import javax.cache.configuration.MutableConfiguration;
 import javax.cache.integration.CompletionListener;
 import javax.cache.processor.EntryProcessor;
 import javax.cache.processor.EntryProcessorResult;
@@ -27,7 +29,7 @@ final class ReopeningCache implements Cache<Object, Object> {
     private volatile boolean wasOpened;
 
     /**
-     * @param planned the configuration with which the cache is created
+     * @param planned the configuration with which the cache is created; throws a {@link CacheException} if it must not be
      * @param beforeUse completes the application's set-up of its caches, or throws
      */
     ReopeningCache(
@@ -162,16 +164,24 @@ final class ReopeningCache implements Cache<Object, Object> {
     /** The planned one if the cache cannot be opened now. Micrometer asks when it binds a new cache, also on an event loop or in an outage. */
     @Override
     public <C extends Configuration<Object, Object>> C getConfiguration(Class<C> type) {
-        if (!wasOpened && EventLoops.isCurrent() && type.isInstance(planned.get())) {
-            return type.cast(planned.get());
+        if (!wasOpened && EventLoops.isCurrent() && type.isInstance(planned())) {
+            return type.cast(planned());
         }
         try {
             return call(cache -> cache.getConfiguration(type));
         } catch (RuntimeException e) {
-            if (DeferredInvalidations.isTransient(e) && type.isInstance(planned.get())) {
-                return type.cast(planned.get());
+            if (DeferredInvalidations.isTransient(e) && type.isInstance(planned())) {
+                return type.cast(planned());
             }
             throw e;
+        }
+    }
+
+    private Configuration<Object, Object> planned() {
+        try {
+            return planned.get();
+        } catch (CacheException e) {
+            return new MutableConfiguration<>(); // this instance would not create it
         }
     }
 

@@ -31,6 +31,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.springframework.cache.CacheManager;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Schedulers;
 
 /** What an application finds when its servers return, change their leader, or lose its caches. */
 @Tag("slow")
@@ -230,6 +232,18 @@ class RecoveryTest {
                             .getConfiguration(CompleteConfiguration.class)
                             .isManagementEnabled())
                     .isTrue();
+        }
+    }
+
+    @Test
+    void anUnlistedCacheOfTheStoreWorksAtItsFirstUseOnAnEventLoop() throws IOException {
+        try (Cluster server = new Cluster(1).start(0).awaitServing();
+                Application client = new Application(server.asClient("spring.cache.cache-names=values"))) {
+            server.member(0).createCache("monos", new MutableConfiguration<>());
+
+            Mono<String> call = Mono.defer(() -> client.methods().mono("key", () -> Mono.just("loaded")));
+
+            assertThat(call.subscribeOn(Schedulers.parallel()).block()).isEqualTo("loaded");
         }
     }
 
