@@ -185,8 +185,8 @@ final class ChangeFeeds {
         }
 
         /**
-         * Goes to another member if this one never answers, or does not tell of what the client knows to be in the log: it stands still, or has
-         * lost the others. The writes of this client wait for it.
+         * Fails over if this member never answers, or lags behind the log index that the client has seen, as when it is paused or
+         * partitioned. The writes of this client wait for it.
          */
         private void look() {
             Channels.Stream now = stream;
