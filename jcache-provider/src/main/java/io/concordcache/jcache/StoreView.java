@@ -14,6 +14,7 @@ import io.concordcache.raft.store.CacheUse;
 import io.concordcache.raft.store.ChangeListener;
 import io.concordcache.raft.store.ClusterAdmin;
 import io.concordcache.raft.store.EntryReader;
+import io.concordcache.raft.store.MemoryBudget;
 import io.concordcache.raft.store.NearBounds;
 import io.concordcache.raft.store.ReadLevel;
 import io.concordcache.raft.store.RequestRejectedException;
@@ -458,6 +459,11 @@ final class StoreView implements CacheStore {
     @Override
     public ClusterAdmin admin() {
         return store.admin();
+    }
+
+    @Override
+    public MemoryBudget memory() {
+        return store.memory();
     }
 
     @Override

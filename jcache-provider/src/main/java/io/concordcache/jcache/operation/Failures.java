@@ -32,6 +32,7 @@ public final class Failures {
                         UNAUTHENTICATED,
                         FORBIDDEN,
                         TOO_MANY_CACHES,
+                        STORE_FULL,
                         NOT_UNDERSTOOD -> new CacheRejectedException(message, failure);
             };
         }

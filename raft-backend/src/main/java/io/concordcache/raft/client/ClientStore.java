@@ -29,6 +29,7 @@ import io.concordcache.raft.store.ChangeListener;
 import io.concordcache.raft.store.ClusterAdmin;
 import io.concordcache.raft.store.EntryReader;
 import io.concordcache.raft.store.Member;
+import io.concordcache.raft.store.MemoryBudget;
 import io.concordcache.raft.store.NearBounds;
 import io.concordcache.raft.store.Observers;
 import io.concordcache.raft.store.ReadLevel;
@@ -80,6 +81,7 @@ public final class ClientStore implements CacheStore {
 
     private final ClientSettings settings;
     private final @Nullable Tls tls;
+    private final MemoryBudget memory;
     private final Channels channels;
     private final CircuitBreaker breaker;
     private final Servers servers;
@@ -143,8 +145,14 @@ public final class ClientStore implements CacheStore {
 
     private ClientStore(ClientSettings settings) {
         this.settings = settings;
+        memory = MemoryBudget.ofClient(settings.limits().memory());
         TlsSettings secured = settings.tls();
-        tls = secured == null ? null : Tls.open(secured);
+        try {
+            tls = secured == null ? null : Tls.open(secured);
+        } catch (RuntimeException e) {
+            memory.close();
+            throw e;
+        }
         channels = new Channels(settings.clusterName(), LinkCompression.OFF, tls, settings.token(), traces);
         breaker = new CircuitBreaker(settings.operationTimeout(), this::probe);
         servers = new Servers(settings.servers(), channels, this::checkOpen, breaker);
@@ -496,6 +504,11 @@ public final class ClientStore implements CacheStore {
     }
 
     @Override
+    public MemoryBudget memory() {
+        return memory;
+    }
+
+    @Override
     public void close() {
         if (!closed.compareAndSet(false, true)) {
             return;
@@ -507,6 +520,7 @@ public final class ClientStore implements CacheStore {
             lease.close();
         }
         feeds.close();
+        memory.close();
         scheduler.shutdownNow();
         channels.close();
         if (tls != null) {

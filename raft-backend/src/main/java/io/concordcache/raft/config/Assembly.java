@@ -126,7 +126,8 @@ final class Assembly {
         return new SizeLimits(
                 Math.toIntExact(required(SettingTable.KEY_LIMIT)),
                 Math.toIntExact(required(SettingTable.VALUE_LIMIT)),
-                Math.toIntExact(required(SettingTable.LOG_ENTRY_LIMIT)));
+                Math.toIntExact(required(SettingTable.LOG_ENTRY_LIMIT)),
+                required(SettingTable.MEMORY_MAX));
     }
 
     private @Nullable Secret token(@Nullable TlsSettings tls) {

@@ -10,6 +10,7 @@ import io.concordcache.raft.settings.MemberSettings;
 import io.concordcache.raft.settings.SizeLimits;
 import io.concordcache.raft.settings.SnapshotTriggers;
 import io.concordcache.raft.store.Member;
+import io.concordcache.raft.store.MemoryLimit;
 import io.concordcache.raft.store.ReadLevel;
 import io.concordcache.raft.tls.Security;
 import java.nio.file.Path;
@@ -382,6 +383,17 @@ final class SettingTable {
                     "Operations with legitimate values fail.",
                     "One huge value holds up all operations behind it and takes several times its size in memory.");
 
+    static final Setting<MemoryLimit> MEMORY_MAX = Setting.of(
+                    "memory.max",
+                    ValueType.memory(4 * MB).orWord("auto", MemoryLimit.AUTO),
+                    MemoryLimit.AUTO,
+                    "The heap that the store may use for entries, near caches and buffers. Near it, entries of bounded caches"
+                            + " are evicted; at it, writes that add data are refused. The lowest budget of all members applies."
+                            + " `auto` is 65% of the heap on a member and 20% on a client, shared by the stores of a JVM.")
+            .harm(
+                    "Entries are evicted before they are used again, or writes are refused.",
+                    "The JVM spends its time in GC or runs out of memory, sooner if it also runs an application.");
+
     static final Setting<Long> LOG_ENTRY_LIMIT = Setting.of(
                     "limits.log-entry",
                     ValueType.size(64 * KB, 4 * MB - KB),
@@ -568,6 +580,7 @@ final class SettingTable {
             SNAPSHOT_ENTRIES,
             SNAPSHOT_BYTES,
             SNAPSHOT_INTERVAL,
+            MEMORY_MAX,
             KEY_LIMIT,
             VALUE_LIMIT,
             LOG_ENTRY_LIMIT,

@@ -1,6 +1,7 @@
 package io.concordcache.raft.config;
 
 import io.concordcache.raft.store.Member;
+import io.concordcache.raft.store.MemoryLimit;
 import java.math.BigInteger;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
@@ -94,6 +95,21 @@ record ValueType<T>(
     static ValueType<Long> size(long min, long max) {
         return between(
                 "size in bytes", "65536, 512KB, 64MB or 1GB", min, max, ValueType::parseSize, ValueType::printSize);
+    }
+
+    /** A size of at least {@code min} bytes, or a share of the heap. */
+    static ValueType<MemoryLimit> memory(long min) {
+        ValueType<Long> sizes = size(min, Long.MAX_VALUE);
+        ValueType<Long> shares = count("percent", 1, MemoryLimit.MAX_PERCENT);
+        return of(
+                "size in bytes, or share of the heap",
+                printSize(min) + " to " + MemoryLimit.MAX_PERCENT + "% of the heap",
+                "512MB, 4GB or 40%",
+                text -> text.endsWith("%")
+                        ? MemoryLimit.ofPercent(Math.toIntExact(shares.parser.apply(
+                                text.substring(0, text.length() - 1).strip())))
+                        : MemoryLimit.ofBytes(sizes.parser.apply(text)),
+                limit -> limit.percent() > 0 ? limit.percent() + "%" : printSize(limit.bytes()));
     }
 
     static ValueType<Long> count(String unit, long min, long max) {

@@ -18,6 +18,7 @@ import io.concordcache.raft.store.ChangeListener;
 import io.concordcache.raft.store.ClusterAdmin;
 import io.concordcache.raft.store.EngineMetric;
 import io.concordcache.raft.store.EntryReader;
+import io.concordcache.raft.store.MemoryBudget;
 import io.concordcache.raft.store.NearBounds;
 import io.concordcache.raft.store.ReadLevel;
 import io.concordcache.raft.store.RequestRejectedException;
@@ -50,14 +51,17 @@ public final class MemberStore implements CacheStore {
 
     private MemberStore(MemberSettings settings) {
         this.settings = settings;
+        MemoryBudget memory = MemoryBudget.ofMember(settings.limits().memory());
         this.users = new Users(
                 settings.cluster() == null
                         ? CircuitBreaker.disabled()
-                        : new CircuitBreaker(settings.operationTimeout(), this::probe));
+                        : new CircuitBreaker(settings.operationTimeout(), this::probe),
+                memory);
         try {
             this.supervisor = new MemberSupervisor(settings, users);
         } catch (RuntimeException | Error e) {
             users.breaker().close();
+            memory.close();
             constructed.completeExceptionally(e);
             throw e;
         }
@@ -108,6 +112,7 @@ public final class MemberStore implements CacheStore {
     public void close() {
         users.breaker().close();
         supervisor.close();
+        users.memory().close();
     }
 
     // What it is made of, for whoever looks into it
@@ -261,6 +266,11 @@ public final class MemberStore implements CacheStore {
                 memberMetrics(),
                 commitMetrics(),
                 latest().meters.caches(latest().replica.state()));
+    }
+
+    @Override
+    public MemoryBudget memory() {
+        return users.memory();
     }
 
     /** Of callers, and of what the member does of its own accord. */

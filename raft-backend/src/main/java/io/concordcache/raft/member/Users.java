@@ -2,13 +2,20 @@ package io.concordcache.raft.member;
 
 import io.concordcache.raft.commit.CircuitBreaker;
 import io.concordcache.raft.store.CacheUses;
+import io.concordcache.raft.store.MemoryBudget;
 import io.concordcache.raft.store.Observers;
 import io.concordcache.raft.store.Subscriptions;
 import io.concordcache.raft.store.Traces;
 
 /** What those who use a store have left with it, which outlives a member that begins anew. */
-record Users(Observers observers, Traces traces, Subscriptions subscriptions, CacheUses uses, CircuitBreaker breaker) {
-    Users(CircuitBreaker breaker) {
-        this(new Observers(), Traces.found(), new Subscriptions(), new CacheUses(), breaker);
+record Users(
+        Observers observers,
+        Traces traces,
+        Subscriptions subscriptions,
+        CacheUses uses,
+        CircuitBreaker breaker,
+        MemoryBudget memory) {
+    Users(CircuitBreaker breaker, MemoryBudget memory) {
+        this(new Observers(), Traces.found(), new Subscriptions(), new CacheUses(), breaker, memory);
     }
 }

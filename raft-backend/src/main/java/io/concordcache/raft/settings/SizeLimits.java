@@ -1,13 +1,16 @@
 package io.concordcache.raft.settings;
 
+import io.concordcache.raft.store.MemoryLimit;
+
 /**
  * What is refused before it is written, by its size; the same for members and clients.
  *
  * @param keyBytes largest marshalled key (default 64 KiB)
  * @param valueBytes largest marshalled value (default 16 MiB)
  * @param logEntryBytes largest entry of the log (default 3 MiB, below 4 MiB); larger commands are sent in parts
+ * @param memory the heap budget of the whole store
  */
-public record SizeLimits(int keyBytes, int valueBytes, int logEntryBytes) {
+public record SizeLimits(int keyBytes, int valueBytes, int logEntryBytes, MemoryLimit memory) {
     private static final int KIB = 1 << 10;
     private static final int MIB = 1 << 20;
 
@@ -32,6 +35,11 @@ public record SizeLimits(int keyBytes, int valueBytes, int logEntryBytes) {
             throw new IllegalArgumentException("the limit of keys (" + keyBytes
                     + ") must be at most half of that of log entries (" + logEntryBytes + ")");
         }
+    }
+
+    /** With the default memory budget. */
+    public SizeLimits(int keyBytes, int valueBytes, int logEntryBytes) {
+        this(keyBytes, valueBytes, logEntryBytes, MemoryLimit.AUTO);
     }
 
     /** What fits into one log entry. */

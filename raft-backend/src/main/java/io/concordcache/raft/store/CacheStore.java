@@ -173,6 +173,11 @@ public interface CacheStore extends AutoCloseable {
         return StoreMetrics.NONE;
     }
 
+    /** The heap budget of this store, for the near caches of its adapters. A store without one returns a new default. */
+    default MemoryBudget memory() {
+        return MemoryBudget.unshared();
+    }
+
     /** What the library below counts by itself, of the member in this JVM; empty for a client. Sends no message. */
     default List<EngineMetric> engineMetrics() {
         return List.of();

@@ -1,6 +1,6 @@
 package io.concordcache.raft.store;
 
-/** The request was refused and would be again. Nothing was applied. */
+/** The request was refused, and an immediate retry would be too. Nothing was applied. */
 public final class RequestRejectedException extends StoreException {
     private static final long serialVersionUID = 1;
 
@@ -20,7 +20,9 @@ public final class RequestRejectedException extends StoreException {
         /** There are as many as there may be. */
         TOO_MANY_CACHES,
         /** No member understands it: it is damaged, or of another version. */
-        NOT_UNDERSTOOD
+        NOT_UNDERSTOOD,
+        /** The write would exceed {@code memory.max}, and nothing can be evicted. It passes once there is room again. */
+        STORE_FULL
     }
 
     private final Reason reason;

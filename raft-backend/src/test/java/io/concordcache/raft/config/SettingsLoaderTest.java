@@ -186,6 +186,7 @@ class SettingsLoaderTest extends LoaderFixture {
                 "caches.default.near-cache-max-staleness", "14s"));
         values.putAll(Map.of(
                 "limits.key", "1KB",
+                "memory.max", "40%",
                 "limits.value", "2KB",
                 "limits.log-entry", "128KB",
                 "serialization.allow", "com.acme.*,com.acme.Order",
@@ -376,7 +377,7 @@ class SettingsLoaderTest extends LoaderFixture {
                         "caches.default.max-entries = 10000  (default)",
                         "caches.default.statistics = not set  (default)",
                         "caches.users.max-entries = unlimited  (" + path + ":4)")
-                .hasSize(57);
+                .hasSize(58);
     }
 
     @Test

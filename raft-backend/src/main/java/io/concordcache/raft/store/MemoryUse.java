@@ -1,0 +1,27 @@
+package io.concordcache.raft.store;
+
+/**
+ * The heap that one member or client uses, against its budget. Sizes are estimates in bytes, taken one after the other.
+ *
+ * @param maxBytes the budget, {@code memory.max}
+ * @param dataLimitBytes the part of it that replicated data may take; 0 on a client. The lowest of all members applies
+ * @param dataBytes replicated data: entries, their indexes, locks and the state of writes in progress; 0 on a client
+ * @param nearCacheBytes copies and decoded values near the callers
+ * @param bufferBytes change streams, replies, cached log entries and values retained for a snapshot
+ * @param evictions entries that this member chose to evict for the budget while it led
+ * @param refusedWrites writes that this member refused for the budget while it led
+ */
+public record MemoryUse(
+        long maxBytes,
+        long dataLimitBytes,
+        long dataBytes,
+        long nearCacheBytes,
+        long bufferBytes,
+        long evictions,
+        long refusedWrites) {
+
+    /** All that counts against {@link #maxBytes}. */
+    public long usedBytes() {
+        return dataBytes + nearCacheBytes + bufferBytes;
+    }
+}
