@@ -17,6 +17,9 @@ public record CacheDefinition(
         String name, ExpiryRule expiry, long maxEntries, long maxBytes, SortedMap<String, String> attributes) {
     public static final long UNBOUNDED = Long.MAX_VALUE;
 
+    private static final String FLAGS = "flags";
+    private static final String SESSIONS = "spring-sessions";
+
     public CacheDefinition {
         if (name.isEmpty()) {
             throw new IllegalArgumentException("a cache needs a name");
@@ -35,5 +38,13 @@ public record CacheDefinition(
 
     public boolean isBounded() {
         return maxEntries != UNBOUNDED || maxBytes != UNBOUNDED;
+    }
+
+    /**
+     * Whether entries may be evicted to stay within {@code memory.max}. The default flag cache and the session caches never are, even
+     * with bounds: code that creates one of them by name gives it the default bounds without having asked for any.
+     */
+    public boolean isEvictableForBudget() {
+        return isBounded() && !name.equals(FLAGS) && !name.equals(SESSIONS) && !name.startsWith(SESSIONS + "-");
     }
 }
