@@ -352,9 +352,21 @@ final class Assembly {
                 new SnapshotTriggers(
                         required(SettingTable.SNAPSHOT_ENTRIES),
                         required(SettingTable.SNAPSHOT_BYTES),
-                        required(SettingTable.SNAPSHOT_INTERVAL)),
+                        required(SettingTable.SNAPSHOT_INTERVAL),
+                        explicitTriggers()),
                 sizes(),
                 Math.toIntExact(required(SettingTable.FEATURE_LEVEL)));
+    }
+
+    private Set<SnapshotTriggers.Trigger> explicitTriggers() {
+        return Stream.of(SnapshotTriggers.Trigger.values())
+                .filter(trigger -> byKey.containsKey(
+                        switch (trigger) {
+                            case ENTRIES -> SettingTable.SNAPSHOT_ENTRIES.key();
+                            case BYTES -> SettingTable.SNAPSHOT_BYTES.key();
+                            case INTERVAL -> SettingTable.SNAPSHOT_INTERVAL.key();
+                        }))
+                .collect(Collectors.toSet());
     }
 
     private static @Nullable String directoryProblem(Durability durability, @Nullable Path directory) {

@@ -342,7 +342,8 @@ final class SettingTable {
                     ValueType.count("number of log entries", 1, 1_000_000_000),
                     SnapshotTriggers.DEFAULT.entries(),
                     "A snapshot is taken, and the log before it deleted, once so many log entries were applied since"
-                            + " the last one. The first of the three snapshot limits that is reached counts.")
+                            + " the last one. The first of the three snapshot limits that is reached counts. A limit that you do not set"
+                            + " fires only when the last snapshot and the log together are twice as large as a new snapshot.")
             .harm(
                     "The node is busy writing snapshots; each holds all entries.",
                     "The log grows, and a restart replays it.");
@@ -351,7 +352,8 @@ final class SettingTable {
                     "snapshot.bytes",
                     ValueType.size(64 * KB, 64 * GB),
                     SnapshotTriggers.DEFAULT.bytes(),
-                    "A snapshot is taken once the log has grown by so much since the last one.")
+                    "A snapshot is taken once the log has grown by so much since the last one, and by at least that"
+                            + " snapshot's size. If it is not set, it waits as `snapshot.entries` does.")
             .harm(
                     "As for `snapshot.entries`.",
                     "The log fills the disk, or the memory where the temporary directory is a tmpfs.");
@@ -360,7 +362,8 @@ final class SettingTable {
                     "snapshot.interval",
                     ValueType.duration(Duration.ofSeconds(1), Duration.ofDays(7)),
                     SnapshotTriggers.DEFAULT.interval(),
-                    "A snapshot is taken after this time if anything was written since the last one.")
+                    "A snapshot is taken after this time if anything was written since the last one. If it is not set, it waits as"
+                            + " `snapshot.entries` does.")
             .harm("As for `snapshot.entries`.", "A rarely written node replays a longer log at its restart.");
 
     static final Setting<Long> KEY_LIMIT = Setting.of(

@@ -151,7 +151,8 @@ final class MemberLife {
                 ? ""
                 : "; until this member stops, its entries are also in unencrypted temporary files in "
                         + parts.directory.path() + ": up to 3 snapshots of all entries, and a log of about "
-                        + Math.max(1, parts.settings.snapshots().bytes() >> 20) + " MB or the size of a snapshot";
+                        + Math.max(1, parts.settings.snapshots().bytes() >> 20)
+                        + " MB plus up to twice the size of a snapshot";
     }
 
     private void lookAt(Access access) {

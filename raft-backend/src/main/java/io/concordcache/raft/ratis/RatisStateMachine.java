@@ -616,7 +616,7 @@ public final class RatisStateMachine extends BaseStateMachine {
             applied.reached(upTo.getIndex());
             listener.advanced();
             snapshots.applied(
-                    machine, upTo, proto.getStateMachineLogEntry().getLogData().size());
+                    machine, upTo, proto.getStateMachineLogEntry().getLogData().size(), isWrite(entry, done));
             CompletableFuture<Logged> caller = known == null ? null : known.caller();
             return caller == null ? () -> {} : () -> answer(caller, new Logged(done, upTo.getIndex(), upTo.getTerm()));
         } catch (RuntimeException | Error e) {
@@ -625,6 +625,15 @@ public final class RatisStateMachine extends BaseStateMachine {
             LOG.error(what, e);
             throw e; // StateMachineUpdater.run closes the server: better no answer than a wrong one
         }
+    }
+
+    /** Reads bring entries too: ticks, lease renewals, and the registration of their sender. */
+    private static boolean isWrite(LogEntry entry, Applied done) {
+        return !done.changes().isEmpty()
+                || !entry.commands().stream()
+                        .allMatch(command -> command instanceof Command.Tick
+                                || command instanceof Command.RenewLease
+                                || command instanceof Command.Register);
     }
 
     /** Who wrote is answered when nobody can read what was before. */
@@ -702,9 +711,9 @@ public final class RatisStateMachine extends BaseStateMachine {
         }
     }
 
-    /** Whether the log has grown since the last snapshot. */
+    /** Whether the log has entries that the next {@code snapshot.interval} may take a snapshot for. */
     public boolean hasGrown() {
-        return getLastAppliedTermIndex().getIndex() > snapshots.lastIndex();
+        return snapshots.awaitsInterval();
     }
 
     /**

@@ -7,6 +7,7 @@ import io.concordcache.raft.log.Log;
 import io.concordcache.raft.ratis.log.DurableFiles;
 import io.concordcache.raft.settings.Durability;
 import io.concordcache.raft.settings.MemberSettings;
+import io.concordcache.raft.store.JvmHeap;
 import io.concordcache.raft.store.StartException;
 import io.concordcache.raft.wire.CorruptDataException;
 import io.concordcache.raft.wire.SnapshotCodec;
@@ -21,6 +22,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
+import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
@@ -31,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Takes snapshots by entries, bytes and time, so that the log stays short. The apply thread only marks the moment; another
+ * Takes snapshots by a {@link SnapshotSchedule}, so that the log stays short. The apply thread only marks the moment; another
  * thread writes the file, and then Ratis is told, which drops the log up to there.
  *
  * <p>A single node with durability {@code memory} writes no file: its snapshot only allows the log to be dropped.
@@ -46,10 +48,7 @@ final class Snapshots {
     private final Runnable taken;
     private final Supplier<Set<String>> leaseHolders;
 
-    // The apply thread's.
-    private long entries;
-    private long bytes;
-    private long sinceNanos = System.nanoTime();
+    private final SnapshotSchedule schedule;
 
     private record Copy(Path file, CompletableFuture<Void> written) {}
 
@@ -59,7 +58,6 @@ final class Snapshots {
     private volatile @Nullable GroupDirectory directory;
     private volatile boolean wanted;
     private volatile boolean writing;
-    private volatile long lastSize;
     private volatile long lastIndex = RaftLog.INVALID_LOG_INDEX;
 
     /**
@@ -78,6 +76,7 @@ final class Snapshots {
         this.writer = writer;
         this.taken = taken;
         this.leaseHolders = leaseHolders;
+        this.schedule = new SnapshotSchedule(settings.snapshots(), JvmHeap.maxBytes(), System::nanoTime);
     }
 
     /** Where the snapshots are written. */
@@ -101,7 +100,7 @@ final class Snapshots {
         }
         CacheMachine machine = SnapshotCodec.read(file, settings.clusterName());
         lastIndex = latest.getIndex();
-        lastSize = Files.size(file);
+        schedule.completed(schedule.begin(), Files.size(file), SnapshotCodec.entryBytes(machine.state()));
         return machine;
     }
 
@@ -133,39 +132,43 @@ final class Snapshots {
         return copy.written;
     }
 
-    /** Called by the apply thread after each entry. */
-    void applied(CacheMachine machine, TermIndex upTo, long size) {
-        entries++;
-        bytes += size;
+    /** As {@link SnapshotSchedule#awaitsInterval}. */
+    boolean awaitsInterval() {
+        return schedule.awaitsInterval();
+    }
+
+    /**
+     * Called by the apply thread after each entry.
+     *
+     * @param isWrite whether the entry changed more than the clock and the read leases
+     */
+    void applied(CacheMachine machine, TermIndex upTo, long size, boolean isWrite) {
+        schedule.applied(size, isWrite);
         if (!writing && !copies.isEmpty()) {
             writing = true;
             Copy copy = copies.remove();
             StateView view = machine.view(leaseHolders.get()::contains);
             writer.execute(() -> write(view, copy));
         }
-        if (writing
-                || (!wanted
-                        && entries < settings.snapshots().entries()
-                        && bytes < Math.max(settings.snapshots().bytes(), lastSize)
-                        && System.nanoTime() - sinceNanos
-                                < settings.snapshots().interval().toNanos())) {
+        boolean hasFiles = settings.logDurability() != Durability.MEMORY;
+        if (writing || !(wanted || schedule.isDue(() -> hasFiles ? SnapshotCodec.entryBytes(machine.state()) : 0))) {
             return;
         }
         wanted = false;
-        entries = 0;
-        bytes = 0;
-        sinceNanos = System.nanoTime();
-        if (settings.logDurability() == Durability.MEMORY) {
+        SnapshotSchedule.Mark begun = schedule.begin();
+        if (!hasFiles) {
+            schedule.completed(begun, 0, 0);
             lastIndex = upTo.getIndex();
             writer.execute(taken);
             return;
         }
         writing = true;
         StateView view = machine.view(leaseHolders.get()::contains);
-        writer.execute(() -> write(view, upTo));
+        long entryBytes = SnapshotCodec.entryBytes(machine.state());
+        writer.execute(() -> write(view, upTo, fileBytes -> schedule.completed(begun, fileBytes, entryBytes)));
     }
 
-    private void write(StateView view, TermIndex upTo) {
+    private void write(StateView view, TermIndex upTo, LongConsumer completed) {
         File file = storage.getSnapshotFile(upTo.getTerm(), upTo.getIndex());
         Path target = file.toPath();
         Path temporary = target.resolveSibling(target.getFileName() + ".tmp");
@@ -183,7 +186,7 @@ final class Snapshots {
                 in.retain(new SnapshotFile(target, upTo.getIndex()));
             }
             written = new SingleFileSnapshotInfo(new FileInfo(target, md5), upTo);
-            lastSize = size;
+            completed.accept(size);
             lastIndex = upTo.getIndex();
         } catch (IOException | RuntimeException e) {
             LOG.error("no snapshot could be written to {}; the log grows until one can", target, e);

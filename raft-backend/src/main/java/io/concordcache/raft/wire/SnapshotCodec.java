@@ -3,6 +3,7 @@ package io.concordcache.raft.wire;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.CacheInfo;
 import io.concordcache.raft.core.CacheMachine;
+import io.concordcache.raft.core.CacheState;
 import io.concordcache.raft.core.ClientId;
 import io.concordcache.raft.core.Entry;
 import io.concordcache.raft.core.Expiry;
@@ -41,6 +42,9 @@ public final class SnapshotCodec {
     private static final int BUFFER = 1 << 16;
     private static final int LONGEST_NAME = 100;
 
+    /** Length, tag, cache id, version, deadline and two more lengths, at their smallest. */
+    private static final int ENTRY_FRAMING_BYTES = 21;
+
     private enum Tag {
         SESSION,
         OUTCOMES,
@@ -63,6 +67,13 @@ public final class SnapshotCodec {
 
     /** Where a snapshot comes from. */
     public record Origin(String cluster, long lastStamp) {}
+
+    /** About how many bytes the cache entries of this state take in a snapshot; never more than they do. */
+    public static long entryBytes(CacheState state) {
+        return state.definitions().stream()
+                .mapToLong(cache -> state.bytes(cache.id()) + (long) state.size(cache.id()) * ENTRY_FRAMING_BYTES)
+                .sum();
+    }
 
     /** Writes the view; returns the number of bytes. Does not close the stream. */
     public static long write(StateView view, String cluster, OutputStream out) throws IOException {

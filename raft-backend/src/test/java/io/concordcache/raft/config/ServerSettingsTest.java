@@ -8,6 +8,7 @@ import io.concordcache.raft.settings.ClientSettings;
 import io.concordcache.raft.settings.ClusterSettings;
 import io.concordcache.raft.settings.Durability;
 import io.concordcache.raft.settings.MemberSettings;
+import io.concordcache.raft.settings.SnapshotTriggers;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.tls.Secret;
 import io.concordcache.raft.tls.Security;
@@ -68,6 +69,8 @@ class ServerSettingsTest {
 
     @Test
     void aLaterSourceOverridesTheOneBefore() throws IOException {
+        assertThat(server("snapshot.entries: 100000").member().snapshots().explicit())
+                .containsExactly(SnapshotTriggers.Trigger.ENTRIES);
         assertThat(server("snapshot.entries: 5").member().snapshots().entries()).isEqualTo(5);
         environment.put("CONCORD_SNAPSHOT_ENTRIES", "6");
         assertThat(server("snapshot.entries: 5").member().snapshots().entries()).isEqualTo(6);

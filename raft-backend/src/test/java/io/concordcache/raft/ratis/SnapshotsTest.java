@@ -95,11 +95,11 @@ class SnapshotsTest {
         of[0] = snapshots(() -> {
             put("second");
             of[0].want();
-            of[0].applied(machine, TermIndex.valueOf(1, 2), 1);
+            of[0].applied(machine, TermIndex.valueOf(1, 2), 1, true);
         });
         put("first");
         of[0].want();
-        of[0].applied(machine, TermIndex.valueOf(1, 1), 1);
+        of[0].applied(machine, TermIndex.valueOf(1, 1), 1, true);
         toWrite.remove().run();
         put("third");
         toWrite.remove().run();
@@ -114,7 +114,7 @@ class SnapshotsTest {
         long unused = apply(new Command.RenewLease("m1", 1, 15_000));
         unused = apply(new Command.RenewLease("removed", 1, 15_000));
         snapshots.want();
-        snapshots.applied(machine, TermIndex.valueOf(1, 1), 1);
+        snapshots.applied(machine, TermIndex.valueOf(1, 1), 1, true);
         toWrite.remove().run();
         assertThat(SnapshotCodec.read(file(1), "concord").state().leases()).containsOnlyKeys("m1");
     }
@@ -127,7 +127,7 @@ class SnapshotsTest {
         Files.createDirectories(directory.resolve("snapshot1.md5.tmp/in the way")); // of what Ratis writes first
         Files.createFile(directory.resolve("snapshot1.md5"));
         snapshots.want();
-        snapshots.applied(machine, TermIndex.valueOf(1, 1), 1);
+        snapshots.applied(machine, TermIndex.valueOf(1, 1), 1, true);
         toWrite.remove().run();
         assertThat(directory.resolve("snapshot1.md5")).doesNotExist();
         assertThat(snapshots.lastIndex()).isEqualTo(-1);
@@ -138,14 +138,14 @@ class SnapshotsTest {
         Snapshots snapshots = snapshots(() -> {});
         put("first");
         snapshots.want();
-        snapshots.applied(machine, TermIndex.valueOf(1, 1), 1);
+        snapshots.applied(machine, TermIndex.valueOf(1, 1), 1, true);
         CompletableFuture<Void> copied = snapshots.copy(file(9));
         put("second");
-        snapshots.applied(machine, TermIndex.valueOf(1, 2), 1);
+        snapshots.applied(machine, TermIndex.valueOf(1, 2), 1, true);
         toWrite.remove().run();
         assertThat(toWrite).isEmpty();
         put("third");
-        snapshots.applied(machine, TermIndex.valueOf(1, 3), 1);
+        snapshots.applied(machine, TermIndex.valueOf(1, 3), 1, true);
         put("fourth");
         toWrite.remove().run();
         assertThat(copied).isCompleted();
@@ -158,11 +158,11 @@ class SnapshotsTest {
         Snapshots snapshots = snapshots(() -> {});
         put("first");
         CompletableFuture<Void> nowhere = snapshots.copy(directory.resolve("none/x"));
-        snapshots.applied(machine, TermIndex.valueOf(1, 1), 1);
+        snapshots.applied(machine, TermIndex.valueOf(1, 1), 1, true);
         toWrite.remove().run();
         assertThat(nowhere).isCompletedExceptionally();
         CompletableFuture<Void> copied = snapshots.copy(file(9));
-        snapshots.applied(machine, TermIndex.valueOf(1, 2), 1);
+        snapshots.applied(machine, TermIndex.valueOf(1, 2), 1, true);
         toWrite.remove().run();
         assertThat(copied).isCompleted();
     }
