@@ -411,7 +411,7 @@ public final class GroupCommit implements AutoCloseable {
         batch.ended(told);
         ended.forEach(pending -> pending.completeExceptionally(told));
         if (next != null) {
-            send(next);
+            sendAfter(batch, next);
         }
     }
 

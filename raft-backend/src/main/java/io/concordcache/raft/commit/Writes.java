@@ -12,6 +12,7 @@ import io.concordcache.raft.store.RequestRejectedException.Reason;
 import io.concordcache.raft.store.StoreUnavailableException;
 import io.concordcache.raft.store.Succession;
 import io.concordcache.raft.wire.CommandCodec;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -66,9 +67,9 @@ public final class Writes {
     }
 
     private CompletableFuture<List<Outcome>> submitInParts(Command command) {
-        byte[] all = CommandCodec.encodeCommand(command).unwrap();
+        ByteBuffer all = CommandCodec.encodeLargeCommand(command);
         int size = commandBytes() - CommandCodec.OVERHEAD;
-        int count = (all.length + size - 1) / size;
+        int count = (all.limit() + size - 1) / size;
         CompletableFuture<List<Outcome>> last = CompletableFuture.completedFuture(List.of());
         for (int i = 0; i < count; i++) {
             int index = i;
@@ -78,8 +79,8 @@ public final class Writes {
     }
 
     /** Copied when its turn comes, so that there are not two copies of all parts. */
-    private static Bytes part(byte[] all, int index, int size) {
-        return Bytes.wrap(Arrays.copyOfRange(all, index * size, Math.min(all.length, (index + 1) * size)));
+    private static Bytes part(ByteBuffer all, int index, int size) {
+        return Bytes.wrap(Arrays.copyOfRange(all.array(), index * size, Math.min(all.limit(), (index + 1) * size)));
     }
 
     private CompletableFuture<List<Outcome>> submitPart(int index, int count, Bytes content, List<Outcome> before) {

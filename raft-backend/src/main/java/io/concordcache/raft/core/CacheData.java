@@ -6,7 +6,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
@@ -41,20 +40,26 @@ final class CacheData {
     private final CacheInfo info;
     private final Owner owner;
     private final Revisions revisions;
-    private final Map<Bytes, Entry> entries = new ConcurrentHashMap<>();
-    private final TreeSet<Due> due = new TreeSet<>();
+    private final Footprint total;
+    private final CacheFootprint footprint;
+    /** Replaced by a copy when most of its table is empty. */
+    private volatile Map<Bytes, Entry> entries = new ConcurrentHashMap<>();
+    /** To the instance of the key that {@link #entries} holds, so that an update does not retain another. */
+    private final TreeMap<Due, Bytes> due = new TreeMap<>();
+
     private final SortedMap<Bytes, Lock> locks = new TreeMap<>();
 
     /** No lock ends before this; too early after one was released, or restored. */
     private long firstLockDeadline;
 
-    private long bytes;
     private volatile @Nullable Map<Bytes, Optional<Entry>> aside;
     /** Null while nobody has loaded, locked or cleared anything. */
     private @Nullable Guard guard;
 
     /** An empty cache that tells {@code revisions} of each change. */
-    CacheData(CacheInfo info, Owner owner, Revisions revisions) {
+    CacheData(CacheInfo info, Owner owner, Revisions revisions, Footprint total) {
+        this.total = total;
+        this.footprint = new CacheFootprint(total, info.definition());
         this.info = info;
         this.owner = owner;
         this.revisions = revisions;
@@ -75,7 +80,11 @@ final class CacheData {
     }
 
     long bytes() {
-        return bytes;
+        return footprint.payloadBytes();
+    }
+
+    CacheFootprint footprint() {
+        return footprint;
     }
 
     Map<Bytes, Entry> entries() {
@@ -165,7 +174,7 @@ final class CacheData {
         long now = Stamp.millis(stamp);
         int count = 0;
         while (count < limit && nextDeadline() <= now) {
-            Bytes key = due.first().key();
+            Bytes key = due.firstKey().key();
             expire(key, Objects.requireNonNull(entries.get(key)), stamp, changes);
             count++;
         }
@@ -174,7 +183,7 @@ final class CacheData {
 
     /** When the next entry expires, {@link Expiry#NEVER} if none does. */
     long nextDeadline() {
-        return due.isEmpty() ? Expiry.NEVER : due.first().deadline();
+        return due.isEmpty() ? Expiry.NEVER : due.firstKey().deadline();
     }
 
     /** Puts an entry of a snapshot in place. */
@@ -187,24 +196,29 @@ final class CacheData {
         if (kept != null) {
             kept.putIfAbsent(key, Optional.ofNullable(before));
         }
+        Bytes stored = key;
         if (before != null) {
-            bytes -= key.length() + before.value().length();
+            footprint.removed(key, before);
             if (before.expiresAtMillis() != Expiry.NEVER) {
-                due.remove(new Due(before.expiresAtMillis(), key));
+                stored = Objects.requireNonNullElse(due.remove(new Due(before.expiresAtMillis(), key)), key);
             }
         }
         revisions.changing(key, entries.size());
         if (after == null) {
             entries.remove(key);
         } else {
-            bytes += key.length() + after.value().length();
+            footprint.added(key, after);
             if (after.expiresAtMillis() != Expiry.NEVER) {
-                due.add(new Due(after.expiresAtMillis(), key));
+                due.put(new Due(after.expiresAtMillis(), stored), stored);
                 owner.deadline(after.expiresAtMillis());
             }
             entries.put(key, after);
         }
         revisions.changed(key);
+        if (after == null && aside == null && Footprint.isSparse(entries.size(), footprint.peakEntries())) {
+            entries = new ConcurrentHashMap<>(entries);
+            footprint.compacted();
+        }
     }
 
     boolean isLockedAgainst(Command.Write write, long stamp) {
@@ -239,7 +253,7 @@ final class CacheData {
     /** Made when it is needed: what began before the cache did is old. */
     Guard guard() {
         if (guard == null) {
-            guard = new Guard(info.id());
+            guard = new Guard(info.id(), total);
         }
         return guard;
     }

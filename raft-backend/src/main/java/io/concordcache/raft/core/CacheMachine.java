@@ -23,7 +23,12 @@ public final class CacheMachine {
 
     /** An empty machine that reads commands which came in parts by {@code reader}. */
     public CacheMachine(CommandReader reader) {
-        state = new CacheState(reader);
+        this(reader, HeapLayout.COMPRESSED);
+    }
+
+    /** The same, whose {@link Footprint} is estimated for this layout. */
+    public CacheMachine(CommandReader reader, HeapLayout layout) {
+        state = new CacheState(reader, new Footprint(layout));
     }
 
     public CacheState state() {
@@ -32,6 +37,12 @@ public final class CacheMachine {
 
     /** Applies one entry; never throws for what a client asked. */
     public Applied apply(LogEntry entry) {
+        Applied applied = applyOnce(entry);
+        state.countHistory();
+        return applied;
+    }
+
+    private Applied applyOnce(LogEntry entry) {
         List<Change> changes = new ArrayList<>();
         tick(entry.leaderMillis(), changes);
         long now = Stamp.millis(state.lastStamp());
@@ -51,9 +62,11 @@ public final class CacheMachine {
         if (known != null) {
             return new Applied(Applied.Result.REPEATED, known, changes);
         }
+        long sessionBytes = session.heapBytes();
         session.used(entry.acknowledged(), now);
         List<List<Outcome>> outcomes = run(entry, changes);
         session.remember(entry.sequence(), outcomes);
+        state.footprint().add(Footprint.Counter.OTHER, session.heapBytes() - sessionBytes);
         return new Applied(Applied.Result.APPLIED, outcomes, changes);
     }
 
@@ -75,7 +88,12 @@ public final class CacheMachine {
 
     private void forgetIdle(long now) {
         Iterator<Session> oldestFirst = state.sessions().values().iterator();
-        while (oldestFirst.hasNext() && oldestFirst.next().usedAtMillis() <= now - SESSION_IDLE_MILLIS) {
+        while (oldestFirst.hasNext()) {
+            Session oldest = oldestFirst.next();
+            if (oldest.usedAtMillis() > now - SESSION_IDLE_MILLIS) {
+                return;
+            }
+            state.footprint().add(Footprint.Counter.OTHER, -oldest.heapBytes());
             oldestFirst.remove();
         }
     }
@@ -115,11 +133,12 @@ public final class CacheMachine {
         @Override
         public void absentKey(int hash, long written) {
             state.history().add(hash, written);
+            state.countHistory();
         }
 
         @Override
         public void session(ClientId client, long acknowledged, long usedAtMillis) {
-            state.sessions().put(client, new Session(acknowledged, usedAtMillis));
+            state.open(client, new Session(acknowledged, usedAtMillis));
         }
 
         @Override
@@ -128,7 +147,9 @@ public final class CacheMachine {
             if (session == null) {
                 throw new IllegalStateException("the snapshot names a client before it introduces it: " + client);
             }
+            long before = session.heapBytes();
             session.remember(sequence, outcomes);
+            state.footprint().add(Footprint.Counter.OTHER, session.heapBytes() - before);
         }
 
         @Override
@@ -141,6 +162,7 @@ public final class CacheMachine {
             state.transfers()
                     .computeIfAbsent(id, unknown -> new Transfer(count, deadlineMillis))
                     .add(content);
+            state.dueBy(deadlineMillis);
         }
 
         @Override
@@ -155,7 +177,7 @@ public final class CacheMachine {
 
         @Override
         public void guard(long cacheId, long floor) {
-            existing(cacheId).guardedBy(new Guard(floor));
+            existing(cacheId).guardedBy(new Guard(floor, state.footprint()));
         }
 
         @Override

@@ -55,8 +55,27 @@ public final class CacheState {
 
     private final CommandReader reader;
 
-    CacheState(CommandReader reader) {
+    private final Footprint footprint;
+
+    CacheState(CommandReader reader, Footprint footprint) {
         this.reader = reader;
+        this.footprint = footprint;
+    }
+
+    /** The estimated heap use of this state. */
+    public Footprint footprint() {
+        return footprint;
+    }
+
+    void countHistory() {
+        footprint.add(Footprint.Counter.HISTORY, history.heapBytes() - footprint.historyBytes());
+    }
+
+    /** A cache's share of {@link Footprint#guardBytes}; 0 for an unknown cache. Another thread may see an older value. */
+    public long guardBytes(long cacheId) {
+        CacheData cache = data(cacheId);
+        Guard guard = cache == null ? null : cache.guardIfAny();
+        return guard == null ? 0 : guard.heapBytes();
     }
 
     /** The stamp of the last operation applied. */
@@ -152,6 +171,7 @@ public final class CacheState {
             CacheInfo inForce = Amendment.inForce(data.info(), now);
             amended.put(cacheId, inForce);
             cache.bounded(inForce.definition().isBounded());
+            data.footprint().redefined(inForce.definition());
         }
         long before = timesAmended; // there is one writer
         timesAmended = before + 1;
@@ -209,12 +229,21 @@ public final class CacheState {
         }
         softLocks.endDue(Stamp.millis(stamp)).forEach(lock -> endUnreleased(lock, stamp));
         int left = limit;
+        transfers.values().removeIf(transfer -> transfer.deadlineMillis() <= Stamp.millis(stamp));
         long next = softLocks.nextDeadline();
+        for (Transfer transfer : transfers.values()) {
+            next = Math.min(next, transfer.deadlineMillis());
+        }
         for (CacheData cache : all()) {
             left -= cache.expireDue(stamp, left, changes);
             next = Math.min(next, cache.nextDeadline());
         }
         nextDeadline = next;
+    }
+
+    /** Something has to be removed then. */
+    void dueBy(long millis) {
+        nextDeadline = Math.min(nextDeadline, millis);
     }
 
     private CacheData empty(CacheInfo info, Revisions revisions) {
@@ -223,7 +252,7 @@ public final class CacheState {
                 new CacheData.Owner() {
                     @Override
                     public void deadline(long millis) {
-                        nextDeadline = Math.min(nextDeadline, millis);
+                        dueBy(millis);
                     }
 
                     @Override
@@ -236,7 +265,8 @@ public final class CacheState {
                         return level >= FeatureLevel.GUARDED_LOADS && history.isUnwrittenSince(info.id(), key, stamp);
                     }
                 },
-                revisions);
+                revisions,
+                footprint);
     }
 
     @Nullable
@@ -263,6 +293,7 @@ public final class CacheState {
         CacheData data = empty(info, revisions);
         caches.put(info.id(), new CacheReader(this, data, revisions));
         names.put(info.definition().name(), info);
+        footprint.add(Footprint.Counter.OTHER, Footprint.CACHE_BYTES);
         if (Amendment.of(info.definition()) != null) {
             long amended = Amendment.cacheId(info.definition());
             List<CacheInfo> own = new ArrayList<>(amendments.getOrDefault(amended, List.of()));
@@ -287,6 +318,9 @@ public final class CacheState {
         if (cache == null || data == null) {
             return Outcome.NO_CACHE;
         }
+        data.footprint().release();
+        footprint.add(Footprint.Counter.GUARDS, -guardBytes(cacheId));
+        footprint.add(Footprint.Counter.OTHER, -Footprint.CACHE_BYTES);
         names.remove(data.info().definition().name());
         caches.remove(cacheId);
         cache.replace(null);
@@ -314,6 +348,8 @@ public final class CacheState {
         if (level >= FeatureLevel.GUARDED_LOADS) {
             empty.locks().putAll(data.locks()); // their holders may be writing to a database
         }
+        data.footprint().release();
+        empty.footprint().redefined(inForce(data.info()).definition());
         cache.replace(empty);
         changes.add(new Change(Change.Kind.CLEARED, cacheId, Bytes.EMPTY, null, null, stamp));
         return new Outcome(Outcome.Status.HELD, 0, null, 0);
@@ -353,7 +389,7 @@ public final class CacheState {
 
     private void holds(LockId id, SoftLocks.Lock lock) {
         softLocks.put(id, lock);
-        nextDeadline = Math.min(nextDeadline, lock.deadlineMillis());
+        dueBy(lock.deadlineMillis());
     }
 
     /** Puts a lock of a snapshot in place. */
@@ -416,8 +452,13 @@ public final class CacheState {
         return sessions;
     }
 
+    void open(ClientId client, Session session) {
+        sessions.put(client, session);
+        footprint.add(Footprint.Counter.OTHER, session.heapBytes());
+    }
+
     Outcome register(long stamp) {
-        sessions.put(ClientId.of(stamp), new Session(0, Stamp.millis(stamp)));
+        open(ClientId.of(stamp), new Session(0, Stamp.millis(stamp)));
         return new Outcome(Outcome.Status.HELD, 0, null, stamp);
     }
 
@@ -468,12 +509,26 @@ public final class CacheState {
         return part.content().length() + (before == null ? 0 : before.bytes());
     }
 
+    /** How many bytes the commands that are arriving in parts will have, at most. For any thread. */
+    public long transferBytes() {
+        return transfers.isEmpty()
+                ? 0
+                : transfers.values().stream().mapToLong(Transfer::expectedBytes).sum();
+    }
+
+    /** The share of one transfer in {@link #transferBytes()}; 0 for an unknown one. */
+    public long transferBytes(long id) {
+        Transfer transfer = transfers.get(id);
+        return transfer == null ? 0 : transfer.expectedBytes();
+    }
+
     List<Outcome> receive(Command.Part part, long stamp, List<Change> changes) {
         long now = Stamp.millis(stamp);
         transfers.values().removeIf(transfer -> transfer.deadlineMillis() <= now);
         long id = part.index() == 0 ? stamp : part.transfer();
         if (part.index() == 0) {
             transfers.put(id, new Transfer(part.count(), now + TRANSFER_MILLIS));
+            dueBy(now + TRANSFER_MILLIS);
         }
         Transfer transfer = transfers.get(id);
         if (transfer == null || !transfer.isNext(part.index(), part.count())) {

@@ -47,6 +47,10 @@ public sealed class Entry {
         return Bytes.wrap(value);
     }
 
+    int valueLength() {
+        return value.length;
+    }
+
     public long version() {
         return version;
     }

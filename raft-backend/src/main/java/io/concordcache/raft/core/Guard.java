@@ -5,6 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What keeps old data out of a cache whose truth is elsewhere, in a database: who has locked which keys, and when each was
@@ -24,7 +25,13 @@ final class Guard {
     private int holdersOfAll;
     private long floor;
 
-    Guard(long floor) {
+    /** Null for a copy, which is not counted. */
+    private final @Nullable Footprint footprint;
+
+    private long heapBytes;
+
+    Guard(long floor, Footprint footprint) {
+        this.footprint = footprint;
         this.floor = floor;
         held = new TreeMap<>();
         lastWrites = new LinkedHashMap<>();
@@ -35,6 +42,23 @@ final class Guard {
         lastWrites = new LinkedHashMap<>(from.lastWrites);
         holdersOfAll = from.holdersOfAll;
         floor = from.floor;
+        footprint = null;
+    }
+
+    /** Its share of {@link Footprint#guardBytes}. Another thread may see an older value. */
+    long heapBytes() {
+        return heapBytes;
+    }
+
+    /** Counts a key that is added to a map or removed from it, with the map's node and value. */
+    private void count(Bytes key, int sign) {
+        if (footprint != null) {
+            HeapLayout layout = footprint.layout();
+            long delta = sign
+                    * (layout.bytes(key.length()) + layout.object(7, Integer.BYTES) + layout.object(0, Long.BYTES));
+            heapBytes += delta;
+            footprint.add(Footprint.Counter.GUARDS, delta);
+        }
     }
 
     Guard copy() {
@@ -61,6 +85,9 @@ final class Guard {
 
     void hold(Bytes key) {
         Held now = held.get(key);
+        if (now == null) {
+            count(key, 1);
+        }
         held.put(key, now == null ? new Held(1, holdersOfAll > 0) : new Held(now.holders + 1, true));
     }
 
@@ -89,7 +116,13 @@ final class Guard {
 
     /** One holder leaves; {@code written} is when the key may have been written last, and may lie ahead. */
     void release(Bytes key, long written) {
-        held.computeIfPresent(key, (same, now) -> now.holders == 1 ? null : new Held(now.holders - 1, true));
+        Held now = held.get(key);
+        if (now != null && now.holders == 1) {
+            held.remove(key);
+            count(key, -1);
+        } else if (now != null) {
+            held.put(key, new Held(now.holders - 1, true));
+        }
         write(key, written);
     }
 
@@ -102,10 +135,15 @@ final class Guard {
     void write(Bytes key, long written) {
         Long before = lastWrites.remove(key);
         lastWrites.put(key, before == null ? written : Math.max(before, written));
+        if (before == null) {
+            count(key, 1);
+        }
         if (lastWrites.size() > LAST_WRITES) {
-            Iterator<Long> oldest = lastWrites.values().iterator();
-            floor = Math.max(floor, oldest.next());
-            oldest.remove();
+            Iterator<Map.Entry<Bytes, Long>> all = lastWrites.entrySet().iterator();
+            Map.Entry<Bytes, Long> oldest = all.next();
+            floor = Math.max(floor, oldest.getValue());
+            count(oldest.getKey(), -1);
+            all.remove();
         }
     }
 
@@ -118,7 +156,13 @@ final class Guard {
     void raise(long written) {
         floor = Math.max(floor, written);
         if (floor == written) {
-            lastWrites.values().removeIf(each -> each <= floor);
+            for (Iterator<Map.Entry<Bytes, Long>> all = lastWrites.entrySet().iterator(); all.hasNext(); ) {
+                Map.Entry<Bytes, Long> each = all.next();
+                if (each.getValue() <= floor) {
+                    count(each.getKey(), -1);
+                    all.remove();
+                }
+            }
         }
     }
 

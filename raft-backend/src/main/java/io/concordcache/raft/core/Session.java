@@ -7,9 +7,14 @@ import org.jspecify.annotations.Nullable;
 
 /** The outcomes that one registered client may still ask for again: exactly-once across retries (Raft dissertation, 6.3). */
 final class Session {
+    private static final int SESSION_BYTES = 200;
+    private static final int OUTCOME_BYTES = 48;
+
     private final NavigableMap<Long, List<List<Outcome>>> outcomes = new TreeMap<>();
     private long acknowledged;
     private long usedAtMillis;
+
+    private long heapBytes = SESSION_BYTES;
 
     Session(long acknowledged, long usedAtMillis) {
         this.acknowledged = acknowledged;
@@ -36,13 +41,32 @@ final class Session {
     void used(long acknowledgedNow, long millis) {
         if (acknowledgedNow > acknowledged) {
             acknowledged = acknowledgedNow;
-            outcomes.headMap(acknowledgedNow, true).clear();
+            while (!outcomes.isEmpty() && outcomes.firstKey() <= acknowledgedNow) {
+                heapBytes -= heapBytes(outcomes.pollFirstEntry().getValue());
+            }
         }
         usedAtMillis = millis;
     }
 
     void remember(long sequence, List<List<Outcome>> of) {
         outcomes.put(sequence, of);
+        heapBytes += heapBytes(of);
+    }
+
+    /** An estimate, with the values that its outcomes retain. */
+    long heapBytes() {
+        return heapBytes;
+    }
+
+    private static long heapBytes(List<List<Outcome>> ofEntry) {
+        long bytes = 0;
+        for (List<Outcome> ofCommand : ofEntry) {
+            for (Outcome outcome : ofCommand) {
+                Bytes value = outcome.beforeValue();
+                bytes += OUTCOME_BYTES + (value == null ? 0 : value.length());
+            }
+        }
+        return bytes;
     }
 
     Session copy() {

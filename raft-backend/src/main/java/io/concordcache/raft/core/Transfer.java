@@ -47,6 +47,12 @@ final class Transfer {
         parts = List.copyOf(more);
     }
 
+    /** Size of the whole command at most: no part is larger than the first. */
+    long expectedBytes() {
+        List<Bytes> received = parts;
+        return received.isEmpty() ? 0 : (long) count * received.get(0).length();
+    }
+
     /** Size of all parts together. */
     long bytes() {
         return parts.stream().mapToLong(Bytes::length).sum();

@@ -86,6 +86,10 @@ final class WriteHistory {
         return floor;
     }
 
+    long heapBytes() {
+        return (long) generations.size() * SLOTS * (Integer.BYTES + Long.BYTES);
+    }
+
     void raiseFloor(long stamp) {
         floor = Math.max(floor, stamp);
     }

@@ -1,17 +1,22 @@
 package io.concordcache.raft.evict;
 
 import io.concordcache.raft.core.Bytes;
+import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.CacheInfo;
 import io.concordcache.raft.core.CacheState;
 import io.concordcache.raft.core.Change;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Entry;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.PriorityQueue;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -26,7 +31,25 @@ public final class Evictions {
     /** What a policy hears of at a time, so that the thread that applies the log does not wait for long. */
     private static final int READS_AT_A_TIME = 64;
 
+    /** Bounds the time and memory of one call of {@link #reclaim}. */
+    private static final int MAX_VICTIMS = 16_384;
+
+    /** So many times the coldest cache is chosen anew in one call of {@link #reclaim}, at least. */
+    private static final int RECLAIM_STEPS = 4;
+
+    /** Hears why caches evict. Must not block. */
+    public interface Listener {
+        /** So many entries of this cache were chosen. */
+        void evicting(CacheDefinition cache, Bound bound, int entries);
+    }
+
     private final Runnable manyReads;
+    private final Listener listener;
+    /** The stamp of the last change that was applied, which is the time of the reads that are reported after it. */
+    private volatile long lastStamp;
+
+    /** Whether {@link #reclaim} may have reduced the capacity of a policy. */
+    private volatile boolean hasShrunk;
     /** By cache; empty for one that has no bounds. */
     private final Map<Long, Optional<ReadKeys>> reads = new ConcurrentHashMap<>();
     /** By cache; empty for one that has no bounds. */
@@ -41,7 +64,8 @@ public final class Evictions {
     private volatile long policiesAmended;
 
     /** Calls {@code manyReads}, on a reader's thread, when so many were collected that soon some will be lost. */
-    public Evictions(Runnable manyReads) {
+    public Evictions(Runnable manyReads, Listener listener) {
+        this.listener = listener;
         this.manyReads = manyReads;
     }
 
@@ -58,9 +82,8 @@ public final class Evictions {
     }
 
     private static Optional<CacheInfo> bounded(long cacheId, CacheState state) {
-        return state.caches().stream()
-                .filter(info -> info.id() == cacheId && info.definition().isBounded())
-                .findFirst();
+        return Optional.ofNullable(state.cache(cacheId))
+                .filter(info -> info.definition().isBounded());
     }
 
     /**
@@ -96,13 +119,14 @@ public final class Evictions {
         Optional<Policy> policy = policies.get(cacheId);
         if (policy != null && policy.isPresent()) {
             for (int from = 0; from < keys.size(); from += READS_AT_A_TIME) {
-                policy.get().used(keys.subList(from, Math.min(keys.size(), from + READS_AT_A_TIME)));
+                policy.get().used(keys.subList(from, Math.min(keys.size(), from + READS_AT_A_TIME)), lastStamp);
             }
         }
     }
 
     /** Learns what the log did; returns the evictions that follow, to be written to the log. */
     public List<Command.Write> applied(List<Change> changes, CacheState state) {
+        lastStamp = state.lastStamp();
         List<Command.Write> evictions = state.timesAmended() == policiesAmended ? List.of() : amended(state);
         for (Change change : changes) {
             if (change.kind() == Change.Kind.DESTROYED) {
@@ -114,6 +138,9 @@ public final class Evictions {
             if (policy == null) {
                 continue;
             }
+            if (hasShrunk && policy.takeReview() && hasMuchColderCache(policy)) {
+                policy.restore(); // it grows at the expense of the other
+            }
             List<Command.Write> victims = policy.learn(change, ownReads(change.cacheId()));
             if (!victims.isEmpty()) {
                 evictions = evictions.isEmpty() ? new ArrayList<>() : evictions;
@@ -121,6 +148,27 @@ public final class Evictions {
             }
         }
         return evictions;
+    }
+
+    /** Whether another cache holds entries that have been idle twice as long as this one's; less would make both oscillate. */
+    private boolean hasMuchColderCache(Policy than) {
+        long now = lastStamp;
+        long idle = now - than.coldestUse().orElse(now);
+        return policies.values().stream()
+                .flatMap(Optional::stream)
+                .filter(other -> other != than && other.isEvictableForBudget())
+                .anyMatch(other -> (now - other.coldestUse().orElse(now)) / 2 > idle);
+    }
+
+    /** Whether a cache may be held below its bounds for the memory budget. */
+    public boolean hasShrunk() {
+        return hasShrunk;
+    }
+
+    /** There is room in the memory budget: all caches may grow to their bounds again. */
+    public void restoreCapacities() {
+        hasShrunk = false;
+        policies.values().forEach(known -> known.ifPresent(Policy::restore));
     }
 
     /** Caches may have other bounds than before. */
@@ -135,21 +183,23 @@ public final class Evictions {
                 evictions.addAll(known.get().bound(info.definition()));
             } else {
                 policies.remove(info.id());
-                evictions.addAll(applied(asIfNew(info, state), state));
+                learnEntries(info, state, evictions);
             }
         }
         return evictions;
     }
 
-    private static List<Change> asIfNew(CacheInfo info, CacheState state) {
-        List<Change> asIfNew = new ArrayList<>();
+    /** Makes a policy for a cache that has entries already, without a copy of them. */
+    private void learnEntries(CacheInfo info, CacheState state, List<Command.Write> evictions) {
+        Policy policy = new Policy(info, listener);
         for (Bytes key : state.keys(info.id())) {
             Entry entry = state.get(info.id(), key);
             if (entry != null) {
-                asIfNew.add(new Change(Change.Kind.CREATED, info.id(), key, null, entry, entry.version()));
+                Change asIfNew = new Change(Change.Kind.CREATED, info.id(), key, null, entry, entry.version());
+                evictions.addAll(policy.learn(asIfNew, List.of()));
             }
         }
-        return asIfNew;
+        policies.put(info.id(), Optional.of(policy));
     }
 
     /** What was read here came before the change, so the policy hears of it before. */
@@ -169,13 +219,61 @@ public final class Evictions {
     public List<Command.Write> restored(CacheState state) {
         policies.clear(); // of an earlier time of leading, since when entries have come and gone
         policiesAmended = state.timesAmended();
-        List<Change> asIfNew = new ArrayList<>();
+        lastStamp = state.lastStamp();
+        List<Command.Write> evictions = new ArrayList<>();
         for (CacheInfo info : state.caches()) {
             if (info.definition().isBounded()) {
-                asIfNew.addAll(asIfNew(info, state));
+                learnEntries(info, state, evictions);
             }
         }
-        return applied(asIfNew, state);
+        return evictions;
+    }
+
+    /**
+     * Chooses victims for the memory budget, from the {@link CacheDefinition#isEvictableForBudget evictable} caches whose coldest entries
+     * were used longest ago. These caches keep their new size until {@link #restoreCapacities}, or until others are much colder.
+     *
+     * @param heapBytes how much to free; less is freed if there is no more, or that takes very many victims
+     */
+    public List<Command.Write> reclaim(long heapBytes, CacheState state) {
+        record Candidate(Policy policy, long usedAt) {}
+        List<Command.Write> victims = new ArrayList<>();
+        if (heapBytes <= 0) {
+            return victims;
+        }
+        PriorityQueue<Candidate> coldestFirst = new PriorityQueue<>(Comparator.comparingLong(Candidate::usedAt));
+        Consumer<Policy> offer =
+                policy -> policy.coldestUse().ifPresent(usedAt -> coldestFirst.add(new Candidate(policy, usedAt)));
+        policies.forEach((cacheId, known) -> known.filter(Policy::isEvictableForBudget)
+                .ifPresent(policy -> {
+                    policy.used(ownReads(cacheId), lastStamp);
+                    offer.accept(policy);
+                }));
+        long left = heapBytes;
+        while (left > 0 && victims.size() < MAX_VICTIMS && !coldestFirst.isEmpty()) {
+            Policy coldest = coldestFirst.remove().policy();
+            List<Command.Write> some =
+                    coldest.shrink(Math.min(left, heapBytes / RECLAIM_STEPS + 1), MAX_VICTIMS / RECLAIM_STEPS);
+            hasShrunk = true;
+            if (!some.isEmpty()) {
+                victims.addAll(some);
+                left -= heapBytes(some, state);
+                offer.accept(coldest);
+            }
+        }
+        return victims;
+    }
+
+    /** What these evictions would free of the state. */
+    public static long heapBytes(Collection<Command.Write> victims, CacheState state) {
+        long bytes = 0;
+        for (Command.Write victim : victims) {
+            Entry entry = state.get(victim.cacheId(), victim.key());
+            if (entry != null && victim.when().holds(entry)) {
+                bytes += state.footprint().entryBytes(victim.key(), entry, true);
+            }
+        }
+        return bytes;
     }
 
     /** This member does not lead any more. */
@@ -187,7 +285,7 @@ public final class Evictions {
         Optional<Policy> known = policies.get(cacheId);
         if (known == null) {
             // A cache that is gone again has its last change still to come.
-            known = bounded(cacheId, state).map(Policy::new);
+            known = bounded(cacheId, state).map(info -> new Policy(info, listener));
             policies.put(cacheId, known);
         }
         return known.orElse(null);

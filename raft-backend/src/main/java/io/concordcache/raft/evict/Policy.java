@@ -2,6 +2,7 @@ package io.concordcache.raft.evict;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
+import com.github.benmanes.caffeine.cache.Policy.Eviction;
 import com.github.benmanes.caffeine.cache.RemovalCause;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.CacheDefinition;
@@ -10,11 +11,12 @@ import io.concordcache.raft.core.Change;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Condition;
 import io.concordcache.raft.core.Entry;
+import io.concordcache.raft.core.Footprint;
 import io.concordcache.raft.core.Mutation;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,6 +27,9 @@ import org.jspecify.annotations.Nullable;
  * half as much of the past, because Caffeine sizes what it remembers by the entries there when it is half full; that costs
  * up to 1.7 points of hit ratio. When it does bind, an entry weighs the larger of its shares of the two bounds, so both
  * hold.
+ *
+ * <p>The memory budget {@link #shrink}s the capacity below the bounds, so that the same policy chooses its victims, until the
+ * capacity is {@link #restore}d.
  */
 final class Policy {
     /** What a small entry weighs; large enough that rounding does not matter. */
@@ -32,6 +37,19 @@ final class Policy {
 
     private static final double LEAST_ENTRY_BYTES = 64;
 
+    /** A smaller cache keeps its full capacity: it would evict most new entries at once. */
+    private static final int MIN_SHRUNK_ENTRIES = 64;
+
+    /** A reduced capacity is reviewed each time when one in so many entries has been written. */
+    private static final int REVIEW_SHARE = 16;
+
+    /** How many of the coldest entries stand for the cache. */
+    private static final int COLD_SAMPLE = 8;
+
+    /** Heap of an entry beside its key and value, roughly: it only sizes the steps of {@link #shrink}. */
+    private static final int ENTRY_OVERHEAD = 256;
+
+    private final Evictions.Listener listener;
     private final long cacheId;
     private final List<Command.Write> victims = new ArrayList<>();
 
@@ -41,9 +59,27 @@ final class Policy {
     private boolean weighted;
     private long bytes;
 
-    private record Held(long version, long bytes) {}
+    private long peakEntries;
+    /** Whether the capacity is below the bounds. */
+    private boolean isShrunk;
 
-    Policy(CacheInfo info) {
+    private long writesSinceReview;
+
+    private static final class Held {
+        final long version;
+        final int bytes;
+        /** The stamp of the last write or read. */
+        long usedAt;
+
+        Held(long version, int bytes) {
+            this.version = version;
+            this.bytes = bytes;
+            this.usedAt = version;
+        }
+    }
+
+    Policy(CacheInfo info, Evictions.Listener listener) {
+        this.listener = listener;
         cacheId = info.id();
         definition = info.definition();
         total = total(definition);
@@ -58,15 +94,17 @@ final class Policy {
 
     /** Keeps to other bounds from now on; returns the evictions that follow. */
     synchronized List<Command.Write> bound(CacheDefinition now) {
-        if (now.maxEntries() == definition.maxEntries() && now.maxBytes() == definition.maxBytes()) {
+        boolean isSame = now.maxEntries() == definition.maxEntries() && now.maxBytes() == definition.maxBytes();
+        restore();
+        definition = now;
+        if (isSame) {
             return List.of();
         }
-        definition = now;
         total = total(now);
         if (weighted || now.maxEntries() == CacheDefinition.UNBOUNDED) {
             weigh();
         } else {
-            entries.policy().eviction().orElseThrow().setMaximum(now.maxEntries());
+            eviction().setMaximum(now.maxEntries());
             if (bytes > now.maxBytes()) {
                 weigh();
             }
@@ -85,7 +123,7 @@ final class Policy {
     private Cache<Bytes, Held> byWeight() {
         return Caffeine.newBuilder()
                 .maximumWeight((long) total)
-                .weigher((Bytes key, Held entry) -> weight(entry.bytes()))
+                .weigher((Bytes key, Held entry) -> weight(entry.bytes))
                 .executor(Runnable::run)
                 .evictionListener(this::chosen)
                 .build();
@@ -98,21 +136,79 @@ final class Policy {
 
     private void chosen(@Nullable Bytes key, @Nullable Held entry, RemovalCause cause) {
         Held victim = Objects.requireNonNull(entry);
-        bytes -= victim.bytes();
+        bytes -= victim.bytes;
         victims.add(new Command.Write(
-                cacheId, Objects.requireNonNull(key), new Condition.VersionIs(victim.version()), Mutation.EVICT));
+                cacheId, Objects.requireNonNull(key), new Condition.VersionIs(victim.version), Mutation.EVICT));
     }
 
-    /** Hears of reads. */
-    synchronized void used(List<Bytes> keys) {
+    /** Hears of reads, which came after this stamp. */
+    synchronized void used(List<Bytes> keys, long stamp) {
         for (Bytes key : keys) {
-            var unused = entries.getIfPresent(key);
+            Held entry = entries.getIfPresent(key);
+            if (entry != null) {
+                entry.usedAt = stamp + 1;
+            }
         }
+    }
+
+    synchronized boolean isEvictableForBudget() {
+        return definition.isEvictableForBudget();
+    }
+
+    /** The stamp of the last use of the entries that are next to go; empty if there are none. */
+    synchronized OptionalLong coldestUse() {
+        return eviction().coldest(COLD_SAMPLE).values().stream()
+                .mapToLong(entry -> entry.usedAt)
+                .min();
+    }
+
+    /** Evicts about so many bytes of heap: at least one entry if there is any, and about {@code maxVictims} at most. */
+    synchronized List<Command.Write> shrink(long heapBytes, int maxVictims) {
+        long count = entries.estimatedSize();
+        if (count == 0) {
+            return List.of();
+        }
+        double share = Math.min((double) heapBytes / (bytes + count * ENTRY_OVERHEAD), (double) maxVictims / count);
+        long size = size();
+        eviction().setMaximum(Math.max(0, size - Math.max(1, (long) (size * share))));
+        entries.cleanUp();
+        isShrunk = true;
+        List<Command.Write> taken = taken();
+        if (entries.estimatedSize() < MIN_SHRUNK_ENTRIES) {
+            restore();
+        }
+        return taken;
+    }
+
+    /** Lets the cache grow to its bounds again. */
+    synchronized void restore() {
+        if (isShrunk) {
+            isShrunk = false;
+            eviction().setMaximum(weighted ? (long) total : definition.maxEntries());
+        }
+    }
+
+    /** Whether the capacity is reduced, and enough was written to ask again whether it should be. */
+    synchronized boolean takeReview() {
+        if (!isShrunk || writesSinceReview < entries.estimatedSize() / REVIEW_SHARE) {
+            return false;
+        }
+        writesSinceReview = 0;
+        return true;
+    }
+
+    /** In the unit of the capacity. */
+    private long size() {
+        return weighted ? eviction().weightedSize().orElseThrow() : entries.estimatedSize();
+    }
+
+    private Eviction<Bytes, Held> eviction() {
+        return entries.policy().eviction().orElseThrow();
     }
 
     /** Hears of reads and of a change after them; returns the evictions that follow. */
     synchronized List<Command.Write> learn(Change change, List<Bytes> readsBefore) {
-        used(readsBefore);
+        used(readsBefore, change.stamp() - 1);
         switch (change.kind()) {
             case CREATED, UPDATED -> {
                 Entry entry = Objects.requireNonNull(change.after());
@@ -120,11 +216,11 @@ final class Policy {
                         change.key(),
                         new Held(
                                 entry.version(),
-                                (long) change.key().length() + entry.value().length()));
+                                change.key().length() + entry.value().length()));
             }
             case REMOVED, EXPIRED, EVICTED -> {
                 Held gone = entries.asMap().remove(change.key());
-                bytes -= gone == null ? 0 : gone.bytes();
+                bytes -= gone == null ? 0 : gone.bytes;
             }
             case CLEARED -> {
                 entries.invalidateAll();
@@ -136,29 +232,47 @@ final class Policy {
     }
 
     private List<Command.Write> taken() {
+        if (Footprint.isSparse(entries.estimatedSize(), peakEntries)) {
+            long capacity = eviction().getMaximum();
+            rebuild();
+            eviction().setMaximum(capacity);
+        }
         if (victims.isEmpty()) {
             return List.of();
         }
+        boolean isByCount = !weighted || entries.estimatedSize() + victims.size() > definition.maxEntries();
+        listener.evicting(
+                definition, isShrunk ? Bound.MEMORY : isByCount ? Bound.MAX_ENTRIES : Bound.MAX_BYTES, victims.size());
         List<Command.Write> taken = List.copyOf(victims);
         victims.clear();
         return taken;
     }
 
     private void put(Bytes key, Held entry) {
-        bytes += entry.bytes();
+        writesSinceReview++;
+        bytes += entry.bytes;
         Held before = entries.asMap().put(key, entry);
-        bytes -= before == null ? 0 : before.bytes();
+        bytes -= before == null ? 0 : before.bytes;
+        peakEntries = Math.max(peakEntries, entries.estimatedSize());
         if (!weighted && bytes > definition.maxBytes()) {
             weigh();
         }
     }
 
-    /** From now on by weight; the least useful entries come first, so that they are the first to go. */
+    /** From now on by weight. */
     private void weigh() {
-        Map<Bytes, Held> coldestFirst =
-                entries.policy().eviction().orElseThrow().coldest(Integer.MAX_VALUE);
         weighted = true;
-        entries = byWeight();
-        coldestFirst.forEach(entries::put);
+        isShrunk = false;
+        rebuild();
+    }
+
+    /** Copies the entries to new tables; the least useful come first, so that they are the first to go. */
+    private void rebuild() {
+        Cache<Bytes, Held> rebuilt = weighted ? byWeight() : byCount();
+        entries = eviction().coldest(coldestFirst -> {
+            coldestFirst.forEachOrdered(entry -> rebuilt.put(entry.getKey(), entry.getValue()));
+            return rebuilt;
+        });
+        peakEntries = entries.estimatedSize();
     }
 }

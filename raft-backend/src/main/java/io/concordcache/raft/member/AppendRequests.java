@@ -82,9 +82,11 @@ final class AppendRequests {
             return new Response.Appended(logged.applied(), logged.index(), append.wantsTerm() ? logged.term() : 0);
         }
         Throwable cause = Causes.of(Objects.requireNonNull(failure));
-        StoreException told = cause instanceof GroupCommit.NotAppendedException
-                ? new StoreUnavailableException(String.valueOf(cause.getMessage()))
-                : new OutcomeUnknownException(String.valueOf(cause.getMessage()));
+        StoreException told = cause instanceof RequestRejectedException rejected
+                ? rejected
+                : cause instanceof GroupCommit.NotAppendedException
+                        ? new StoreUnavailableException(String.valueOf(cause.getMessage()))
+                        : new OutcomeUnknownException(String.valueOf(cause.getMessage()));
         actions.forEach(action -> gate.tell(caller, action.what(), Audit.failed(told)));
         return Replies.response(told);
     }

@@ -2,9 +2,12 @@ package io.concordcache.raft.member;
 
 import io.concordcache.raft.commit.GroupCommit;
 import io.concordcache.raft.core.Bytes;
+import io.concordcache.raft.core.CacheDefinition;
+import io.concordcache.raft.core.CacheInfo;
 import io.concordcache.raft.core.CacheState;
 import io.concordcache.raft.core.Change;
 import io.concordcache.raft.core.Command;
+import io.concordcache.raft.evict.Bound;
 import io.concordcache.raft.evict.Evictions;
 import io.concordcache.raft.log.Log;
 import io.concordcache.raft.ratis.link.Channels;
@@ -13,6 +16,7 @@ import io.concordcache.raft.wire.CommandCodec;
 import io.concordcache.raft.wire.Request;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -26,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Keeps bounded caches within their bounds. On the leader: writes to the log what {@link Evictions} choose, all that is due
+ * Keeps bounded caches within their bounds, and the store within its memory budget. On the leader: writes to the log what {@link Evictions} choose, all that is due
  * at once, and again until it is done. Elsewhere: tells the leader from time to time what was read here.
  *
  * <p>While evictions are on their way, a cache exceeds its bounds by what other entries of the log bring meanwhile. An eviction
@@ -50,6 +54,8 @@ final class Evictor {
 
     private static final int BATCH_BYTES = 256 << 10;
 
+    private static final long FENCE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
     /** The leader as this member knows it. */
     interface Lead {
         boolean isHere();
@@ -58,7 +64,9 @@ final class Evictor {
         Member member();
     }
 
-    private final Evictions evictions = new Evictions(this::manyReads);
+    private final Evictions evictions = new Evictions(this::manyReads, this::evicting);
+    private final EvictionLog log = new EvictionLog();
+    private final MemoryPressure pressure;
     private final GroupCommit commit;
     private final Channels channels;
     private final ScheduledExecutorService scheduler;
@@ -76,6 +84,7 @@ final class Evictor {
     private final Map<Long, Map<Bytes, Command.Write>> due = new LinkedHashMap<>();
 
     private int inFlight;
+    private long lastFenceNanos = System.nanoTime() - FENCE_NANOS;
 
     /** Takes the state as it is now from {@code state}. */
     Evictor(
@@ -83,7 +92,9 @@ final class Evictor {
             Channels channels,
             ScheduledExecutorService scheduler,
             Supplier<CacheState> state,
-            Lead lead) {
+            Lead lead,
+            MemoryPressure pressure) {
+        this.pressure = pressure;
         this.commit = commit;
         this.channels = channels;
         this.scheduler = scheduler;
@@ -164,12 +175,24 @@ final class Evictor {
 
     /** On the leader: what the log did. */
     void applied(List<Change> changes, CacheState after) {
+        if (evictions.hasShrunk() && pressure.isLow(after)) {
+            evictions.restoreCapacities();
+        }
         List<Command.Write> victims = evictions.applied(changes, after);
         if (victims.size() >= BATCH) {
             add(victims);
             send();
         } else if (!victims.isEmpty()) {
             add(victims);
+            sendSoon();
+        } else {
+            checkPressure(after);
+        }
+    }
+
+    /** On the leader: evicts soon if the store is near its budget. */
+    void checkPressure(CacheState now) {
+        if (!collecting.get() && pressure.isHigh(now)) {
             sendSoon();
         }
     }
@@ -204,22 +227,62 @@ final class Evictor {
 
     /** One round at a time, of all that is due, so that evictions keep pace with what makes them necessary. */
     private void send() {
-        List<Command.Batch> round = new ArrayList<>();
+        List<Command> round = new ArrayList<>();
         synchronized (this) {
-            if (inFlight > 0 || due.isEmpty()) {
+            if (inFlight > 0) {
                 return;
+            }
+            if (lead.isHere()) {
+                reclaim(state.get(), round);
             }
             due.forEach((cacheId, victims) -> split(cacheId, List.copyOf(victims.values()), round));
             due.clear();
             inFlight = round.size();
         }
-        for (Command.Batch batch : round) {
-            var unused = commit.submit(batch, CommandCodec.sizeBound(batch))
-                    .whenComplete((outcomes, failure) -> done(batch, failure));
+        for (Command command : round) {
+            var unused = commit.submit(command, CommandCodec.sizeBound(command))
+                    .whenComplete((outcomes, failure) -> done(command, failure));
         }
     }
 
-    private static void split(long cacheId, List<Command.Write> victims, List<Command.Batch> into) {
+    /** Guarded by this, with no round in flight: adds what the budget asks for beyond the evictions that are due. */
+    private void reclaim(CacheState now, List<Command> round) {
+        long excess = pressure.takeExcess(now);
+        if (excess == 0) {
+            return;
+        }
+        if (pressure.hasLargeGuards(now)) {
+            now.caches().stream()
+                    .map(CacheInfo::id)
+                    .filter(cacheId -> now.guardBytes(cacheId) > 0)
+                    .max(Comparator.comparingLong(now::guardBytes))
+                    .filter(cacheId -> mayFence())
+                    .ifPresent(cacheId -> round.add(new Command.FenceLoads(cacheId)));
+        }
+        for (Map<Bytes, Command.Write> ofCache : due.values()) {
+            excess -= Evictions.heapBytes(ofCache.values(), now);
+        }
+        add(evictions.reclaim(excess, now));
+    }
+
+    private void evicting(CacheDefinition cache, Bound bound, int entries) {
+        log.evicting(cache, bound);
+        if (bound == Bound.MEMORY) {
+            pressure.evicted(entries);
+        }
+    }
+
+    /** A fence frees nothing of the keys that are still locked, and refuses loads: it must not be repeated without pause. */
+    private boolean mayFence() {
+        long now = System.nanoTime();
+        if (now - lastFenceNanos < FENCE_NANOS) {
+            return false;
+        }
+        lastFenceNanos = now;
+        return true;
+    }
+
+    private static void split(long cacheId, List<Command.Write> victims, List<Command> into) {
         List<Command.Write> some = new ArrayList<>();
         long bytes = 0;
         for (Command.Write victim : victims) {
@@ -236,9 +299,9 @@ final class Evictor {
     }
 
     /** What was not applied for sure is tried again with the next round: the policy has forgotten these entries. */
-    private void done(Command.Batch batch, @Nullable Throwable failure) {
+    private void done(Command command, @Nullable Throwable failure) {
         synchronized (this) {
-            if (failure != null && lead.isHere()) {
+            if (failure != null && lead.isHere() && command instanceof Command.Batch batch) {
                 Map<Bytes, Command.Write> again = due.computeIfAbsent(batch.cacheId(), id -> new LinkedHashMap<>());
                 batch.writes().forEach(victim -> again.putIfAbsent(victim.key(), victim));
             }
@@ -248,6 +311,8 @@ final class Evictor {
             tellLater();
         } else if (isDue()) {
             sendSoon();
+        } else if (lead.isHere()) {
+            checkPressure(state.get());
         }
     }
 }

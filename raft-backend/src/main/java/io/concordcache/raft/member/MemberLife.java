@@ -105,6 +105,7 @@ final class MemberLife {
         repeat(
                 parts.snapshots::shortenIdleLog,
                 parts.settings.snapshots().interval().toMillis());
+        repeat(parts::pollBudgets, MemberBudgets.POLL_MILLIS);
         if (parts.cluster != null) {
             repeat(this::supervise, SUPERVISE_MILLIS);
         }

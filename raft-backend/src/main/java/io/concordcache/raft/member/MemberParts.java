@@ -11,6 +11,7 @@ import io.concordcache.raft.commit.Writes;
 import io.concordcache.raft.core.Applied;
 import io.concordcache.raft.core.CacheState;
 import io.concordcache.raft.core.Change;
+import io.concordcache.raft.core.Footprint;
 import io.concordcache.raft.membership.LogPosition;
 import io.concordcache.raft.membership.MemberContext;
 import io.concordcache.raft.membership.Predecessor;
@@ -28,12 +29,15 @@ import io.concordcache.raft.settings.ClusterSettings;
 import io.concordcache.raft.settings.Durability;
 import io.concordcache.raft.settings.MemberSettings;
 import io.concordcache.raft.store.Member;
+import io.concordcache.raft.store.MemoryBudget;
 import io.concordcache.raft.store.Observers;
 import io.concordcache.raft.store.StoreUnavailableException;
 import io.concordcache.raft.store.Subscriptions;
 import io.concordcache.raft.store.Traces;
 import io.concordcache.raft.tls.Tls;
 import io.concordcache.raft.tls.TlsSettings;
+import io.concordcache.raft.wire.Request;
+import io.concordcache.raft.wire.Response;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -92,6 +96,8 @@ final class MemberParts {
     final MemberReads reads;
     final LeaseKeeper leases;
     private final ClientLeases clients;
+    final MemberBudgets budgets;
+    private final MemoryPressure pressure;
     final Evictor evictor;
     final Standing standing;
     final Reconnector reconnector;
@@ -139,7 +145,12 @@ final class MemberParts {
                 this::confirmed);
         replica = new Replica(settings, directory.path(), clock, clients, snapshotWriter, new Starter(), new News());
 
-        writer = new LogWriter(cluster, replica::stateMachine, replica::memberOrNull, forwarding, observers, traces);
+        budgets = new MemberBudgets(cluster == null ? null : cluster.self(), users.memory(), forwarding.channels());
+        pressure = new MemoryPressure(budgets::lowest, users.memory());
+        WriteAdmission admission = new WriteAdmission(
+                () -> replica.isLeading() ? replica.state() : null, budgets::lowest, this::growing, users.memory());
+        writer = new LogWriter(
+                cluster, replica::stateMachine, replica::memberOrNull, forwarding, observers, traces, admission);
         commit = groupCommit(users.breaker());
         upkeep = groupCommit(CircuitBreaker.disabled());
         writes = new Writes(commit, settings.limits(), settings.operationTimeout(), observers);
@@ -149,7 +160,7 @@ final class MemberParts {
         barrier = new ReadBarrier(others, scheduler);
         reconnector = new Reconnector(others);
         standing = new Standing(settings, directory, replica, barrier, meters, clients);
-        evictor = new Evictor(upkeep, forwarding.channels(), scheduler, replica::state, new Lead());
+        evictor = new Evictor(upkeep, forwarding.channels(), scheduler, replica::state, new Lead(), pressure);
         leases = new LeaseKeeper(
                 cluster == null ? "" : cluster.self().id(),
                 cluster == null ? Duration.ZERO : settings.readLease(),
@@ -164,6 +175,7 @@ final class MemberParts {
         snapshots = new MemberSnapshots(replica, upkeep, group());
         copy = new StateCopy(writes, replica, directory);
 
+        users.memory().trackData(this::dataSize);
         if (cluster == null) {
             memberCheck = MemberCheck.none();
             identity = null;
@@ -205,6 +217,9 @@ final class MemberParts {
                                 leases.notifier(),
                                 snapshots,
                                 () -> Files.isDirectory(group())),
+                        (request, caller) -> request instanceof Request.Memory
+                                ? new Response.Memory(users.memory().use())
+                                : null,
                         new ReadRequests(replica, consistency, reads, meters, evictor, clients)),
                 admin);
     }
@@ -227,6 +242,29 @@ final class MemberParts {
                 ? replica.members()
                 : Stream.concat(replica.members().stream(), monitor.discovered().stream())
                         .toList();
+    }
+
+    private MemoryBudget.DataSize dataSize() {
+        CacheState state = replica.state();
+        Footprint footprint = state.footprint();
+        return new MemoryBudget.DataSize(
+                footprint.totalBytes() + state.transferBytes(), footprint.payloadBytes(), footprint.entries());
+    }
+
+    private void growing(long demand) {
+        pressure.growing(demand);
+        evictor.checkPressure(replica.state());
+    }
+
+    /** Learns the memory budgets of the other members, if this one leads or may do so. */
+    void pollBudgets() {
+        if (replica.isLeading()) {
+            budgets.refresh(cluster == null ? List.of() : replica.members());
+            evictor.checkPressure(replica.state());
+        } else if (cluster != null
+                && replica.membership().isVoter(cluster.self().id())) {
+            budgets.complete(replica.members());
+        }
     }
 
     private void confirmed() {
@@ -328,6 +366,9 @@ final class MemberParts {
         @Override
         public void leading(CacheState state) {
             evictor.leading(state);
+            if (cluster != null) {
+                budgets.refresh(replica.members());
+            }
             ticker.due(state.nextDeadline());
         }
 

@@ -9,11 +9,19 @@ import io.concordcache.raft.store.Observers;
 import io.concordcache.raft.store.Traces;
 import io.concordcache.raft.store.Tracing;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Appends entries to the log: here if this member leads, else through the leader. Thread-safe. */
 public final class LogWriter {
+    /** Decides on the leader whether an entry gets into the log. Must not block. */
+    public interface Admission {
+        /** Calls {@code append} with the entry, or fails as {@link GroupCommit.Log} describes. */
+        CompletableFuture<Logged> admit(LogEntry entry, Function<LogEntry, CompletableFuture<Logged>> append);
+    }
+
+    private final Admission admission;
     private final @Nullable ClusterSettings cluster;
     private final Supplier<RatisStateMachine> machine;
     private final Supplier<@Nullable RatisMember> member;
@@ -34,7 +42,9 @@ public final class LogWriter {
             Supplier<@Nullable RatisMember> member,
             Forwarding forwarding,
             Observers observers,
-            Traces traces) {
+            Traces traces,
+            Admission admission) {
+        this.admission = admission;
         this.cluster = cluster;
         this.machine = machine;
         this.member = member;
@@ -62,6 +72,7 @@ public final class LogWriter {
 
     /** Appends to the log of this member, which leads. */
     public CompletableFuture<Logged> append(RatisMember leading, LogEntry entry) {
-        return observers.appending(entry.commands().size(), () -> leading.append(entry));
+        return admission.admit(
+                entry, admitted -> observers.appending(admitted.commands().size(), () -> leading.append(admitted)));
     }
 }

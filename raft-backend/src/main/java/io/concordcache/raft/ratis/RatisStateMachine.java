@@ -22,6 +22,7 @@ import io.concordcache.raft.ratis.log.RetainedFiles;
 import io.concordcache.raft.settings.ClusterSettings;
 import io.concordcache.raft.settings.Durability;
 import io.concordcache.raft.settings.MemberSettings;
+import io.concordcache.raft.store.JvmHeap;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.wire.CommandCodec;
 import java.io.IOException;
@@ -154,7 +155,7 @@ public final class RatisStateMachine extends BaseStateMachine {
     private volatile boolean logFailed;
     private volatile boolean handsOver;
     private volatile @Nullable Configuration configuration;
-    private volatile CacheMachine machine = new CacheMachine(CommandCodec::decodeCommand);
+    private volatile CacheMachine machine = new CacheMachine(CommandCodec::decodeCommand, JvmHeap.layout());
 
     public RatisStateMachine(
             MemberSettings settings,

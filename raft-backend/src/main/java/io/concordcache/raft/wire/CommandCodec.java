@@ -155,9 +155,43 @@ public final class CommandCodec {
 
     /** The bytes of a command alone, as they are cut into {@link Command.Part}s. */
     public static Bytes encodeCommand(Command command) {
+        ByteBuffer bytes = encodeLargeCommand(command);
+        return Bytes.wrap(Arrays.copyOf(bytes.array(), bytes.limit()));
+    }
+
+    /** As {@link #encodeCommand}, without copying the bytes to an array of their exact size. */
+    public static ByteBuffer encodeLargeCommand(Command command) {
         ByteWriter out = new ByteWriter((int) Math.min(sizeBound(command), Integer.MAX_VALUE - 8));
         writeCommand(out, command);
-        return Bytes.wrap(Arrays.copyOf(out.array(), out.length()));
+        return out.written();
+    }
+
+    /**
+     * What the first bytes of a command tell.
+     *
+     * @param writes how many keys a batch has; 1 for other commands
+     * @param stores whether its first write stores a value
+     */
+    public record Head(int writes, boolean stores) {}
+
+    /** Looks at the first part of a command. Never throws: bytes that are no command are refused with the last part. */
+    public static Head head(Bytes firstPart) {
+        ByteReader in = new ByteReader(ByteBuffer.wrap(firstPart.unwrap()));
+        try {
+            CommandTag tag = Tags.read(in, CommandTag.values(), "command");
+            if (tag != CommandTag.WRITE && tag != CommandTag.BATCH) {
+                return new Head(1, tag == CommandTag.PUT_FROM_LOAD);
+            }
+            in.readLong();
+            long writes = tag == CommandTag.BATCH ? in.readVarLong() : 1;
+            in.readBytes();
+            readCondition(in);
+            return new Head(
+                    (int) Math.max(1, Math.min(writes, Integer.MAX_VALUE)),
+                    Tags.read(in, MUTATIONS, "mutation") == MutationTag.PUT);
+        } catch (CorruptDataException | IllegalArgumentException e) {
+            return new Head(1, false);
+        }
     }
 
     /** Reads what {@link #encodeCommand} wrote; the {@link io.concordcache.raft.core.CommandReader} of this format. */

@@ -266,6 +266,14 @@ public sealed interface Request {
         }
     }
 
+    /** How much of your memory budget do you use? Answered by {@link Response.Memory}. */
+    record Memory() implements Request {
+        @Override
+        public void needs(Needs needs) {
+            needs.anyRole();
+        }
+    }
+
     /** Continue without the members that cannot be reached. */
     record Recover() implements Request {
         @Override

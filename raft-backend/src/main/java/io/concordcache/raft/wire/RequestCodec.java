@@ -59,7 +59,8 @@ public final class RequestCodec {
         STATUS_WITH_CLIENTS,
         RECOVER,
         REPLACE_VOTER,
-        RAISE_LEVEL
+        RAISE_LEVEL,
+        MEMORY
     }
 
     private RequestCodec() {}
@@ -149,6 +150,8 @@ public final class RequestCodec {
         } else if (request instanceof Request.RaiseLevel raise) {
             Tags.write(out, RequestTag.RAISE_LEVEL);
             out.writeByte(raise.target());
+        } else if (request instanceof Request.Memory) {
+            Tags.write(out, RequestTag.MEMORY);
         } else if (request instanceof Request.Recover) {
             Tags.write(out, RequestTag.RECOVER);
         } else if (request instanceof Request.Transfer transfer) {
@@ -237,6 +240,7 @@ public final class RequestCodec {
             case REMOVE_MEMBER -> new Request.RemoveMember(in.readString());
             case REPLACE_VOTER -> new Request.ReplaceVoter(in.readString());
             case RAISE_LEVEL -> new Request.RaiseLevel(in.readByte());
+            case MEMORY -> new Request.Memory();
             case RECOVER -> new Request.Recover();
             case TRANSFER -> new Request.Transfer(in.readString());
             case SNAPSHOT -> new Request.Snapshot(in.readString());

@@ -10,6 +10,7 @@ import io.concordcache.raft.core.Slot;
 import io.concordcache.raft.core.Stamp;
 import io.concordcache.raft.store.ClusterStatus;
 import io.concordcache.raft.store.Member;
+import io.concordcache.raft.store.MemoryUse;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -257,6 +258,9 @@ public sealed interface Response {
             return new Status(new ClusterStatus(status.cluster(), status.leader(), status.term(), status.members()));
         }
     }
+
+    /** The memory budget of the member that was asked. */
+    record Memory(MemoryUse use) implements Response {}
 
     /** Bytes of a {@link SnapshotCodec snapshot} in their order. */
     record Chunk(Bytes bytes) implements Response {}

@@ -19,6 +19,7 @@ import io.concordcache.raft.core.Stamp;
 import io.concordcache.raft.store.ClusterStatus;
 import io.concordcache.raft.store.ClusterStatus.MemberStatus;
 import io.concordcache.raft.store.ClusterStatus.Role;
+import io.concordcache.raft.store.MemoryUse;
 import io.concordcache.raft.store.StoreMetrics.LeasedClients;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -57,7 +58,8 @@ public final class ResponseCodec {
         ENTRIES_WITH_STAMP,
         KEPT_WITH_STAMP,
         HERE_WITH_LEVEL,
-        STATUS_WITH_LEVEL
+        STATUS_WITH_LEVEL,
+        MEMORY
     }
 
     private ResponseCodec() {}
@@ -154,6 +156,9 @@ public final class ResponseCodec {
                     out,
                     status.status().members(),
                     tells ? ResponseCodec::writeStatusWithClients : ResponseCodec::writeStatus);
+        } else if (response instanceof Response.Memory memory) {
+            Tags.write(out, ResponseTag.MEMORY);
+            writeMemory(out, memory.use());
         } else if (response instanceof Response.Chunk chunk) {
             Tags.write(out, ResponseTag.CHUNK);
             out.writeBytes(chunk.bytes());
@@ -236,8 +241,30 @@ public final class ResponseCodec {
                 String id = readOptional(in, ByteReader::readString);
                 yield readCluster(in, Tags.read(in, ResponseTag.values(), "response"), id, level);
             }
+            case MEMORY -> new Response.Memory(readMemory(in));
             case CHUNK -> new Response.Chunk(in.readBytes());
         };
+    }
+
+    private static void writeMemory(ByteWriter out, MemoryUse use) {
+        out.writeVarLong(use.maxBytes());
+        out.writeVarLong(use.dataLimitBytes());
+        out.writeVarLong(use.dataBytes());
+        out.writeVarLong(use.nearCacheBytes());
+        out.writeVarLong(use.bufferBytes());
+        out.writeVarLong(use.evictions());
+        out.writeVarLong(use.refusedWrites());
+    }
+
+    private static MemoryUse readMemory(ByteReader in) {
+        return new MemoryUse(
+                in.readVarLong(),
+                in.readVarLong(),
+                in.readVarLong(),
+                in.readVarLong(),
+                in.readVarLong(),
+                in.readVarLong(),
+                in.readVarLong());
     }
 
     private static void writeDetails(ByteWriter out, Response.Details details) {

@@ -12,6 +12,7 @@ import io.concordcache.raft.core.LockId;
 import io.concordcache.raft.core.Outcome;
 import io.concordcache.raft.core.Slot;
 import io.concordcache.raft.core.StateView;
+import io.concordcache.raft.store.JvmHeap;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -113,7 +114,7 @@ public final class SnapshotCodec {
                 throw new CorruptDataException(
                         "it belongs to the cluster '" + Reader.shown(origin.cluster) + "', not to '" + cluster + "'");
             }
-            CacheMachine machine = new CacheMachine(CommandCodec::decodeCommand);
+            CacheMachine machine = new CacheMachine(CommandCodec::decodeCommand, JvmHeap.layout());
             reader.visit(machine.restore(origin.lastStamp));
             if (in.readNBytes(DIGEST_LENGTH + 1).length != DIGEST_LENGTH) {
                 throw new CorruptDataException("it goes on after its end");

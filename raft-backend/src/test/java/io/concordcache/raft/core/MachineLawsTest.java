@@ -63,6 +63,37 @@ class MachineLawsTest {
         }
     }
 
+    @Property(tries = 200)
+    void theFootprintDependsOnTheStateAloneAndNotOnItsHistory(@ForAll("logsWithRepeats") List<LogEntry> log)
+            throws IOException {
+        CacheMachine machine = new CacheMachine(CommandCodec::decodeCommand);
+        log.forEach(machine::apply);
+        Footprint counted = machine.state().footprint();
+        Footprint restored = restore(snapshot(machine)).state().footprint();
+
+        assertThat(counted)
+                .extracting(
+                        Footprint::entries,
+                        Footprint::payloadBytes,
+                        Footprint::evictableBytes,
+                        Footprint::guardBytes,
+                        Footprint::historyBytes)
+                .containsExactly(
+                        restored.entries(),
+                        restored.payloadBytes(),
+                        restored.evictableBytes(),
+                        restored.guardBytes(),
+                        restored.historyBytes());
+        long unusedSlots = machine.state().all().stream()
+                .mapToLong(cache -> (long) (cache.footprint().peakEntries() - cache.size())
+                        * counted.slotBytes(machine.state()
+                                .cache(cache.info().id())
+                                .definition()
+                                .isBounded()))
+                .sum();
+        assertThat(counted.totalBytes()).isEqualTo(restored.totalBytes() + unusedSlots);
+    }
+
     private record Remembered(
             CacheReader reader,
             Bytes key,

@@ -31,7 +31,8 @@ class RevisionsTest {
                         return false;
                     }
                 },
-                revisions);
+                revisions,
+                new Footprint(HeapLayout.COMPRESSED));
         List<Long> rests = new ArrayList<>();
         for (int i = 1; i <= 3; i++) {
             rests.add(revisions.of(bytes("k")));

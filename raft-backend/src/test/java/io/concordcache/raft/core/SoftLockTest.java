@@ -189,7 +189,7 @@ class SoftLockTest {
 
     @Test
     void whatIsForgottenOfTheWritesIsRefusedAsAWhole() {
-        Guard guard = new Guard(0);
+        Guard guard = new Guard(0, new Footprint(HeapLayout.COMPRESSED));
         for (int i = 1; i <= Guard.LAST_WRITES + 1; i++) {
             guard.write(bytes("key " + i), i);
         }

@@ -17,16 +17,19 @@ import io.concordcache.raft.core.LogEntry;
 import io.concordcache.raft.core.Mutation;
 import io.concordcache.raft.wire.CommandCodec;
 import java.nio.ByteBuffer;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 /** A leader that writes down what the policy chooses keeps its caches within their bounds. */
 class EvictionsTest {
     private final CacheMachine machine = new CacheMachine(CommandCodec::decodeCommand);
-    private Evictions evictions = new Evictions(() -> {});
+    private final Set<String> causes = new LinkedHashSet<>();
+    private Evictions evictions = new Evictions(() -> {}, (of, bound, entries) -> causes.add(of.name() + " " + bound));
     private final ClientId client = ClientId.of(
             machine.apply(LogEntry.registration(1_000)).outcomes().get(0).get(0).afterVersion());
     private long sequence;
@@ -181,7 +184,7 @@ class EvictionsTest {
     void aNewLeaderGoesOnFromTheState() {
         long cache = create("c", 50, CacheDefinition.UNBOUNDED);
         fill(cache, 50, 10);
-        evictions = new Evictions(() -> {});
+        evictions = new Evictions(() -> {}, (definition, bound, entries) -> {});
         write(evictions.restored(machine.state()));
         for (int i = 100; i < 200; i++) {
             put(cache, i, 10);
@@ -229,8 +232,8 @@ class EvictionsTest {
     @Test
     void theHitRatioIsThatOfCaffeine() {
         int[] requests = Workload.zipf(10_000, 100_000);
-        Evictions second = new Evictions(() -> {});
-        Evictions third = new Evictions(() -> {});
+        Evictions second = new Evictions(() -> {}, (definition, bound, entries) -> {});
+        Evictions third = new Evictions(() -> {}, (definition, bound, entries) -> {});
         double caffeine = Workload.caffeine(requests, 500);
         assertThat(hitRatio(requests, 500, List.of(evictions), 1)).isBetween(caffeine - 1, caffeine + 1);
         assertThat(hitRatio(requests, 500, List.of(evictions, second, third), 500))
@@ -278,12 +281,116 @@ class EvictionsTest {
         fill(cache, 50, 10);
         Evictions former = evictions;
         former.retired();
-        evictions = new Evictions(() -> {});
+        evictions = new Evictions(() -> {}, (definition, bound, entries) -> {});
         write(evictions.restored(machine.state()));
         apply(new Command.Clear(cache));
         evictions = former;
         write(evictions.restored(machine.state()));
         fill(cache, 50, 10);
         assertThat(machine.state().size(cache)).isEqualTo(50);
+    }
+
+    private void reclaimTo(long heapBytes) {
+        write(evictions.reclaim(machine.state().footprint().evictableBytes() - heapBytes, machine.state()));
+    }
+
+    @Test
+    void theBudgetTakesFromTheCacheThatWasUsedLongestAgoAndNeverFromAnUnboundedOne() {
+        long unbounded = create("unbounded", CacheDefinition.UNBOUNDED, CacheDefinition.UNBOUNDED);
+        long large = create("large", 10_000, CacheDefinition.UNBOUNDED);
+        long idle = create("idle", CacheDefinition.UNBOUNDED, 1 << 30);
+        fill(unbounded, 100, 1000);
+        fill(large, 600, 1000);
+        fill(idle, 300, 1000);
+        for (int i = 0; i < 600; i++) {
+            evictions.used(large, key(i), machine::state);
+        }
+
+        reclaimTo(machine.state().footprint().evictableBytes() * 7 / 9);
+        assertThat(machine.state().size(large)).isEqualTo(600);
+        assertThat(machine.state().size(idle)).isBetween(90, 100);
+        assertThat(causes).containsExactly("idle MEMORY");
+
+        reclaimTo(0);
+        assertThat(machine.state().footprint().evictableBytes()).isZero();
+        assertThat(machine.state().size(unbounded)).isEqualTo(100);
+    }
+
+    @Test
+    void underTheBudgetACacheKeepsItsHotKeysThroughAScanAndFollowsNewOnes() {
+        for (long maxEntries : List.of(1_000_000L, CacheDefinition.UNBOUNDED)) {
+            long cache = create("c" + maxEntries, maxEntries, 1 << 30);
+            int scanned = 100_000;
+            for (int firstHot : List.of(0, 1_000)) {
+                int hits = 0;
+                for (int i = 0; i < 10_000; i++) {
+                    int hot = firstHot + i % 300;
+                    if (machine.state().get(cache, key(hot)) == null) {
+                        put(cache, hot, 100);
+                    } else {
+                        evictions.used(cache, key(hot), machine::state);
+                        hits += i < 7_000 ? 0 : 1;
+                    }
+                    put(cache, scanned++, 100);
+                    put(cache, scanned++, 100);
+                    if (i % 5 == 0) {
+                        reclaimTo(200_000); // about 550 entries; LRU would keep no hot key
+                    }
+                }
+                assertThat(hits)
+                        .as("of the last 3,000 reads from key %d", firstHot)
+                        .isGreaterThan(2_700);
+            }
+            apply(new Command.DestroyCache(cache));
+        }
+    }
+
+    @Test
+    void aCacheGrowsBackToItsBoundWhenThePressureEnds() {
+        long cache = create("c", 6_000, CacheDefinition.UNBOUNDED);
+        fill(cache, 6_000, 10);
+        long full = machine.state().footprint().totalBytes();
+        reclaimTo(30_000);
+        apply(new Command.Tick()); // the session forgets the outcomes of the evictions
+        assertThat(machine.state().footprint().totalBytes()
+                        - machine.state().footprint().historyBytes())
+                .as("with its hash tables")
+                .isLessThan(full / 15);
+
+        evictions.restoreCapacities();
+        fill(cache, 6_000, 10);
+        assertThat(machine.state().size(cache)).isEqualTo(6_000);
+        assertThat(causes).containsExactly("c MEMORY");
+        put(cache, 6_000, 10);
+        assertThat(machine.state().size(cache)).isEqualTo(6_000);
+        assertThat(causes).containsExactly("c MEMORY", "c MAX_ENTRIES");
+    }
+
+    @Test
+    void aShrunkCacheThatIsUsedAgainGrowsAtTheExpenseOfAnIdleOne() {
+        long first = create("first", 10_000, CacheDefinition.UNBOUNDED);
+        long second = create("second", 10_000, CacheDefinition.UNBOUNDED);
+        fill(first, 1_000, 1000);
+        fill(second, 1_000, 1000);
+        long budget = machine.state().footprint().evictableBytes() * 6 / 10;
+        reclaimTo(budget);
+        assertThat(machine.state().size(first)).isBetween(190, 200);
+
+        for (int i = 0; i < 10_000; i++) {
+            if (machine.state().get(first, key(i % 1_000)) == null) {
+                put(first, i % 1_000, 1000);
+            } else {
+                evictions.used(first, key(i % 1_000), machine::state);
+            }
+            reclaimTo(budget);
+        }
+        assertThat(machine.state().size(first)).isGreaterThan(950);
+    }
+
+    @Test
+    void theBoundThatEvictsIsReported() {
+        fill(create("count", 10, 1 << 20), 50, 100);
+        fill(create("size", 1_000, 2_000), 50, 100);
+        assertThat(causes).containsExactly("count MAX_ENTRIES", "size MAX_BYTES");
     }
 }

@@ -17,6 +17,7 @@ import io.concordcache.raft.core.Mutation;
 import io.concordcache.raft.ratis.link.Channels;
 import io.concordcache.raft.ratis.link.LinkCompression;
 import io.concordcache.raft.store.Member;
+import io.concordcache.raft.store.MemoryBudget;
 import io.concordcache.raft.store.Traces;
 import io.concordcache.raft.wire.CommandCodec;
 import java.nio.ByteBuffer;
@@ -46,17 +47,23 @@ class EvictorTest {
 
     private final GroupCommit commit =
             new GroupCommit(this::append, scheduler, Duration.ofMillis(300), 1 << 20, Traces.none());
-    private final Evictor evictor = new Evictor(commit, channels, scheduler, machine::state, new Evictor.Lead() {
-        @Override
-        public boolean isHere() {
-            return true;
-        }
+    private final Evictor evictor = new Evictor(
+            commit,
+            channels,
+            scheduler,
+            machine::state,
+            new Evictor.Lead() {
+                @Override
+                public boolean isHere() {
+                    return true;
+                }
 
-        @Override
-        public @Nullable Member member() {
-            return null;
-        }
-    });
+                @Override
+                public @Nullable Member member() {
+                    return null;
+                }
+            },
+            new MemoryPressure(() -> new DataLimit(Long.MAX_VALUE / 2, ""), MemoryBudget.unshared()));
 
     private long cache;
 

@@ -17,6 +17,7 @@ import io.concordcache.raft.core.Slot;
 import io.concordcache.raft.store.ClusterStatus;
 import io.concordcache.raft.store.ClusterStatus.MemberStatus;
 import io.concordcache.raft.store.Member;
+import io.concordcache.raft.store.MemoryUse;
 import io.concordcache.raft.store.ReadLevel;
 import io.concordcache.raft.store.StoreMetrics.LeasedClients;
 import java.nio.ByteBuffer;
@@ -66,6 +67,7 @@ class RpcCodecTest {
                 new Request.RemoveMember("m"),
                 new Request.Transfer(""),
                 new Request.RaiseLevel(2),
+                new Request.Memory(),
                 new Request.Recover(),
                 new Request.ReplaceVoter("m"),
                 new Request.Snapshot("m"),
@@ -97,6 +99,7 @@ class RpcCodecTest {
                         new Response.Details(new ClusterId(-7, 1), 3)),
                 new Response.Status(new ClusterStatus("x", null, 2, List.of(STATUS), "0123456789abcdef")),
                 new Response.Position(-1, 8),
+                new Response.Memory(new MemoryUse(7, 6, 5, 4, 3, 2, 1)),
                 new Response.Appended(
                         new Applied(
                                 Applied.Result.REPEATED,

@@ -482,8 +482,8 @@ public final class Channels implements AutoCloseable {
                 && failed.message().contains("protocol version");
     }
 
-    /** Members of 0.1.0 give another reason for it, and say it in words. */
-    private static boolean isNotUnderstood(Response response) {
+    /** Whether the peer does not know the request. Members of 0.1.0 give another reason, and say it in words. */
+    public static boolean isNotUnderstood(@Nullable Response response) {
         return response instanceof Response.Failed failed
                 && (failed.reason().equals(RequestRejectedException.Reason.NOT_UNDERSTOOD.name())
                         || (failed.reason().equals(RequestRejectedException.Reason.NO_CLUSTER.name())
