@@ -1,7 +1,5 @@
 package io.concordcache.hibernate;
 
-import com.github.benmanes.caffeine.cache.Cache;
-import com.github.benmanes.caffeine.cache.Caffeine;
 import io.concordcache.raft.core.Amendment;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.CacheDefinition;
@@ -11,9 +9,12 @@ import io.concordcache.raft.core.Entry;
 import io.concordcache.raft.core.Slot;
 import io.concordcache.raft.log.Log;
 import io.concordcache.raft.marshal.DecodedValue;
+import io.concordcache.raft.near.HeapEstimator;
+import io.concordcache.raft.near.NearMap;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.Definitions;
 import io.concordcache.raft.store.EntryReader;
+import io.concordcache.raft.store.JvmHeap;
 import io.concordcache.raft.store.NearBounds;
 import io.concordcache.raft.store.ReadLevel;
 import io.concordcache.raft.store.RequestRejectedException;
@@ -30,6 +31,7 @@ import org.hibernate.cache.spi.ExtendedStatisticsSupport;
 import org.hibernate.cache.spi.Region;
 import org.hibernate.cache.spi.RegionFactory;
 import org.hibernate.stat.CacheRegionStatistics;
+import org.hibernate.type.Type;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.event.Level;
@@ -43,16 +45,28 @@ class StoreRegion implements Region, ExtendedStatisticsSupport {
 
     /** What was read of a cache. Hibernate does not change what it gets from a cache, so it may be shared. */
     private static final class Decoded extends DecodedValue<Object> {
-        private final Opened from;
+        private final long valueBytes;
 
-        private Decoded(Opened from, long revision, Entry entry, Object value) {
+        private Decoded(long revision, Entry entry, Object value, long valueBytes) {
             super(revision, entry, value);
-            this.from = from;
+            this.valueBytes = valueBytes;
+        }
+
+        private static long heapBytes(Bytes key, Decoded decoded) {
+            return JvmHeap.layout().bytes(key.length()) + HeapEstimator.shallow(Decoded.class) + decoded.valueBytes;
         }
     }
 
     /** The cache and its reads, which change together if the cache is made anew. */
-    private record Opened(long cacheId, EntryReader reader, boolean isReplica) {}
+    private record Opened(
+            long cacheId, EntryReader reader, @Nullable NearMap<Bytes, Decoded> near, boolean isReplica) {
+        void close() {
+            reader.close();
+            if (near != null) {
+                near.close();
+            }
+        }
+    }
 
     /** Hibernate reads no old copies. */
     private static final Duration UNUSED = Duration.ofSeconds(1);
@@ -61,7 +75,6 @@ class StoreRegion implements Region, ExtendedStatisticsSupport {
     private final String name;
     private final CacheDefinition definition;
     private final @Nullable String boundedBy;
-    private final @Nullable Cache<Bytes, Decoded> near;
     /** What a client may keep. */
     private final @Nullable NearBounds copies;
     /** What was loaded here and is on its way to the store. */
@@ -85,12 +98,6 @@ class StoreRegion implements Region, ExtendedStatisticsSupport {
         }
         long nearEntries = settings.nearEntries(qualified, name, kind);
         copies = nearEntries == 0 ? null : new NearBounds(nearEntries, UNUSED);
-        near = nearEntries == 0
-                ? null
-                : Caffeine.newBuilder()
-                        .maximumSize(nearEntries)
-                        .executor(Runnable::run)
-                        .build();
     }
 
     /**
@@ -144,6 +151,9 @@ class StoreRegion implements Region, ExtendedStatisticsSupport {
         return new Opened(
                 existing.id(),
                 store.reader(existing.id(), copies),
+                copies == null
+                        ? null
+                        : new NearMap<>(store.memory().nearCaches(), copies.maxEntries(), Decoded::heapBytes),
                 store.metrics().member() != null);
     }
 
@@ -211,10 +221,10 @@ class StoreRegion implements Region, ExtendedStatisticsSupport {
         }
         Opened now = findOrCreate();
         if (now.cacheId == before.cacheId) {
-            now.reader.close();
+            now.close();
         } else {
             opened = now;
-            before.reader.close();
+            before.close();
             LOG.warn("Region {} was destroyed, and is made anew", factory.qualify(name));
         }
     }
@@ -294,7 +304,8 @@ class StoreRegion implements Region, ExtendedStatisticsSupport {
 
     private @Nullable Object valueNow(Bytes key, int tag) {
         Opened from = opened();
-        Decoded known = near == null ? null : near.getIfPresent(key);
+        NearMap<Bytes, Decoded> near = from.near;
+        Decoded known = near == null ? null : near.get(key);
         if (known != null && isStill(from, key, known)) {
             return known.value();
         }
@@ -307,16 +318,17 @@ class StoreRegion implements Region, ExtendedStatisticsSupport {
                 ? known.value()
                 : factory.values().read(name, tag, entry.value());
         if (value != null && near != null) {
-            near.put(key, new Decoded(from, revision, entry, value));
+            // The columns of a native query refer to types of the session factory.
+            long valueBytes = known != null && known.isOf(entry)
+                    ? known.valueBytes
+                    : HeapEstimator.of(value, entry.value().length(), Type.class::isInstance);
+            near.put(key, new Decoded(revision, entry, value, valueBytes));
         }
         return value;
     }
 
     /** Without a look at the entry itself. */
     private boolean isStill(Opened from, Bytes key, Decoded known) {
-        if (!known.from.equals(from)) {
-            return false;
-        }
         Boolean still = store().read(this, () -> known.isCurrent(from.reader, key, ReadLevel.LINEARIZABLE));
         return still != null && still;
     }
@@ -347,10 +359,7 @@ class StoreRegion implements Region, ExtendedStatisticsSupport {
     public final void destroy() {
         Opened ending = opened;
         if (ending != null) {
-            ending.reader.close();
-        }
-        if (near != null) {
-            near.invalidateAll();
+            ending.close();
         }
     }
 

@@ -104,7 +104,10 @@ final class OpenCache<K, V> {
         client = new CacheClient(store, cacheId, name, readLevel, nearBounds, this::closeSoon);
         binding = Marshalling.binding(name, configuration, manager.settings(), manager.getClassLoader())
                 .of(client);
-        near = nearEntries == 0 ? null : new NearCache<>(binding, statistics, nearEntries);
+        near = nearEntries == 0
+                ? null
+                : new NearCache<>(
+                        binding, statistics, nearEntries, store.memory().nearCaches());
         KeyLocks locks = manager.node().shared(KeyLocks.class, () -> new KeyLocks(store.operationTimeout()));
         reads = new ReadPath<>(client, binding, expiry, loaderAndWriter, locks, near);
         loads = new LoadPath<>(client, binding, expiry, loaderAndWriter, locks, reads);
@@ -255,7 +258,7 @@ final class OpenCache<K, V> {
         use.close();
         client.close();
         if (near != null) {
-            near.clear();
+            near.close();
         }
         beans.hideAll();
         closeAll(Stream.of(loaderAndWriter.parts(), events.close().stream(), Stream.of(expiry.policy()))

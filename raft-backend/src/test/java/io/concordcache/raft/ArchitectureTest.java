@@ -160,8 +160,8 @@ class ArchitectureTest {
             "evict");
 
     @ArchTest
-    static final ArchRule A_CLIENT_KNOWS_LINKS_ALONE =
-            uses("client", "settings", "commit", "ratis.link", "store", "core", "wire", "tls", "near", "lease");
+    static final ArchRule A_CLIENT_KNOWS_LINKS_ALONE = uses(
+            "client", "settings", "commit", "ratis.link", "store", "core", "wire", "tls", "near", "lease", "evict");
 
     @ArchTest
     static final ArchRule CONFIG_USES_THE_PORT_AND_WHAT_IT_SETS =

@@ -1,20 +1,21 @@
 package io.concordcache.jcache.operation;
 
-import com.github.benmanes.caffeine.cache.Cache;
-import com.github.benmanes.caffeine.cache.Caffeine;
-import com.github.benmanes.caffeine.cache.Policy;
 import io.concordcache.jcache.management.CacheStatistics;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.Entry;
 import io.concordcache.raft.marshal.DecodedValue;
 import io.concordcache.raft.marshal.KeyTypes;
+import io.concordcache.raft.near.HeapEstimator;
+import io.concordcache.raft.near.NearMap;
 import io.concordcache.raft.store.EntryReader;
+import io.concordcache.raft.store.JvmHeap;
+import io.concordcache.raft.store.NearCachePool;
 import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The bytes of keys and the decoded values of one cache, as objects of the class loader of its manager; bounded, by
- * Caffeine.
+ * The bytes of keys and the decoded values of one cache, as objects of the class loader of its manager; bounded by
+ * entries, and by bytes together with the store's other near caches. It holds no reference to the bytes of an entry.
  *
  * <p>It is never asked what the value of a key is, only whether the entry that the store has, or has just told of, is the
  * one that was decoded before. So it cannot be stale, and nobody has to invalidate it.
@@ -28,18 +29,19 @@ public final class NearCache<K, V> {
 
     private final Binding<K, V> binding;
     private final CacheStatistics statistics;
-    private final Cache<Object, Slot<V>> slots;
-    private final Policy<Object, Slot<V>> quietly;
+    private final NearMap<Object, Slot<V>> slots;
 
     /** What is known of a key. */
     static final class Slot<V> extends DecodedValue<V> {
         private final Class<?> keyClass;
         private final Bytes key;
+        private final long heapBytes;
 
-        private Slot(Class<?> keyClass, Bytes key, long revision, Entry entry, @Nullable V value) {
+        private Slot(Class<?> keyClass, Bytes key, long revision, Entry entry, @Nullable V value, long heapBytes) {
             super(revision, entry, value);
             this.keyClass = keyClass;
             this.key = key;
+            this.heapBytes = heapBytes;
         }
 
         Bytes key() {
@@ -47,14 +49,10 @@ public final class NearCache<K, V> {
         }
     }
 
-    public NearCache(Binding<K, V> binding, CacheStatistics statistics, long maxEntries) {
+    public NearCache(Binding<K, V> binding, CacheStatistics statistics, long maxEntries, NearCachePool pool) {
         this.binding = binding;
         this.statistics = statistics;
-        this.slots = Caffeine.newBuilder()
-                .maximumSize(maxEntries)
-                .executor(Runnable::run)
-                .build();
-        this.quietly = slots.policy();
+        this.slots = new NearMap<>(pool, maxEntries, (key, slot) -> slot.heapBytes);
     }
 
     /** What is known of a key, null for nothing; its type need not be checked any more. */
@@ -64,9 +62,7 @@ public final class NearCache<K, V> {
             return null;
         }
         // Telling the policy of a read takes longer than all the rest, so it hears of a sample.
-        Slot<V> slot = (ThreadLocalRandom.current().nextInt() & SAMPLE) == 0
-                ? slots.getIfPresent(key)
-                : quietly.getIfPresentQuietly(key);
+        Slot<V> slot = (ThreadLocalRandom.current().nextInt() & SAMPLE) == 0 ? slots.get(key) : slots.peek(key);
         return slot != null && slot.keyClass == key.getClass() ? slot : null;
     }
 
@@ -83,7 +79,7 @@ public final class NearCache<K, V> {
             if (shared != null) {
                 statistics.near(true);
                 if (revision != EntryReader.NO_REVISION) {
-                    keep(key, slot.keyClass, slot.key, revision, entry, shared);
+                    slots.put(key, new Slot<>(slot.keyClass, slot.key, revision, entry, shared, slot.heapBytes));
                 }
                 return shared;
             }
@@ -105,21 +101,25 @@ public final class NearCache<K, V> {
     }
 
     private void keep(K key, Class<?> keyClass, Bytes bytes, long revision, Entry entry, @Nullable V shared) {
-        slots.put(key, new Slot<>(keyClass, bytes, revision, entry, shared));
+        long heapBytes = HeapEstimator.shallow(Slot.class)
+                + JvmHeap.layout().bytes(bytes.length())
+                + HeapEstimator.of(key, bytes.length())
+                + (shared == null ? 0 : HeapEstimator.of(shared, entry.value().length()));
+        slots.put(key, new Slot<>(keyClass, bytes, revision, entry, shared, heapBytes));
     }
 
     /** There is no entry of this key, so there is no use for what was decoded of one. */
     void absent(K key, Slot<V> slot) {
-        slots.asMap().remove(key, slot);
+        slots.remove(key, slot);
     }
 
     /** How many keys something is known of; at most the bound once the work that is due was done. */
     public long size() {
-        slots.cleanUp();
-        return slots.estimatedSize();
+        return slots.size();
     }
 
-    public void clear() {
-        slots.invalidateAll();
+    /** Frees all slots, and keeps none from now on. */
+    public void close() {
+        slots.close();
     }
 }

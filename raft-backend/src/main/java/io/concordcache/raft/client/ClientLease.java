@@ -1,13 +1,15 @@
 package io.concordcache.raft.client;
 
-import com.github.benmanes.caffeine.cache.Caffeine;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.Entry;
 import io.concordcache.raft.lease.Drop;
 import io.concordcache.raft.lease.LeasedCopies;
 import io.concordcache.raft.lease.SubLeases;
+import io.concordcache.raft.near.HeapEstimator;
+import io.concordcache.raft.near.NearMap;
 import io.concordcache.raft.ratis.link.Channels;
 import io.concordcache.raft.store.Member;
+import io.concordcache.raft.store.NearCachePool;
 import io.concordcache.raft.wire.Request;
 import io.concordcache.raft.wire.Response;
 import java.time.Duration;
@@ -32,6 +34,7 @@ final class ClientLease implements Channels.Listener {
     private final Servers servers;
     private final Channels channels;
     private final long longest;
+    private final NearCachePool pool;
     private final String name = UUID.randomUUID().toString();
     private final LeasedCopies copies;
     /** Who was asked last, null for nobody. */
@@ -44,15 +47,18 @@ final class ClientLease implements Channels.Listener {
 
     private static final class Shared {
         private final LeasedCopies.Copies<Entry> copies;
+        private final NearMap<Bytes, LeasedCopies.Copy<Entry>> map;
         private int readers;
 
-        Shared(LeasedCopies.Copies<Entry> copies) {
+        Shared(LeasedCopies.Copies<Entry> copies, NearMap<Bytes, LeasedCopies.Copy<Entry>> map) {
             this.copies = copies;
+            this.map = map;
         }
     }
 
     /** @param longest how long it may count on a lease at most; not zero */
-    ClientLease(Servers servers, Channels channels, Duration longest) {
+    ClientLease(Servers servers, Channels channels, Duration longest, NearCachePool pool) {
+        this.pool = pool;
         this.servers = servers;
         this.channels = channels;
         this.longest = longest.toNanos();
@@ -61,15 +67,11 @@ final class ClientLease implements Channels.Listener {
 
     /** The copies of one cache, which all its readers share; each has to {@link #close(long)} them. */
     synchronized LeasedCopies.Copies<Entry> open(long cacheId, long maxEntries) {
-        Shared shared = caches.computeIfAbsent(
-                cacheId,
-                id -> new Shared(copies.copies(
-                        id,
-                        Caffeine.newBuilder()
-                                .maximumSize(maxEntries)
-                                .executor(Runnable::run)
-                                .<Bytes, LeasedCopies.Copy<Entry>>build()
-                                .asMap())));
+        Shared shared = caches.computeIfAbsent(cacheId, id -> {
+            NearMap<Bytes, LeasedCopies.Copy<Entry>> map =
+                    new NearMap<>(pool, maxEntries, (key, copy) -> HeapEstimator.ofCopy(key, copy.entry()));
+            return new Shared(copies.copies(id, map), map);
+        });
         shared.readers++;
         return shared.copies;
     }
@@ -79,6 +81,7 @@ final class ClientLease implements Channels.Listener {
         if (shared != null && --shared.readers == 0) {
             caches.remove(cacheId);
             copies.close(cacheId);
+            shared.map.close();
         }
     }
 

@@ -91,6 +91,7 @@ public final class ClientStore implements CacheStore {
     private final Reads reads;
     private final ChangeFeeds feeds;
     private final JoinedReads joined;
+    private final NearReader.Context readerContext;
     /** Null if linearizable reads ask a member each time. */
     private final @Nullable ClientLease lease;
 
@@ -170,9 +171,20 @@ public final class ClientStore implements CacheStore {
         servers.onNewCluster(reads::beganAnew);
         servers.onLoadStamp(reads::heardLoadStamp);
         joined = new JoinedReads(servers, channels, reads, settings.operationTimeout());
-        lease = settings.readLease().isZero() ? null : new ClientLease(servers, channels, settings.readLease());
+        lease = settings.readLease().isZero()
+                ? null
+                : new ClientLease(servers, channels, settings.readLease(), memory.nearCaches());
         channels.listen(news(servers, lease));
         feeds = new ChangeFeeds(servers, channels, reads, scheduler, settings.operationTimeout());
+        readerContext = new NearReader.Context(
+                servers,
+                channels,
+                reads,
+                joined,
+                feeds,
+                lease,
+                new HitReporter(servers, channels, scheduler),
+                memory.nearCaches());
         commit.start();
     }
 
@@ -262,9 +274,7 @@ public final class ClientStore implements CacheStore {
 
     @Override
     public EntryReader reader(long cacheId, @Nullable NearBounds near) {
-        return near == null
-                ? CacheStore.super.reader(cacheId, null)
-                : new NearReader(cacheId, near, servers, channels, reads, joined, feeds, lease);
+        return near == null ? CacheStore.super.reader(cacheId, null) : new NearReader(cacheId, near, readerContext);
     }
 
     /** Checks that a read of this level may begin, and returns the same check for while it waits. */

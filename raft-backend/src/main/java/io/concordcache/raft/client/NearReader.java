@@ -10,15 +10,12 @@ import io.concordcache.raft.ratis.link.Channels;
 import io.concordcache.raft.store.EntryReader;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.NearBounds;
+import io.concordcache.raft.store.NearCachePool;
 import io.concordcache.raft.store.ReadLevel;
 import io.concordcache.raft.wire.Request;
 import io.concordcache.raft.wire.Response;
 import java.time.Duration;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
@@ -27,10 +24,6 @@ import org.jspecify.annotations.Nullable;
  * from the first such read on.
  */
 final class NearReader implements EntryReader {
-    /** Keys of copies that were read, told to the leader with each fence: one in so many, and so many at most. */
-    private static final int USED_SAMPLE = 16;
-
-    private static final int USED_KEYS = 64;
     private static final Duration FENCE_TIMEOUT = Duration.ofSeconds(2);
 
     private final Servers servers;
@@ -46,29 +39,37 @@ final class NearReader implements EntryReader {
     private final LeasedCopies.@Nullable Copies<Entry> leased;
 
     private final LongAdder hits = new LongAdder();
-    private final @Nullable Bytes[] used = new Bytes[USED_KEYS];
+    private final HitReporter.Recorder recorder;
     private ChangeFeeds.@Nullable Feed feed;
     private volatile boolean subscribed;
     private volatile boolean ended;
 
-    NearReader(
-            long cacheId,
-            NearBounds bounds,
+    /**
+     * The parts of a client that all its readers share.
+     *
+     * @param lease null if the client takes no leases
+     */
+    record Context(
             Servers servers,
             Channels channels,
             Reads reads,
             JoinedReads joined,
             ChangeFeeds feeds,
-            @Nullable ClientLease lease) {
-        this.joined = joined;
-        this.lease = lease;
+            @Nullable ClientLease lease,
+            HitReporter reporter,
+            NearCachePool pool) {}
+
+    NearReader(long cacheId, NearBounds bounds, Context context) {
+        this.joined = context.joined;
+        this.lease = context.lease;
         this.leased = lease == null ? null : lease.open(cacheId, bounds.maxEntries());
-        this.servers = servers;
-        this.channels = channels;
-        this.reads = reads;
-        this.feeds = feeds;
+        this.servers = context.servers;
+        this.channels = context.channels;
+        this.reads = context.reads;
+        this.feeds = context.feeds;
         this.cacheId = cacheId;
-        this.copies = new NearCopies(bounds);
+        this.copies = new NearCopies(bounds, context.pool);
+        this.recorder = context.reporter.open(cacheId);
     }
 
     @Override
@@ -88,6 +89,8 @@ final class NearReader implements EntryReader {
         Entry found = answer.entries().get(0);
         if (found != null) {
             copies.loaded(load, found, answer.index());
+        } else {
+            recorder.miss();
         }
         return found;
     }
@@ -102,6 +105,9 @@ final class NearReader implements EntryReader {
         if (load != null && found.kept()) {
             kept.loaded(load, found.entry());
         }
+        if (found.entry() == null) {
+            recorder.miss();
+        }
         return found.entry();
     }
 
@@ -115,7 +121,9 @@ final class NearReader implements EntryReader {
             return null;
         }
         hits.increment();
-        used(key);
+        if (entry != null) {
+            recorder.hit(key);
+        }
         return copy;
     }
 
@@ -167,7 +175,7 @@ final class NearReader implements EntryReader {
                 && (copy.expiresAtMillis() == Expiry.NEVER
                         || !copy.isExpiredAt(reads.clock().estimate()))) {
             hits.increment();
-            used(key);
+            recorder.hit(key);
             return copy;
         }
         return null;
@@ -180,31 +188,7 @@ final class NearReader implements EntryReader {
         }
     }
 
-    /** A sample, so that members do not evict what only clients read; threads that meet here lose a key. */
-    private void used(Bytes key) {
-        int at = ThreadLocalRandom.current().nextInt(USED_KEYS * USED_SAMPLE);
-        if (at < USED_KEYS) {
-            used[at] = key;
-        }
-    }
-
-    private void tellUsed() {
-        Set<Bytes> keys = new HashSet<>();
-        for (int i = 0; i < USED_KEYS; i++) {
-            Bytes key = used[i];
-            if (key != null) {
-                used[i] = null;
-                keys.add(key);
-            }
-        }
-        if (!keys.isEmpty()) {
-            var unused = channels.call(
-                    servers.leaderOrCurrent(), new Request.Used(Map.of(cacheId, List.copyOf(keys))), FENCE_TIMEOUT);
-        }
-    }
-
     private void send(NearCopies.Fence fence) {
-        tellUsed();
         Member asked = servers.current();
         var unused = channels.call(asked, new Request.Fence(), FENCE_TIMEOUT).whenComplete((response, failure) -> {
             if (response instanceof Response.Entries answer) {
@@ -230,7 +214,8 @@ final class NearReader implements EntryReader {
             feed.close();
             feed = null;
         }
-        copies.missed();
+        copies.close();
+        recorder.close();
         if (lease != null) {
             lease.close(cacheId);
         }

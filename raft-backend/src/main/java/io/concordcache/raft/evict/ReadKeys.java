@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * nothing: no lock and no atomic step; what comes too fast overwrites what came before, and readers that meet on a stripe
  * may overwrite each other's key.
  */
-final class ReadKeys {
+public final class ReadKeys {
     /** Keys kept for each stripe. */
     static final int SIZE = 1024;
 
@@ -34,14 +34,15 @@ final class ReadKeys {
     private final Runnable many;
 
     /** Calls {@code many}, on a reader's thread, each time when many were added. */
-    ReadKeys(Runnable many) {
+    public ReadKeys(Runnable many) {
         this.many = many;
         for (int i = 0; i < STRIPES; i++) {
             stripes[i] = new Stripe();
         }
     }
 
-    void add(Bytes key) {
+    /** Records a read; for any thread. */
+    public void add(Bytes key) {
         Stripe stripe = stripes[(int) Thread.currentThread().getId() & (STRIPES - 1)];
         int at = stripe.next.getPlain();
         stripe.keys[at & (SIZE - 1)] = key;
@@ -52,7 +53,7 @@ final class ReadKeys {
     }
 
     /** Takes out keys until this room is filled, the oldest of each stripe first; one thread at a time. Returns the rest. */
-    int drain(int room, Consumer<Bytes> to) {
+    public int drain(int room, Consumer<Bytes> to) {
         int left = room;
         for (Stripe stripe : stripes) {
             int end = stripe.next.getAcquire();

@@ -348,6 +348,7 @@ final class MemberParts {
 
         @Override
         public void applied(Applied applied, CacheState state, long index) {
+            users.memory().trimNearCaches();
             feeds.applied(index, clock);
             if (replica.isLeading()) {
                 evictor.applied(applied.changes(), state);

@@ -1,12 +1,11 @@
 package io.concordcache.raft.near;
 
-import com.github.benmanes.caffeine.cache.Cache;
-import com.github.benmanes.caffeine.cache.Caffeine;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.Change;
 import io.concordcache.raft.core.Entry;
 import io.concordcache.raft.store.ChangeListener;
 import io.concordcache.raft.store.NearBounds;
+import io.concordcache.raft.store.NearCachePool;
 import java.util.concurrent.atomic.AtomicLongArray;
 import org.jspecify.annotations.Nullable;
 
@@ -44,7 +43,7 @@ public final class NearCopies implements ChangeListener {
     public record Load(Bytes key, long generation, long changes, long atLeast) {}
 
     private final long maxStalenessNanos;
-    private final Cache<Bytes, Copy> copies;
+    private final NearMap<Bytes, Copy> copies;
     /** How many changes were heard of among the keys of each stripe. */
     private final AtomicLongArray changes = new AtomicLongArray(STRIPES);
 
@@ -60,12 +59,10 @@ public final class NearCopies implements ChangeListener {
     private volatile @Nullable Fence asking;
     private @Nullable Answered answered;
 
-    public NearCopies(NearBounds bounds) {
+    /** Creates an empty set of copies, which must be closed. */
+    public NearCopies(NearBounds bounds, NearCachePool pool) {
         this.maxStalenessNanos = bounds.maxStaleness().toNanos();
-        this.copies = Caffeine.newBuilder()
-                .maximumSize(bounds.maxEntries())
-                .executor(Runnable::run)
-                .build();
+        this.copies = new NearMap<>(pool, bounds.maxEntries(), (key, copy) -> HeapEstimator.ofCopy(key, copy.entry));
     }
 
     // Reads
@@ -84,7 +81,7 @@ public final class NearCopies implements ChangeListener {
                 || endedIndex < seen) {
             return null;
         }
-        Copy copy = copies.getIfPresent(key);
+        Copy copy = copies.get(key);
         return copy != null && copy.generation == known.generation ? copy.entry : null;
     }
 
@@ -106,11 +103,10 @@ public final class NearCopies implements ChangeListener {
             return; // what was heard of before the read began may be missing in it
         }
         // Under the lock of the key, as is the removal when a change is heard of, which comes after it was counted.
-        copies.asMap()
-                .compute(
-                        load.key,
-                        (key, present) ->
-                                changes.get(stripe(key)) == load.changes ? new Copy(entry, load.generation) : present);
+        copies.compute(
+                load.key,
+                (key, present) ->
+                        changes.get(stripe(key)) == load.changes ? new Copy(entry, load.generation) : present);
     }
 
     private static int stripe(Bytes key) {
@@ -120,8 +116,13 @@ public final class NearCopies implements ChangeListener {
 
     /** How many copies are kept; at most the bound. */
     public long size() {
-        copies.cleanUp();
-        return copies.estimatedSize();
+        return copies.size();
+    }
+
+    /** Frees all copies, and keeps none from now on. */
+    public void close() {
+        missed();
+        copies.close();
     }
 
     // The feed; called by one thread at a time
@@ -137,7 +138,7 @@ public final class NearCopies implements ChangeListener {
             case CLEARED, DESTROYED -> clear();
             case CREATED, UPDATED, REMOVED, EXPIRED, EVICTED, TOUCHED -> {
                 changes.incrementAndGet(stripe(change.key()));
-                var unused = copies.asMap().remove(change.key());
+                var unused = copies.remove(change.key());
             }
         }
     }
@@ -152,7 +153,7 @@ public final class NearCopies implements ChangeListener {
         generation++;
         Fresh known = fresh;
         fresh = known == null ? null : new Fresh(generation, known.since);
-        copies.invalidateAll();
+        copies.clear();
     }
 
     /** What comes next may be of a member that lags behind the one before. */

@@ -1,6 +1,6 @@
 /**
- * Copies of entries at a node that holds no replica, with a bound on how old they may be. Pure but for Caffeine: no clock,
- * thread or message; times and indexes are arguments. {@code docs/adr/0010-near-cache.md} says why it holds.
+ * Near caches: maps that share a byte limit, estimates of heap use, and a client's copies with a bound on their age. No clock,
+ * thread or message; times and indexes are arguments. {@code docs/adr/0010-near-cache.md} says why the bound holds.
  */
 @NullMarked
 package io.concordcache.raft.near;

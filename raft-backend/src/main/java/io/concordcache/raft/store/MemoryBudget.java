@@ -8,7 +8,7 @@ import java.util.function.Supplier;
 
 /**
  * The heap budget of one store, and what counts against it. It divides the budget and keeps the counts; whoever holds the memory
- * enforces their part. Internal. Thread-safe, and no method blocks.
+ * enforces their part. Internal. Thread-safe; only {@link #trimNearCaches} may block, briefly.
  *
  * <p>A member gives 85 % to replicated data, 10 % to buffers, and to near caches 5 % and whatever the data leaves. A client has no
  * data.
@@ -45,7 +45,7 @@ public final class MemoryBudget implements AutoCloseable {
     private final long heapBytes;
     private final long configuredBytes;
     private final AtomicLong buffers = new AtomicLong();
-    private final LongAdder nearCaches = new LongAdder();
+    private final NearCachePool nearCaches = new NearCachePool(this::nearCacheLimit);
     private final LongAdder evictions = new LongAdder();
     private final LongAdder refusedWrites = new LongAdder();
     private volatile Supplier<DataSize> data = () -> DataSize.EMPTY;
@@ -102,7 +102,7 @@ public final class MemoryBudget implements AutoCloseable {
         int peers = 1;
         for (MemoryBudget other : SHARING_THE_DEFAULT) {
             if (other != this && (isMember || !other.isMember)) {
-                usedByOthers += other.data.get().heapBytes() + other.nearCaches.sum() + other.buffers.get();
+                usedByOthers += other.data.get().heapBytes() + other.nearCaches.bytes() + other.buffers.get();
                 peers++;
             }
         }
@@ -131,16 +131,30 @@ public final class MemoryBudget implements AutoCloseable {
         return Math.max(limit, (long) (heap * Math.min(DATA_CEILING, costOverNominal / 2)));
     }
 
-    /** How many bytes all near caches of the store may take together now. It falls as the data grows. */
+    /** How many bytes all near caches of the store may take together now. It falls as the data grows, or buffers exceed their share. */
     public long nearCacheLimit() {
         long max = maxBytes();
         long data = Math.min(this.data.get().heapBytes(), (long) (max * DATA_SHARE));
-        return max - (long) (max * BUFFER_SHARE) - data;
+        return Math.max(0, max - Math.max((long) (max * BUFFER_SHARE), buffers.get()) - data);
+    }
+
+    /** The pool that counts all near caches of the store and keeps them within {@link #nearCacheLimit}. */
+    public NearCachePool nearCaches() {
+        return nearCaches;
     }
 
     /** Counts near-cache bytes; negative for those that were freed. */
     public void addNearCacheBytes(long delta) {
         nearCaches.add(delta);
+    }
+
+    /** Shrinks near caches after data or buffers have grown, also those of the stores that share the default budget. */
+    public void trimNearCaches() {
+        if (isDefault && SHARING_THE_DEFAULT.size() > 1) {
+            SHARING_THE_DEFAULT.forEach(each -> each.nearCaches.trim());
+        } else {
+            nearCaches.trim();
+        }
     }
 
     /** How many bytes all buffers of the store may take together. */
@@ -169,7 +183,7 @@ public final class MemoryBudget implements AutoCloseable {
                 maxBytes(),
                 dataLimit(),
                 data.get().heapBytes(),
-                nearCaches.sum(),
+                nearCaches.bytes(),
                 buffers.get(),
                 evictions.sum(),
                 refusedWrites.sum());

@@ -7,6 +7,7 @@ import io.concordcache.raft.core.Change;
 import io.concordcache.raft.core.Entry;
 import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.store.NearBounds;
+import io.concordcache.raft.store.NearCachePool;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
@@ -14,7 +15,8 @@ class NearCopiesTest {
     private static final Bytes KEY = Bytes.wrap(new byte[] {1});
     private static final long BOUND = 1_000_000_000;
 
-    private final NearCopies copies = new NearCopies(new NearBounds(10, Duration.ofNanos(BOUND)));
+    private final NearCopies copies =
+            new NearCopies(new NearBounds(10, Duration.ofNanos(BOUND)), new NearCachePool(() -> Long.MAX_VALUE));
 
     private static Entry entry(long version) {
         return Entry.of(Bytes.wrap(new byte[] {(byte) version}), version, Expiry.NEVER);

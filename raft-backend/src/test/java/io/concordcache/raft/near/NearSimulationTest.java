@@ -13,6 +13,7 @@ import io.concordcache.raft.history.Recorder;
 import io.concordcache.raft.history.Rules;
 import io.concordcache.raft.history.Verdict;
 import io.concordcache.raft.store.NearBounds;
+import io.concordcache.raft.store.NearCachePool;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -60,7 +61,7 @@ class NearSimulationTest {
 
         World(long seed, Duration bound) {
             random = new Random(seed);
-            copies = new NearCopies(new NearBounds(100, bound));
+            copies = new NearCopies(new NearBounds(100, bound), new NearCachePool(() -> Long.MAX_VALUE));
         }
 
         /** Whether the client hears of this change. */

@@ -1,0 +1,143 @@
+package io.concordcache.jcache;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.withinPercentage;
+
+import io.concordcache.raft.cluster.Jvm;
+import io.concordcache.raft.store.MemoryBudget;
+import io.concordcache.raft.store.StoreHolder;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import javax.cache.Cache;
+import javax.cache.CacheManager;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The near caches of a store stay within its memory budget, and count what they cost. */
+@Tag("slow")
+@Timeout(600)
+class NearCacheMemoryTest {
+    private static final String VALUE = "x".repeat(32 << 10);
+
+    private final ConcordCachingProvider provider = new ConcordCachingProvider();
+
+    @TempDir
+    Path directory;
+
+    @AfterEach
+    void close() {
+        provider.close();
+    }
+
+    /** Starts a cluster of one member, and returns the URI for its clients. */
+    private String server() throws IOException {
+        List<String> address = RolesFixture.freeAddresses().subList(0, 1);
+        var unused = RolesFixture.startMembers(provider, address, "");
+        return "concord://" + address.get(0) + "?operation-timeout=30s";
+    }
+
+    private CacheManager open(RolesFixture.Role role, String settings) throws IOException {
+        return switch (role) {
+            case SINGLE -> provider.getCacheManager(URI.create("concord:local?" + settings), null);
+            case MEMBER ->
+                RolesFixture.startMembers(provider, RolesFixture.freeAddresses(), "&" + settings)
+                        .get(0);
+            case CLIENT -> provider.getCacheManager(URI.create(server() + "&" + settings), null);
+        };
+    }
+
+    private static Cache<Integer, String> filled(CacheManager manager, String name, int entries) {
+        Cache<Integer, String> cache = manager.createCache(
+                name, ConcordConfiguration.builder(Integer.class, String.class).build());
+        for (int key = 0; key < entries; key++) {
+            cache.put(key, VALUE);
+        }
+        return cache;
+    }
+
+    private static void readAll(Cache<Integer, String> cache, int entries) {
+        for (int key = 0; key < entries; key++) {
+            assertThat(cache.get(key)).isEqualTo(VALUE);
+        }
+    }
+
+    private static MemoryBudget memory(CacheManager manager) {
+        return manager.unwrap(StoreHolder.class).store().memory();
+    }
+
+    /** Compressed, the values take little room in the replica and much in a near cache. */
+    @ParameterizedTest
+    @EnumSource(RolesFixture.Role.class)
+    void nearCachesShareTheLimitAndClosingFreesThem(RolesFixture.Role role) throws IOException {
+        CacheManager manager = open(role, "memory.max=4MB&caches.default.compression=lz4");
+        MemoryBudget memory = memory(manager);
+        List<Cache<Integer, String>> caches = List.of(filled(manager, "a", 100), filled(manager, "b", 100));
+
+        caches.forEach(cache -> readAll(cache, 100));
+
+        assertThat(memory.use().nearCacheBytes()).isBetween(memory.nearCacheLimit() * 3 / 4, memory.nearCacheLimit());
+        caches.forEach(Cache::close);
+        assertThat(memory.use().nearCacheBytes()).isZero();
+    }
+
+    private List<String> run(String heap, String... arguments) throws IOException, InterruptedException {
+        List<String> command = Jvm.command(
+                heap,
+                "-XX:+ExitOnOutOfMemoryError",
+                "-XX:MarkSweepDeadRatio=0",
+                "-cp",
+                System.getProperty("java.class.path"),
+                NearCacheApplication.class.getName());
+        command.addAll(List.of(arguments));
+        Path output = directory.resolve("output");
+        Process process = new ProcessBuilder(command)
+                .redirectErrorStream(true)
+                .redirectOutput(output.toFile())
+                .start();
+        try {
+            assertThat(process.waitFor(9, TimeUnit.MINUTES)).isTrue();
+            assertThat(process.exitValue()).as(Files.readString(output)).isZero();
+            return Files.readAllLines(output);
+        } finally {
+            process.destroyForcibly();
+        }
+    }
+
+    @Tag("long")
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void theCountIsWithin15PercentOfTheHeap(boolean isClient) throws Exception {
+        String uri = (isClient ? server() + "&" : "concord:local?") + "caches.compressed.compression=lz4";
+
+        List<String[]> shapes = run("-Xmx256m", "measure", uri).stream()
+                .filter(line -> line.startsWith("shape ") && !line.contains("warm-up"))
+                .peek(System.out::println)
+                .map(line -> line.split(" "))
+                .toList();
+
+        assertThat(shapes).hasSize(7).allSatisfy(shape -> {
+            assertThat(Long.parseLong(shape[2])).as(shape[1]).isCloseTo(Long.parseLong(shape[3]), withinPercentage(15));
+            assertThat(shape[4]).as("counted after closing").isEqualTo("0");
+        });
+    }
+
+    @Tag("long")
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void twentyCachesOfLargeValuesDoNotExhaustASmallHeap(boolean isClient) throws Exception {
+        List<String> output = isClient
+                ? run("-Xmx128m", "flood", server(), "10000")
+                : run("-Xmx256m", "flood", "concord:local", "10000");
+
+        assertThat(output).anyMatch(line -> line.startsWith("near "));
+    }
+}

@@ -1,0 +1,141 @@
+package io.concordcache.raft.client;
+
+import io.concordcache.raft.core.Bytes;
+import io.concordcache.raft.evict.ReadKeys;
+import io.concordcache.raft.log.Log;
+import io.concordcache.raft.ratis.link.Channels;
+import io.concordcache.raft.wire.Request;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.slf4j.Logger;
+
+/**
+ * Reports the near-cache hits of a client to the leader, whose eviction policy would otherwise take the hottest entries for unused.
+ * Reports are lossy and bounded in size and rate, and only one is in flight. Thread-safe.
+ */
+final class HitReporter {
+    private static final Logger LOG = Log.of(HitReporter.class);
+    private static final long DELAY_MILLIS = 100;
+
+    /** A miss usually leads to a write and an eviction, so the hits before it are more urgent. */
+    private static final long DELAY_AFTER_MISS_MILLIS = 10;
+
+    /** Of keys in one report; more hits are sampled. */
+    private static final int MAX_BYTES = 32 << 10;
+
+    private static final int KEY_OVERHEAD = 8;
+    private static final Duration TIMEOUT = Duration.ofSeconds(2);
+
+    private final Servers servers;
+    private final Channels channels;
+    private final ScheduledExecutorService scheduler;
+    private final Set<Recorder> recorders = ConcurrentHashMap.newKeySet();
+    private final AtomicBoolean scheduled = new AtomicBoolean();
+    private final AtomicBoolean scheduledSoon = new AtomicBoolean();
+
+    /** Of the scheduler's thread. */
+    private CompletableFuture<?> inFlight = CompletableFuture.completedFuture(null);
+
+    /** The scheduler must have one thread. */
+    HitReporter(Servers servers, Channels channels, ScheduledExecutorService scheduler) {
+        this.servers = servers;
+        this.channels = channels;
+        this.scheduler = scheduler;
+    }
+
+    /** Starts to record for one reader of a cache; to be closed. */
+    Recorder open(long cacheId) {
+        Recorder recorder = new Recorder(cacheId);
+        recorders.add(recorder);
+        return recorder;
+    }
+
+    /** The unreported hits of one reader. */
+    final class Recorder {
+        private final long cacheId;
+        private final ReadKeys keys = new ReadKeys(() -> {});
+
+        private Recorder(long cacheId) {
+            this.cacheId = cacheId;
+        }
+
+        /** Records a hit, without a lock or an atomic operation. */
+        void hit(Bytes key) {
+            keys.add(key);
+            schedule(scheduled, DELAY_MILLIS);
+        }
+
+        /** Notes that a read found no entry in the cluster. */
+        void miss() {
+            if (scheduled.get()) {
+                schedule(scheduledSoon, DELAY_AFTER_MISS_MILLIS);
+            }
+        }
+
+        void close() {
+            recorders.remove(this);
+        }
+    }
+
+    private void schedule(AtomicBoolean pending, long millis) {
+        if (pending.get() || !pending.compareAndSet(false, true)) {
+            return;
+        }
+        try {
+            var unused = scheduler.schedule(
+                    () -> {
+                        pending.set(false);
+                        report();
+                    },
+                    millis,
+                    TimeUnit.MILLISECONDS);
+        } catch (RejectedExecutionException e) {
+            // the store is closing
+        }
+    }
+
+    private void report() {
+        if (!inFlight.isDone()) {
+            schedule(scheduled, DELAY_MILLIS);
+            return;
+        }
+        Map<Long, List<Bytes>> keys = drain();
+        try {
+            if (!keys.isEmpty() && !servers.isInOutage()) {
+                inFlight = channels.call(servers.leaderOrCurrent(), new Request.Used(keys), TIMEOUT);
+            }
+        } catch (RuntimeException e) {
+            LOG.debug("near-cache hits were not reported", e);
+        }
+    }
+
+    /** Takes all recorded hits, and returns them in their order, or a uniform sample if they are too many. */
+    private Map<Long, List<Bytes>> drain() {
+        Map<Long, List<Bytes>> keys = new HashMap<>();
+        for (Recorder recorder : recorders) {
+            var unused = recorder.keys.drain(
+                    Integer.MAX_VALUE, keys.computeIfAbsent(recorder.cacheId, id -> new ArrayList<>())::add);
+        }
+        long bytes = keys.values().stream()
+                .flatMap(List::stream)
+                .mapToLong(key -> key.length() + KEY_OVERHEAD)
+                .sum();
+        if (bytes > MAX_BYTES) {
+            ThreadLocalRandom random = ThreadLocalRandom.current();
+            keys.values().forEach(some -> some.removeIf(key -> random.nextLong(bytes) >= MAX_BYTES));
+        }
+        keys.values().removeIf(List::isEmpty);
+        return keys;
+    }
+}
