@@ -82,7 +82,13 @@ final class Cluster implements AutoCloseable {
 
     /** Starts members that serve clients alone, and does not wait for them. */
     static Cluster launchServers(Launcher launcher, Candidate candidate, int members) throws FailedException {
-        return launch(launcher, candidate, members, members, launcher.server(candidate));
+        return launchServers(launcher, candidate, members, launcher.server(candidate));
+    }
+
+    /** As {@link #launchServers(Launcher, Candidate, int)}, with these JVMs. */
+    static Cluster launchServers(Launcher launcher, Candidate candidate, int members, Node.Launch server)
+            throws FailedException {
+        return launch(launcher, candidate, members, members, server);
     }
 
     private static Cluster launch(Launcher launcher, Candidate candidate, int members, int most, Node.Launch member)
@@ -117,6 +123,18 @@ final class Cluster implements AutoCloseable {
         for (Node node : nodes) {
             node.answer(START);
         }
+    }
+
+    /** Kills a member, deletes its directory and starts it again; see {@link #awaitMember}. */
+    void restartEmpty(int number, Node.Launch member) throws IOException {
+        nodes.get(number).kill();
+        Directories.delete(directory.resolve("member-" + number));
+        nodes.set(number, launch("member " + number, number, member));
+    }
+
+    /** Returns when a member that was restarted serves. */
+    void awaitMember(int number) throws FailedException, InterruptedException {
+        nodes.get(number).answer(START);
     }
 
     /** Starts another member and waits until it serves. */
@@ -294,6 +312,20 @@ final class Cluster implements AutoCloseable {
     /** What all members have used so far. */
     Usage usage() throws IOException {
         return Usage.of(nodes.stream().map(Node::pid).toList());
+    }
+
+    /** What all members and the client have used so far. */
+    Usage usageWithClient() throws IOException {
+        return Usage.of(all().stream().map(Node::pid).toList());
+    }
+
+    /** Bytes that all members have written to storage so far. */
+    long diskBytes() throws IOException {
+        long bytes = 0;
+        for (Node node : nodes) {
+            bytes += Usage.diskBytes(node.pid());
+        }
+        return bytes;
     }
 
     private List<Node> all() {

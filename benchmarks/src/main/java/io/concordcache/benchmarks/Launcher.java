@@ -27,13 +27,18 @@ record Launcher(Path peers, Cores cores) {
 
     /** A member that serves clients alone. Concord has a program for it. */
     Node.Launch server(Candidate candidate) throws FailedException {
+        return server(candidate, HEAP);
+    }
+
+    /** As {@link #server(Candidate)}, with this argument of {@code -Xmx}. */
+    Node.Launch server(Candidate candidate, String heap) throws FailedException {
         if (candidate != Candidate.CONCORD) {
-            return member(candidate, HEAP, List.of());
+            return member(candidate, heap, List.of());
         }
         String classPath = peers.resolveSibling("target").resolve("classes")
                 + File.pathSeparator
                 + built("Concord's server", peers.resolve("../../server"));
-        return new Node.Launch(candidate.server(), classPath, List.of(), HEAP, cores);
+        return new Node.Launch(candidate.server(), classPath, List.of(), heap, cores);
     }
 
     /** An application that is a client of members. */

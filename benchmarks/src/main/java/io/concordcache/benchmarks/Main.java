@@ -56,6 +56,10 @@ final class Main implements Callable<Integer> {
     private static final double HOT_KEY_SECONDS = 6;
     private static final double SESSIONS_SECONDS = 3;
     private static final double STALE_SECONDS = 3;
+    private static final double SIZE_SECONDS = 10;
+    private static final int SMALL_ENTRIES = 10_000_000;
+    private static final List<Integer> ENTRIES = List.of(200_000, 2_000_000);
+    private static final List<String> DURABILITIES = List.of("memory", "disk");
     private static final List<Integer> SIZES = List.of(1, 3, 5, 7);
 
     @Option(names = "--quick", description = "what the targets need, in less than ten minutes; the default")
@@ -119,6 +123,32 @@ final class Main implements Callable<Integer> {
             description = "puts and gets of Concord with three members, and after six more have come; each measurement"
                     + " takes five seconds, or --seconds")
     private boolean scale;
+
+    @Option(
+            names = "--size",
+            description = "large caches on three servers, of Concord and Hazelcast: fill, puts, bytes to disk, catch-up"
+                    + " and elections; needs 16 GB of memory. Puts run for ten seconds, or --seconds")
+    private boolean size;
+
+    @Option(
+            names = "--entries",
+            split = ",",
+            paramLabel = "N",
+            description = "with --size: numbers of entries of 1 KB (200000,2000000)")
+    private @Nullable List<Integer> entries;
+
+    @Option(
+            names = "--small-entries",
+            paramLabel = "N",
+            description = "with --size: number of entries of 100 bytes, 0 for none (10000000)")
+    private @Nullable Integer smallEntries;
+
+    @Option(
+            names = "--durability",
+            split = ",",
+            paramLabel = "NAME",
+            description = "with --size: Concord's durabilities (memory,disk)")
+    private @Nullable List<String> durabilities;
 
     @Option(
             names = "--busy",
@@ -192,6 +222,9 @@ final class Main implements Callable<Integer> {
         if (stale && systems != null && !StaleReads.SYSTEMS.containsAll(systems)) {
             throw bad("--stale takes the systems " + StaleReads.SYSTEMS + ", not " + systems);
         }
+        if (!size && (entries != null || smallEntries != null || durabilities != null)) {
+            throw bad("--entries, --small-entries and --durability go with --size");
+        }
         if (busy && !fresh) {
             throw bad("--busy goes with --fresh");
         }
@@ -210,15 +243,39 @@ final class Main implements Callable<Integer> {
         if (!(length >= 0.1 && length <= 600)) {
             throw bad("--seconds takes a number from 0.1 to 600, not " + length);
         }
-        List<Long> entries = full ? List.of(1_000_000L, 10_000_000L) : List.of(1_000_000L);
+        List<Long> heapEntries = full ? List.of(1_000_000L, 10_000_000L) : List.of(1_000_000L);
         return new Driver.Options(
                 candidates,
                 sizes.stream().distinct().sorted().toList(),
                 times,
                 length,
-                entries,
+                heapEntries,
                 full,
                 full && !noSweep);
+    }
+
+    private Size.Options sizeOptions() {
+        List<Candidate> chosen =
+                systems == null ? BOTH : systems.stream().distinct().toList();
+        if (!BOTH.containsAll(chosen)) {
+            throw bad("--size takes the systems " + BOTH + ", not " + chosen);
+        }
+        List<Integer> counts =
+                entries == null ? ENTRIES : entries.stream().distinct().sorted().toList();
+        if (counts.isEmpty() || counts.get(0) < 1) {
+            throw bad("--entries takes numbers from 1, not " + counts);
+        }
+        int small = smallEntries == null ? SMALL_ENTRIES : smallEntries;
+        if (small < 0) {
+            throw bad("--small-entries takes a number from 0, not " + small);
+        }
+        List<String> kinds = durabilities == null
+                ? DURABILITIES
+                : durabilities.stream().distinct().toList();
+        if (!DURABILITIES.containsAll(kinds)) {
+            throw bad("--durability takes memory and disk, not " + kinds);
+        }
+        return new Size.Options(chosen, counts, small, kinds, secondsOr(SIZE_SECONDS));
     }
 
     private Cores cores(int each, List<Integer> sizes) throws IOException {
@@ -262,7 +319,7 @@ final class Main implements Callable<Integer> {
         }
         Launcher launcher = new Launcher(Path.of(System.getProperty("benchmarks.peers", "peers")), own);
         Consumer<String> progress = System.err::println;
-        if (stalls || costs || fresh || clients || hotKey || sessions || stale || scale) {
+        if (stalls || costs || fresh || clients || hotKey || sessions || stale || scale || size) {
             return figures(launcher, progress);
         }
         Results results;
@@ -298,6 +355,8 @@ final class Main implements Callable<Integer> {
             } else if (stale) {
                 List<Candidate> chosen = systems == null ? StaleReads.SYSTEMS : systems;
                 keep("stale", new StaleReads(launcher, chosen, secondsOr(STALE_SECONDS), progress).run());
+            } else if (size) {
+                keep("size", new Size(launcher, sizeOptions(), progress).run());
             } else if (scale) {
                 keep("scale", new Scale(launcher, secondsOr(SCALE_SECONDS), progress).run());
             } else {

@@ -35,7 +35,7 @@ public record Sheet(String date, String machine, String command, List<Figure> fi
             this.symbol = symbol;
         }
 
-        private String text(double value) {
+        String text(double value) {
             return switch (this) {
                 case NANOSECONDS -> Figures.time(value);
                 case PER_SECOND -> Figures.rate(value);

@@ -40,6 +40,11 @@ record Usage(long wakeUps, long calls, long nanos, long bytes) {
         return all;
     }
 
+    /** Bytes that a process has written to storage, in whole pages, including files that it has deleted since. */
+    static long diskBytes(long process) throws IOException {
+        return number(Files.readAllLines(PROC.resolve(process + "/io")), "write_bytes:");
+    }
+
     private static Usage ofThread(Path thread) {
         try {
             String time = Files.readString(thread.resolve("schedstat"));

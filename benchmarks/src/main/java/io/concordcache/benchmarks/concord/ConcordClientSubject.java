@@ -1,5 +1,8 @@
 package io.concordcache.benchmarks.concord;
 
+import io.concordcache.benchmarks.member.RaftStatus;
+import java.util.stream.IntStream;
+import java.util.List;
 import io.concordcache.benchmarks.member.Entries;
 import io.concordcache.benchmarks.member.JCacheEntries;
 import io.concordcache.benchmarks.member.Seat;
@@ -21,16 +24,18 @@ public final class ConcordClientSubject implements Subject {
     private static final AtomicInteger NUMBER = new AtomicInteger();
 
     private @Nullable CacheManager manager;
+    private int servers;
 
     @Override
     public void start(Seat seat) {
-        String servers =
+        servers = seat.members();
+        String addresses =
                 seat.ports().stream().map(port -> Seat.HOST + ":" + port).collect(Collectors.joining(","));
         // Who names the same URI shares the connections and copies, so each names a cache that nobody opens.
         String own = "?caches.of-client-" + NUMBER.incrementAndGet() + ".near-cache=on";
         manager = Caching.getCachingProvider(ConcordSubject.PROVIDER)
                 .getCacheManager(
-                        URI.create("concord://" + servers + own + System.getProperty("benchmarks.settings", "")), null);
+                        URI.create("concord://" + addresses + own + System.getProperty("benchmarks.settings", "")), null);
     }
 
     @Override
@@ -40,6 +45,28 @@ public final class ConcordClientSubject implements Subject {
                 .filter(Objects::nonNull)
                 .mapToLong(StoreMetrics.LeasedClients::drops)
                 .sum();
+    }
+
+    @Override
+    public RaftStatus status() {
+        ClusterStatus status = Objects.requireNonNull(manager, "not started")
+                .unwrap(ClusterAdmin.class)
+                .status();
+        List<String> names =
+                IntStream.range(0, servers).mapToObj(ConcordServerSubject::id).toList();
+        String leader = status.leaderName();
+        return new RaftStatus(
+                status.term(),
+                leader == null ? -1 : names.indexOf(leader),
+                names.stream().map(name -> appliedIndex(status, name)).toList());
+    }
+
+    private static long appliedIndex(ClusterStatus status, String name) {
+        return status.members().stream()
+                .filter(member -> member.member().name().equals(name))
+                .mapToLong(ClusterStatus.MemberStatus::appliedIndex)
+                .max()
+                .orElse(-1);
     }
 
     @Override

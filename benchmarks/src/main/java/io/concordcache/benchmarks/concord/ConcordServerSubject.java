@@ -36,14 +36,14 @@ public final class ConcordServerSubject implements Subject {
                 serves.countDown(); // it says nothing before
             }
         });
+        boolean inMemory = "memory".equals(System.getProperty(ConcordSubject.DURABILITY));
         String[] arguments = {
             "server",
             "--members",
             members(seat),
             "--member",
             id(seat.number()),
-            "--directory",
-            seat.directory().resolve("data").toString()
+            inMemory ? "--durability=memory" : "--directory=" + seat.directory().resolve("data")
         };
         Method main = Class.forName("io.concordcache.server.Main").getMethod("main", String[].class);
         Thread server = new Thread(() -> run(main, arguments), "server");

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ConcordSubject implements JCacheSubject {
     static final String PROVIDER = "io.concordcache.jcache.ConcordCachingProvider";
-    private static final String DURABILITY = "benchmarks.durability";
+    static final String DURABILITY = "benchmarks.durability";
     /** How many members vote, where others come later; without it all do. */
     private static final @Nullable Integer VOTERS = Integer.getInteger("benchmarks.voters");
 

@@ -61,14 +61,20 @@ public final class Load {
 
     /** 16 characters. */
     public static String key(long number) {
-        return "key-%012d".formatted(number);
+        String digits = Long.toString(number); // a format string would cost more than some systems' puts
+        return "key-000000000000".substring(0, 16 - digits.length()) + digits;
     }
 
     /** Writes all keys, with a value of its own each. */
     public static void fill(Entries entries, ValueType type, int valueBytes, long keys) throws Exception {
+        fill(entries, type, valueBytes, 0, keys);
+    }
+
+    /** Writes the keys from {@code first} up to {@code keys}, exclusive. */
+    static void fill(Entries entries, ValueType type, int valueBytes, long first, long keys) throws Exception {
         SplittableRandom random = new SplittableRandom(2);
         int batch = Math.min(Work.BATCH, Math.max(1, (1 << 20) / valueBytes));
-        for (long from = 0; from < keys; from += batch) {
+        for (long from = first; from < keys; from += batch) {
             Map<String, Object> some = new HashMap<>();
             for (long i = from; i < Math.min(keys, from + batch); i++) {
                 some.put(key(i), type.make(random, valueBytes));

@@ -82,7 +82,8 @@ public final class MemberMain {
             }
             case "fill" -> {
                 ValueType type = ValueType.valueOf(words.get(1));
-                Load.fill(cache(type), type, Integer.parseInt(words.get(2)), Long.parseLong(words.get(3)));
+                long first = words.size() > 4 ? Long.parseLong(words.get(4)) : 0;
+                Load.fill(cache(type), type, Integer.parseInt(words.get(2)), first, Long.parseLong(words.get(3)));
                 yield "";
             }
             case "run" -> {
@@ -103,6 +104,7 @@ public final class MemberMain {
             }
             case "race" -> race(words.subList(1, words.size()));
             case "drops" -> String.valueOf(subject.drops());
+            case "status" -> subject.status().toLine();
             case "role" -> subject.role().name();
             case "heap" -> String.valueOf(usedHeap());
             case "compiled" ->

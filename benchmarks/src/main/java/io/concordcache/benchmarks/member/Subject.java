@@ -19,6 +19,11 @@ public interface Subject {
         return 0;
     }
 
+    /** The cluster as this client sees it, for systems that have a leader. */
+    default RaftStatus status() throws Exception {
+        throw new UnsupportedOperationException("there is no leader");
+    }
+
     /** Ends what would outlive this JVM, which is halted then. */
     default void end() throws Exception {}
 

@@ -1,0 +1,242 @@
+package io.concordcache.benchmarks;
+
+import io.concordcache.benchmarks.Sheet.Figure;
+import io.concordcache.benchmarks.Sheet.Unit;
+import io.concordcache.benchmarks.member.Done;
+import io.concordcache.benchmarks.member.RaftStatus;
+import io.concordcache.benchmarks.member.Task;
+import io.concordcache.benchmarks.member.ValueType;
+import io.concordcache.benchmarks.member.Work;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.Consumer;
+
+/**
+ * What large caches cost: a client fills three servers, and puts at each size. The systems run one after the other, because the
+ * machine has memory for one.
+ */
+final class Size {
+    private static final int SERVERS = 3;
+    private static final int THREADS = 16;
+    private static final int LARGE_BYTES = 1000;
+    private static final int KEY_BYTES = 16;
+
+    /** Puts choose among so many keys at most, which the client keeps. */
+    private static final int MAX_PUT_KEYS = 2_000_000;
+
+    /** Heap for each byte that the entries take: the sizing rule. */
+    private static final int HEAP_FACTOR = 2;
+
+    private static final int ENTRY_OVERHEAD = 140;
+    private static final int MIN_HEAP_MEGABYTES = 512;
+    private static final Duration PATIENCE = Duration.ofMinutes(10);
+    private static final long CATCH_UP_STEP_MILLIS = 1000;
+
+    private static final String MEMORY = "memory";
+    private static final String DISK = "disk";
+
+    /**
+     * What to measure.
+     *
+     * @param entries sizes of the cache of large values, ascending
+     * @param smallEntries size of the cache of small values; 0 to skip it
+     * @param durabilities of Concord
+     * @param seconds of each run of puts
+     */
+    record Options(
+            List<Candidate> systems,
+            List<Integer> entries,
+            int smallEntries,
+            List<String> durabilities,
+            double seconds) {}
+
+    private final Launcher launcher;
+    private final Options options;
+    private final Consumer<String> progress;
+    private final List<Figure> figures = new ArrayList<>();
+
+    Size(Launcher launcher, Options options, Consumer<String> progress) {
+        this.launcher = launcher;
+        this.options = options;
+        this.progress = progress;
+    }
+
+    List<Figure> run() throws FailedException, InterruptedException, IOException {
+        for (Candidate system : options.systems()) {
+            if (system != Candidate.CONCORD) {
+                measureLarge(system, "");
+                continue;
+            }
+            for (String durability : options.durabilities()) {
+                measureLarge(system, durability);
+            }
+        }
+        if (options.smallEntries() > 0
+                && options.systems().contains(Candidate.CONCORD)
+                && options.durabilities().contains(DISK)) {
+            measureSmall();
+        }
+        return figures;
+    }
+
+    private void measureLarge(Candidate system, String durability)
+            throws FailedException, InterruptedException, IOException {
+        int largest = options.entries().stream().max(Comparator.naturalOrder()).orElseThrow();
+        try (Run run = new Run(system, durability, largest, LARGE_BYTES)) {
+            run.start();
+            for (int entries : options.entries()) {
+                run.fill(entries);
+                run.put();
+            }
+            if (durability.equals(DISK)) {
+                run.overwrite();
+                run.catchUp();
+            }
+        }
+    }
+
+    private void measureSmall() throws FailedException, InterruptedException, IOException {
+        try (Run run = new Run(Candidate.CONCORD, DISK, options.smallEntries(), Step.VALUE_BYTES)) {
+            run.start();
+            run.fill(options.smallEntries());
+            run.put();
+            run.overwrite();
+        }
+    }
+
+    /** The heap of a server for so many entries, as an argument of {@code -Xmx}. */
+    static String heap(long entries, int valueBytes) {
+        long megabytes = (HEAP_FACTOR * entries * (KEY_BYTES + valueBytes + ENTRY_OVERHEAD)) >> 20;
+        return Math.max(MIN_HEAP_MEGABYTES, megabytes + 1) + "m";
+    }
+
+    /** One cluster, and the phases that it goes through. */
+    private final class Run implements AutoCloseable {
+        private final String column;
+        private final boolean usesDisk;
+        private final int valueBytes;
+        private final Node.Launch server;
+        private final Cluster cluster;
+
+        private int entries;
+        private long fillNanos;
+        private long fillCpuNanos;
+
+        /** Of keys and values, by the client. */
+        private long writtenBytes;
+
+        private long term;
+
+        /** @param durability empty for other systems than Concord */
+        Run(Candidate system, String durability, int maxEntries, int valueBytes) throws FailedException {
+            this.column = system.title() + (durability.isEmpty() ? "" : ", `" + durability + "`");
+            this.usesDisk = durability.equals(DISK);
+            this.valueBytes = valueBytes;
+            this.server = launcher.server(system, heap(maxEntries, valueBytes))
+                    .with(durability.equals(MEMORY) ? List.of("-Dbenchmarks.durability=" + MEMORY) : List.of());
+            this.cluster = Cluster.launchServers(launcher, system, SERVERS, server);
+        }
+
+        void start() throws FailedException, InterruptedException {
+            cluster.await();
+            term = cluster.candidate().hasLeader() ? status().term() : 0;
+        }
+
+        /** Adds the keys up to this size. The figures count from the empty cache. */
+        void fill(int size) throws FailedException, InterruptedException, IOException {
+            Usage before = cluster.usageWithClient();
+            fillNanos += putAll(entries, size);
+            fillCpuNanos += cluster.usageWithClient().since(before).nanos();
+            entries = size;
+            add("fill by `putAll`", size * 1e9 / fillNanos, Unit.PER_SECOND);
+            add("fill, CPU time per entry", (double) fillCpuNanos / size, Unit.NANOSECONDS);
+            endPhase("fill");
+        }
+
+        private long putAll(int from, int to) throws FailedException, InterruptedException {
+            Node client = cluster.client();
+            long began = System.nanoTime();
+            client.ask("fill %s %d %d %d".formatted(ValueType.BYTES, valueBytes, to, from), PATIENCE);
+            writtenBytes += (long) (to - from) * (KEY_BYTES + valueBytes);
+            return System.nanoTime() - began;
+        }
+
+        /** Measures puts, after as long a warm-up. */
+        void put() throws FailedException, InterruptedException {
+            long millis = (long) (options.seconds() * 1000);
+            var unused = put(millis);
+            Done done = put(millis);
+            add("puts", done.perSecond(), Unit.PER_SECOND);
+            add("puts, p99.9", done.at(99.9), Unit.NANOSECONDS);
+            endPhase("puts");
+        }
+
+        private Done put(long millis) throws FailedException, InterruptedException {
+            Task task =
+                    new Task(Work.PUT, ValueType.BYTES, valueBytes, Math.min(entries, MAX_PUT_KEYS), THREADS, millis);
+            Done done = Done.of(cluster.client().ask("run " + task.toLine(), PATIENCE));
+            writtenBytes += done.operations() * (KEY_BYTES + valueBytes);
+            return done;
+        }
+
+        /** Writes every key again, so that snapshots of the full cache count. The ratio covers all phases so far. */
+        void overwrite() throws FailedException, InterruptedException, IOException {
+            var unused = putAll(0, entries);
+            if (usesDisk) {
+                add("bytes to disk per byte written", (double) cluster.diskBytes() / SERVERS / writtenBytes, Unit.TIMES);
+            }
+            endPhase("overwrite");
+        }
+
+        /** Replaces a follower with an empty one, and puts until that has applied what the leader had a step before. */
+        void catchUp() throws FailedException, InterruptedException, IOException {
+            int follower = (status().leader() + 1) % SERVERS;
+            long began = System.nanoTime();
+            cluster.restartEmpty(follower, server);
+            double longest = 0;
+            for (long target = Long.MAX_VALUE; ; ) {
+                longest = Math.max(longest, put(CATCH_UP_STEP_MILLIS).at(100));
+                RaftStatus now = status();
+                if (now.applied().get(follower) >= target) {
+                    break;
+                }
+                if (System.nanoTime() - began > PATIENCE.toNanos()) {
+                    throw new FailedException(
+                            "the empty member did not catch up within " + PATIENCE.toMinutes() + " minutes");
+                }
+                target = now.highestApplied();
+            }
+            add("an empty member catches up under load", (double) (System.nanoTime() - began), Unit.NANOSECONDS);
+            add("catch-up, longest put", longest, Unit.NANOSECONDS);
+            cluster.awaitMember(follower);
+            endPhase("catch-up");
+        }
+
+        private void endPhase(String phase) throws FailedException, InterruptedException {
+            add(phase + ", longest GC pause", cluster.pauses().longestMillis() * 1e6, Unit.NANOSECONDS);
+            if (cluster.candidate().hasLeader()) {
+                long now = status().term();
+                add(phase + ", elections", (double) (now - term), Unit.COUNT);
+                term = now;
+            }
+        }
+
+        private RaftStatus status() throws FailedException, InterruptedException {
+            return RaftStatus.of(cluster.client().ask("status", PATIENCE));
+        }
+
+        private void add(String what, double value, Unit unit) {
+            String row = "%s × %s B: %s".formatted(Figures.whole(entries), Figures.whole(valueBytes), what);
+            figures.add(new Figure(row, column, value, unit));
+            progress.accept(column + ", " + row + ": " + unit.text(value));
+        }
+
+        @Override
+        public void close() {
+            cluster.close();
+        }
+    }
+}

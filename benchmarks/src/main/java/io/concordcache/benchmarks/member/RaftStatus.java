@@ -1,0 +1,34 @@
+package io.concordcache.benchmarks.member;
+
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/**
+ * What a client sees of a Raft cluster.
+ *
+ * @param leader number of the leader, from 0; -1 during an election
+ * @param applied the applied index of each member; -1 for one that does not answer
+ */
+public record RaftStatus(long term, int leader, List<Long> applied) {
+    public RaftStatus {
+        applied = List.copyOf(applied);
+    }
+
+    /** The highest index that any member has applied. */
+    public long highestApplied() {
+        return Collections.max(applied);
+    }
+
+    String toLine() {
+        return term + " " + leader + " " + applied.stream().map(String::valueOf).collect(Collectors.joining(" "));
+    }
+
+    /** Reads a client's answer to the command {@code status}. */
+    public static RaftStatus of(String line) {
+        List<Long> numbers =
+                Arrays.stream(line.split(" ", -1)).map(Long::valueOf).toList();
+        return new RaftStatus(numbers.get(0), numbers.get(1).intValue(), numbers.subList(2, numbers.size()));
+    }
+}
