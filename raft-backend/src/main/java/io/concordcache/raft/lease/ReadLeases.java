@@ -118,6 +118,13 @@ public final class ReadLeases {
         }
     }
 
+    /** As {@link #appending}, for an entry that is not kept on the heap: it counts as touching every key. */
+    public void appendingUnknown(long index) {
+        if (watching) {
+            pending.markEverything(index);
+        }
+    }
+
     /** The leader said that all up to this index, which is in the log of this member, is committed and so stable. */
     public synchronized void told(long index) {
         if (index > stable) {

@@ -281,13 +281,12 @@ final class LinkAppender extends LogAppenderBase {
 
     private void send(Link to, AppendEntriesRequestProto request) throws IOException {
         int count = request.getEntriesCount();
-        ByteBuffer bytes = LinkServer.bytes(request);
         Sent sent = new Sent(
                 count == 0
                         ? request.getPreviousLog().getIndex() + 1
                         : request.getEntries(0).getIndex(),
                 count > 0,
-                bytes.remaining(),
+                request.getSerializedSize(),
                 Timestamp.currentTime(),
                 System.nanoTime());
         if (outstanding.isEmpty()) {
@@ -301,7 +300,7 @@ final class LinkAppender extends LogAppenderBase {
         }
         resetHeartbeatTrigger();
         getFollower().updateLastRpcSendTime(count == 0);
-        if (!to.send(Link.Kind.APPEND_ENTRIES, lastCallId, bytes)) {
+        if (!to.send(Link.Kind.APPEND_ENTRIES, lastCallId, request)) {
             throw new IOException("the connection is closed");
         }
     }

@@ -1,5 +1,7 @@
 package io.concordcache.raft.ratis;
 
+import java.time.Duration;
+import io.concordcache.raft.ratis.log.LogMemory;
 import io.concordcache.raft.access.SeldomLog;
 import io.concordcache.raft.commit.Causes;
 import io.concordcache.raft.commit.Threads;
@@ -65,6 +67,11 @@ public final class LinkServer implements Closeable, SharedPort.Links {
     }
 
     private static final int MAX_HANDSHAKES = 256;
+    private static final Duration LARGE_CALL_LIFETIME = Duration.ofSeconds(1);
+
+    /** About when its sender gives the connection up. */
+    private static final Duration LARGE_CALL_WAIT = Duration.ofSeconds(4);
+
     private static final SeldomLog REFUSED = new SeldomLog(LOG);
 
     private final String cluster;
@@ -72,6 +79,7 @@ public final class LinkServer implements Closeable, SharedPort.Links {
     private final LinkCompression compression;
     private final @Nullable Tls tls;
     private final MemberCheck members;
+    private final LargeCallLimiter largeCalls;
     private final AtomicInteger handshakes = new AtomicInteger();
     private final Set<Link> links = ConcurrentHashMap.newKeySet();
     private final ExecutorService executor = Executors.newCachedThreadPool(Threads.daemon("concord-call"));
@@ -86,7 +94,10 @@ public final class LinkServer implements Closeable, SharedPort.Links {
             RpcService.Handler handler,
             LinkCompression compression,
             @Nullable Tls tls,
-            MemberCheck members) {
+            MemberCheck members,
+            LogMemory memory) {
+        // Half, so that the backlog has room for what was answered and is not released yet.
+        this.largeCalls = new LargeCallLimiter(() -> memory.inFlightLimit() / 2, LARGE_CALL_LIFETIME, LARGE_CALL_WAIT);
         this.cluster = cluster;
         this.handler = handler;
         this.compression = compression;
@@ -250,6 +261,9 @@ public final class LinkServer implements Closeable, SharedPort.Links {
         /** As which member the caller has been let in. Guarded by the reader thread. */
         private @Nullable ByteString member;
 
+        /** Of the large call that is being read; null for none. Guarded by the reader thread. */
+        private LargeCallLimiter.@Nullable Permit permit;
+
         Connection(Link link, Caller caller) {
             this.link = link;
             this.caller = caller;
@@ -270,6 +284,13 @@ public final class LinkServer implements Closeable, SharedPort.Links {
             if (!from.getRequestorId().equals(member)) {
                 members.require(caller.who().peer(), from.getRequestorId());
                 member = from.getRequestorId();
+            }
+        }
+
+        @Override
+        public void awaitRoom(Link.Kind kind, int length) throws IOException {
+            if (kind == Link.Kind.CALL) {
+                permit = largeCalls.acquire(length);
             }
         }
 
@@ -334,9 +355,12 @@ public final class LinkServer implements Closeable, SharedPort.Links {
         private void call(long id, ByteBuffer body) throws IOException {
             RpcService.Call call = new RpcService.Call(cluster, handler, caller, body);
             if (call.isQuick()) {
-                answer(Link.Kind.ANSWER, id, call.answer());
+                CompletableFuture<ByteBuffer> reply = call.answer();
+                releasePermitAfter(reply);
+                answer(Link.Kind.ANSWER, id, reply);
                 return;
             }
+            releasePermit();
             ByteBuffer known = call.answerAtOnce();
             if (known != null) {
                 answer(Link.Kind.ANSWER, id, CompletableFuture.completedFuture(known));
@@ -346,6 +370,21 @@ public final class LinkServer implements Closeable, SharedPort.Links {
                 executor.execute(() -> answer(Link.Kind.ANSWER, id, call.answer()));
             } catch (RejectedExecutionException e) {
                 throw new IOException("the member is closing", e);
+            }
+        }
+
+        private void releasePermitAfter(CompletableFuture<?> reply) {
+            LargeCallLimiter.Permit held = permit;
+            if (held != null) {
+                permit = null;
+                var unused = reply.whenComplete((body, failure) -> held.release());
+            }
+        }
+
+        private void releasePermit() {
+            if (permit != null) {
+                permit.release();
+                permit = null;
             }
         }
 
@@ -381,6 +420,7 @@ public final class LinkServer implements Closeable, SharedPort.Links {
 
         @Override
         public void closed() {
+            releasePermit();
             links.remove(link);
         }
     }

@@ -83,7 +83,7 @@ public final class RatisMember implements AutoCloseable {
     private final RaftGroupId groupId;
     private final ClientId clientId = ClientId.randomId();
     private final AtomicLong callId = new AtomicLong();
-    private final Backlog backlog = new Backlog();
+    private final Backlog backlog;
 
     /** Since when the configuration that votes was found to be an old one, null if it was not at the last look. */
     private @Nullable Timestamp oldSince;
@@ -100,6 +100,7 @@ public final class RatisMember implements AutoCloseable {
     private RatisMember(RaftServer server, RaftGroupId groupId, RatisStateMachine stateMachine, Closeable links) {
         this.server = server;
         this.links = links;
+        this.backlog = new Backlog(stateMachine.logMemory());
         this.stateMachine = stateMachine;
         this.id = server.getId();
         this.groupId = groupId;
@@ -152,7 +153,7 @@ public final class RatisMember implements AutoCloseable {
         RaftGroupId groupId = groupId(settings.clusterName());
         Parameters parameters = new Parameters();
         parameters.put(HookedRpcType.GUARD, guard, ClusterGuard.class);
-        LinkServer links = new LinkServer(settings.clusterName(), handler, compression, tls, members);
+        LinkServer links = new LinkServer(settings.clusterName(), handler, compression, tls, members, stateMachine.logMemory());
         parameters.put(HookedRpcType.HOOKS, hooks, HookedRpcType.Hooks.class);
         parameters.put(HookedRpcType.LINKS, links, LinkServer.class);
         GrpcServices.Customizer streams = RpcService.on(settings.clusterName(), handler, tls, members);

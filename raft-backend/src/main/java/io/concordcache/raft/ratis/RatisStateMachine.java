@@ -1,5 +1,6 @@
 package io.concordcache.raft.ratis;
 
+import io.concordcache.raft.ratis.log.LogMemory;
 import io.concordcache.raft.commit.AppliedIndex;
 import io.concordcache.raft.commit.LeaderClock;
 import io.concordcache.raft.commit.Logged;
@@ -134,7 +135,8 @@ public final class RatisStateMachine extends BaseStateMachine {
 
     private volatile RetainedFiles retained = RetainedFiles.none();
 
-    private final Incoming incoming = new Incoming();
+    private final LogMemory logMemory;
+    private final Incoming incoming;
     /** Used in the order of the log. */
     private final Forecast forecast = new Forecast();
 
@@ -164,6 +166,8 @@ public final class RatisStateMachine extends BaseStateMachine {
             Listener listener,
             Executor writer,
             Runnable snapshotTaken) {
+        this.logMemory = new LogMemory(memory);
+        this.incoming = new Incoming(logMemory);
         this.watch = watch;
         this.clock = clock;
         this.listener = listener;
@@ -249,7 +253,7 @@ public final class RatisStateMachine extends BaseStateMachine {
 
     private void startLog(RaftServer.Division server, RaftStorage raftStorage) throws IOException {
         RatisInternals internals = new RatisInternals(server);
-        MemberLog log = new MemberLog(server.getMemberId(), raftStorage, durability, retained, new LogEvents());
+        MemberLog log = new MemberLog(server.getMemberId(), raftStorage, durability, retained, logMemory, new LogEvents());
         engine = new Engine(
                 internals,
                 log,
@@ -381,6 +385,7 @@ public final class RatisStateMachine extends BaseStateMachine {
     /** Its server has ended: who waits for more of the log is told so. */
     public void end() {
         followers.end();
+        logMemory.close();
         IllegalStateException why = new IllegalStateException("the Raft server of this member ended");
         applied.end(why);
         stable.end(why);
@@ -390,6 +395,10 @@ public final class RatisStateMachine extends BaseStateMachine {
     public boolean hasServerEnded() {
         Engine fed = engine;
         return fed == null || fed.log.hasEnded();
+    }
+
+    LogMemory logMemory() {
+        return logMemory;
     }
 
     /** The followers of this member while it leads. */
@@ -461,9 +470,12 @@ public final class RatisStateMachine extends BaseStateMachine {
         for (LogEntryProto proto : request.getEntriesList()) {
             if (proto.hasStateMachineLogEntry()) {
                 LogEntry entry = decode(proto);
-                incoming.sent(TermIndex.valueOf(proto), entry, newestIndex());
                 clock.observed(entry.leaderMillis());
-                leases.appending(proto.getIndex(), entry.commands());
+                if (incoming.sent(TermIndex.valueOf(proto), entry, proto.getSerializedSize(), newestIndex())) {
+                    leases.appending(proto.getIndex(), entry.commands());
+                } else {
+                    leases.appendingUnknown(proto.getIndex());
+                }
                 watch.appending(proto.getIndex(), entry);
             }
         }

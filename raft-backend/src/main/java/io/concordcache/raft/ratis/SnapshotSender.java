@@ -62,7 +62,7 @@ final class SnapshotSender implements Link.Receiver {
                 InstallSnapshotRequestProto stamped = chunk.toBuilder()
                         .setServerRequest(ClusterStamp.stamp(chunk.getServerRequest().toBuilder(), clusterId))
                         .build();
-                if (!link.send(Link.Kind.INSTALL_SNAPSHOT, id++, LinkServer.bytes(stamped))) {
+                if (!link.send(Link.Kind.INSTALL_SNAPSHOT, id++, stamped)) {
                     throw new IOException("the follower closed the connection");
                 }
                 follower.updateLastRpcSendTime(false);

@@ -1,5 +1,7 @@
 package io.concordcache.raft.ratis.link;
 
+import org.apache.ratis.thirdparty.com.google.protobuf.MessageLite;
+import java.util.Arrays;
 import io.concordcache.raft.access.Escaped;
 import io.concordcache.raft.access.SeldomLog;
 import io.concordcache.raft.commit.Threads;
@@ -54,8 +56,11 @@ public final class Link implements Closeable {
     private static final Logger LOG = Log.of(Link.class);
     private static final int HEAD_BYTES = 13;
     private static final int BUFFER_BYTES = 64 << 10;
-    /** A frame that says it has more is not believed until it has come. */
+    /** A frame that says it has more is not believed until its beginning has come. */
     private static final int BELIEVED_BYTES = 256 << 10;
+
+    /** What has come of a large frame justifies so many times its size: the first step covers the largest log entry. */
+    private static final int GROWTH = 66;
 
     private static final int CONNECT_MILLIS = 500;
     /**
@@ -99,6 +104,9 @@ public final class Link implements Closeable {
     /** Hears what comes; called by the thread that reads. */
     public interface Receiver {
         void received(Kind kind, long id, ByteBuffer body) throws IOException;
+
+        /** A frame of more than 256 KB has begun to come. The rest of it stays in the socket until this returns. */
+        default void awaitRoom(Kind kind, int length) throws IOException {}
 
         /** Nothing comes any more, once. */
         void closed();
@@ -278,7 +286,7 @@ public final class Link implements Closeable {
         }
         coming = length;
         long id = frames.readLong();
-        byte[] body = body(frames, length);
+        byte[] body = body(frames, Kind.ALL[kind], length, receiver);
         if (body.length < length) {
             return false;
         }
@@ -303,13 +311,18 @@ public final class Link implements Closeable {
         return true;
     }
 
-    /** Fewer bytes if it is cut off. A large one takes memory as it comes. */
-    private static byte[] body(DataInputStream frames, int length) throws IOException {
-        if (length > BELIEVED_BYTES) {
-            return frames.readNBytes(length);
+    /** Fewer bytes if it is cut off. A large one takes memory in steps, as it comes. */
+    private static byte[] body(DataInputStream frames, Kind kind, int length, Receiver receiver) throws IOException {
+        byte[] body = new byte[length > BELIEVED_BYTES ? BUFFER_BYTES : length];
+        int read = frames.readNBytes(body, 0, body.length);
+        if (read == body.length && read < length) {
+            receiver.awaitRoom(kind, length);
         }
-        byte[] body = new byte[length];
-        return frames.readNBytes(body, 0, length) == length ? body : new byte[0];
+        for (int growth = GROWTH; read == body.length && read < length; growth = 2) {
+            body = Arrays.copyOf(body, (int) Math.min(length, (long) growth * read));
+            read += frames.readNBytes(body, read, body.length - read);
+        }
+        return read == length ? body : new byte[0];
     }
 
     /** Says to the other side why this link ends, as far as it listens. */
@@ -342,6 +355,11 @@ public final class Link implements Closeable {
             }
             waiting.add(frame);
         }
+        drain();
+        return true;
+    }
+
+    private void drain() throws IOException {
         while (hasWaiting() && writing.tryLock()) {
             try {
                 write();
@@ -352,7 +370,46 @@ public final class Link implements Closeable {
                 writing.unlock();
             }
         }
+    }
+
+    /**
+     * As {@link #send(Kind, long, ByteBuffer)}, but a large message goes to the socket without being copied into one array first.
+     * Only for links on which one thread sends at a time.
+     */
+    public boolean send(Kind kind, long id, MessageLite message) throws IOException {
+        int length = message.getSerializedSize();
+        if (length <= BUFFER_BYTES || agreement.now() != Compression.OFF || !writing.tryLock()) {
+            return send(kind, id, ByteBuffer.wrap(message.toByteArray()));
+        }
+        try {
+            if (closed) {
+                return false;
+            }
+            write();
+            putHead(kind, Compression.OFF, id, length);
+            message.writeTo(new BodyStream());
+            flush();
+        } catch (IOException | RuntimeException e) {
+            close();
+            throw e;
+        } finally {
+            writing.unlock();
+        }
+        drain();
         return true;
+    }
+
+    /** Writes the body of a frame, under {@link #writing}. */
+    private final class BodyStream extends OutputStream {
+        @Override
+        public void write(int value) throws IOException {
+            put(new byte[] {(byte) value}, 0, 1);
+        }
+
+        @Override
+        public void write(byte[] bytes, int from, int length) throws IOException {
+            put(bytes, from, length);
+        }
     }
 
     private boolean hasWaiting() {
@@ -367,24 +424,38 @@ public final class Link implements Closeable {
         }
     }
 
-    @SuppressWarnings("EnumOrdinal") // the order is part of the protocol
     private void write() throws IOException {
         for (Frame frame = next(); frame != null; frame = next()) {
             ByteBuffer body = frame.body;
-            if (buffer.remaining() < HEAD_BYTES) {
-                flush();
-            }
-            buffer.putInt(HEAD_BYTES - Integer.BYTES + body.remaining())
-                    .put((byte) (frame.kind.ordinal() | CompressionAgreement.bit(frame.how)))
-                    .putLong(frame.id);
+            putHead(frame.kind, frame.how, frame.id, body.remaining());
             if (body.remaining() <= buffer.remaining()) {
                 buffer.put(body.duplicate());
             } else {
-                flush();
-                write(body.array(), body.arrayOffset() + body.position(), body.remaining());
+                put(body.array(), body.arrayOffset() + body.position(), body.remaining());
             }
         }
         flush();
+    }
+
+    @SuppressWarnings("EnumOrdinal") // the order is part of the protocol
+    private void putHead(Kind kind, Compression how, long id, int length) throws IOException {
+        if (buffer.remaining() < HEAD_BYTES) {
+            flush();
+        }
+        buffer.putInt(HEAD_BYTES - Integer.BYTES + length)
+                .put((byte) (kind.ordinal() | CompressionAgreement.bit(how)))
+                .putLong(id);
+    }
+
+    private void put(byte[] bytes, int from, int length) throws IOException {
+        if (length > buffer.remaining()) {
+            flush();
+        }
+        if (length <= buffer.remaining()) {
+            buffer.put(bytes, from, length);
+        } else {
+            write(bytes, from, length);
+        }
     }
 
     private void flush() throws IOException {

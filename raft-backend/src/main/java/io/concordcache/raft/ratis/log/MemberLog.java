@@ -1,5 +1,6 @@
 package io.concordcache.raft.ratis.log;
 
+import io.concordcache.raft.store.MemoryBudget;
 import io.concordcache.raft.log.Log;
 import io.concordcache.raft.settings.Durability;
 import java.io.FileNotFoundException;
@@ -107,15 +108,16 @@ public final class MemberLog implements RaftLog {
 
     /** The log in this storage, which is opened later. What it does is counted for this member. */
     public MemberLog(RaftGroupMemberId member, RaftStorage storage, Durability durability, Listener listener) {
-        this(member, storage, durability, RetainedFiles.none(), listener);
+        this(member, storage, durability, RetainedFiles.none(), new LogMemory(MemoryBudget.unshared()), listener);
     }
 
-    /** One whose segments and vote file are retained there. */
+    /** One whose segments and vote file are retained there, and whose cached entries count against that memory. */
     public MemberLog(
             RaftGroupMemberId member,
             RaftStorage storage,
             Durability durability,
             RetainedFiles retained,
+            LogMemory memory,
             Listener listener) {
         this.retained = retained;
         this.metrics = new SegmentedRaftLogMetrics(member);
@@ -127,7 +129,7 @@ public final class MemberLog implements RaftLog {
                 : storage.getStorageDir().getCurrentDir().toPath();
         this.forcing = directory == null ? null : new Forcing(new Forced(), isForced);
         this.syncedIndex = directory == null ? null : new SyncedIndexFile(directory);
-        this.files = new SegmentFiles(directory, isForced, forcing, retained);
+        this.files = new SegmentFiles(directory, isForced, forcing, retained, memory);
     }
 
     // Start and end
@@ -218,7 +220,7 @@ public final class MemberLog implements RaftLog {
             return null;
         }
         try {
-            return files.get(in, index);
+            return in.get(index);
         } catch (IOException e) {
             throw new RaftLogIOException("entry " + index + " cannot be read from " + in.path(), e);
         }
@@ -366,7 +368,7 @@ public final class MemberLog implements RaftLog {
     /** Whether Ratis has so much to follow that it should begin. */
     public boolean isFarAhead() {
         Segment now = files.newest();
-        return commits.isFarAhead() || (now != null && commits.followed() + 1 < now.first());
+        return commits.isFarAhead() || (now != null && commits.followed() < Math.min(commits.index(), now.lastOfFullBlocks()));
     }
 
     // What is written

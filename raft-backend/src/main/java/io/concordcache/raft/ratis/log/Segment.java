@@ -1,6 +1,8 @@
 package io.concordcache.raft.ratis.log;
 
+import java.io.FileNotFoundException;
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -13,40 +15,37 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Entries of the log that follow each other, and lie in one file if they are kept. Written by one thread at a time and read by
- * any.
- *
- * <p>In memory they are one array, with the bytes of the file. As objects they would be half a dozen for each entry, which live long
- * enough for the collector to copy them again and again, while all writes wait.
+ * any. It keeps nothing on the heap per entry, except in the {@link Block}s that are cached.
  */
 final class Segment {
-    private static final int FIRST_CAPACITY = 64;
+    /** A larger entry is decoded from its block without a copy, and would keep its whole request alive. */
+    private static final int MAX_REMEMBERED_BYTES = 16 << 10;
 
     private final long first;
+    private final BlockCache cache;
+
     /** Null where nothing is kept. */
     private volatile @Nullable Path path;
 
     /** Written last, and read first. */
     private volatile int count;
 
-    private long[] terms = new long[FIRST_CAPACITY];
-    /** Where each entry ends in the file. */
-    private int[] ends = new int[FIRST_CAPACITY];
-    /** Null while they are in the file alone. The bytes of an entry are never overwritten: who has read it may share them. */
-    private volatile byte @Nullable [] content;
+    private volatile int bytes = LogFormat.HEADER_BYTES;
 
-    /** The entry that was written last, which is asked for most; null if it was none since the content was read. */
-    private volatile @Nullable LogEntryProto written;
+    /** In the order of the log; replaced, never changed. */
+    private volatile Block[] blocks = new Block[0];
+
+    /** The block that is written to; null for none. Guarded by this. */
+    private @Nullable Block open;
+
+    /** The entry that was written last, which is asked for most; null if it is large. Guarded by this. */
+    private @Nullable LogEntryProto written;
 
     /** An empty one that begins with this index. */
-    Segment(long first, @Nullable Path path) {
-        this(first, path, LogFormat.header());
-    }
-
-    /** One with the content of its file, whose entries are still to be {@link #added}. */
-    Segment(long first, @Nullable Path path, byte[] content) {
+    Segment(long first, @Nullable Path path, BlockCache cache) {
         this.first = first;
         this.path = path;
-        this.content = content;
+        this.cache = cache;
     }
 
     long first() {
@@ -58,78 +57,122 @@ final class Segment {
         return first + count - 1;
     }
 
+    /** The last index before the block that is still filling. */
+    long lastOfFullBlocks() {
+        Block[] all = blocks;
+        if (all.length == 0) {
+            return first - 1;
+        }
+        Block newest = all[all.length - 1];
+        return bytes - newest.offset >= Block.MAX_BYTES ? last() : newest.first - 1;
+    }
+
     boolean isEmpty() {
         return count == 0;
     }
 
-    private boolean has(long index) {
-        return index >= first && index <= last();
-    }
-
     /** So many bytes the file has. */
     int bytes() {
-        return start(count);
+        return bytes;
     }
 
-    /** Where in the file the entry begins that has so many before it. */
-    private int start(int before) {
-        return before == 0 ? LogFormat.HEADER_BYTES : ends[before - 1];
+    /** Null if it has no such entry. */
+    private @Nullable Block block(long index) {
+        if (index > last()) {
+            return null;
+        }
+        Block[] all = blocks;
+        for (int i = all.length - 1; i >= 0; i--) {
+            if (all[i].first <= index) {
+                return all[i];
+            }
+        }
+        return null;
     }
 
     /** Null if it has no such entry. */
     @Nullable
     TermIndex termIndex(long index) {
-        return has(index) ? TermIndex.valueOf(terms[(int) (index - first)], index) : null;
+        Block block = block(index);
+        return block == null ? null : TermIndex.valueOf(block.term, index);
     }
 
     /** Writes the next entry behind the others, also to the file if there is one. Nobody reads it until it is {@link #added}. */
     void write(LogEntryProto entry, int size, @Nullable LogFile file) throws IOException {
-        int at = bytes();
-        byte[] room = room(at + size);
-        LogFormat.encode(entry, size, room, at);
+        Block.Content room;
+        int at;
+        synchronized (this) {
+            Block block = blockFor(entry.getTerm(), size);
+            Block.Content before = Objects.requireNonNullElse(block.content, Block.Content.EMPTY);
+            at = block.length;
+            room = before.withRoom(at + size, block.count + 1);
+            room.ends()[block.count] = at + size;
+            if (room != before) {
+                cache.pin(block, room);
+            }
+            written = size <= MAX_REMEMBERED_BYTES ? entry : null;
+        }
+        LogFormat.encode(entry, size, room.bytes(), at);
         if (file != null) {
-            file.append(room, at, size);
-        }
-        synchronized (this) { // after whoever has read the file meanwhile
-            content = room;
-            written = entry;
+            file.append(room.bytes(), at, size);
         }
     }
 
-    private synchronized byte[] room(int length) throws IOException {
-        byte[] room = loaded();
-        return room.length < length
-                ? Arrays.copyOf(room, Math.max(length, 2 * Integer.highestOneBit(room.length)))
-                : room;
+    /** Guarded by this. */
+    private Block blockFor(long term, int size) {
+        Block current = open;
+        if (current != null && current.takes(term, size)) {
+            return current;
+        }
+        endBlock();
+        Block next = new Block(last() + 1, term, bytes);
+        Block[] all = Arrays.copyOf(blocks, blocks.length + 1);
+        all[all.length - 1] = next;
+        blocks = all;
+        open = next;
+        return next;
     }
 
-    /** The next so many bytes of the content are an entry of this term. */
+    /** The next entry begins a new block, and the current one may leave the heap. */
+    synchronized void endBlock() {
+        Block ended = open;
+        if (ended != null && path != null) {
+            cache.unpin(ended);
+        }
+        open = null;
+        written = null;
+    }
+
+    /** The next so many bytes are an entry of this term: one that was just written, or found in the file before any was. */
     synchronized void added(long term, int size) {
-        int at = count;
-        if (at == terms.length) {
-            terms = Arrays.copyOf(terms, 2 * at);
-            ends = Arrays.copyOf(ends, 2 * at);
-        }
-        terms[at] = term;
-        ends[at] = bytes() + size;
-        count = at + 1;
+        Block block = blockFor(term, size);
+        block.count++;
+        block.length += size;
+        bytes = block.offset + block.length;
+        count = (int) (block.first - first) + block.count;
     }
 
-    /** Removes this entry and those behind it. */
+    /** Removes this entry and those behind it; the first entry must stay. */
     synchronized void truncate(long index) throws IOException {
-        byte[] all = loaded();
+        endBlock();
+        Block kept = Objects.requireNonNull(block(index - 1));
+        int keptCount = (int) (index - kept.first);
+        kept.length = content(kept).start(keptCount);
+        kept.count = keptCount;
         count = (int) (index - first);
-        content = Arrays.copyOf(all, bytes());
+        bytes = kept.offset + kept.length;
+        Arrays.stream(blocks).filter(block -> block.first >= index).forEach(cache::drop);
+        blocks = Arrays.stream(blocks).filter(block -> block.first < index).toArray(Block[]::new);
     }
 
     /** Null if it has no such entry, or not any more. */
     @Nullable
     LogEntryProto get(long index) throws IOException {
-        byte[] all;
-        int from;
-        int to;
+        Block block;
+        Block.Content content;
         synchronized (this) {
-            if (!has(index)) {
+            block = block(index);
+            if (block == null) {
                 return null;
             }
             LogEntryProto newest = written;
@@ -137,36 +180,39 @@ final class Segment {
                 return newest;
             }
             try {
-                all = loaded();
+                content = content(block);
             } catch (NoSuchFileException e) {
                 return null; // dropped meanwhile
             }
-            from = start((int) (index - first));
-            to = ends[(int) (index - first)];
         }
-        return LogFormat.decode(all, from, to);
-    }
-
-    boolean isLoaded() {
-        return content != null;
-    }
-
-    /** The entries are in the file alone until the next that is asked for. Only when it is closed. */
-    void unload() {
-        if (path != null) {
-            content = null;
-            written = null;
-        }
+        return content.entry((int) (index - block.first));
     }
 
     /** Guarded by this. */
-    private byte[] loaded() throws IOException {
-        byte[] known = content;
-        if (known == null) {
-            known = Files.readAllBytes(Objects.requireNonNull(path));
-            content = known;
+    private Block.Content content(Block block) throws IOException {
+        Block.Content content = block.content;
+        if (content == null) {
+            content = Block.Content.of(read(block), block.count);
+            cache.pin(block, content);
+            cache.unpin(block);
         }
-        return known;
+        return content;
+    }
+
+    /** Not through a channel, which an interrupt would fail, and which keeps a direct buffer of this size for each thread. */
+    private byte[] read(Block block) throws IOException {
+        Path from = path;
+        if (from == null) {
+            throw new NoSuchFileException("the entries from " + block.first);
+        }
+        try (RandomAccessFile file = new RandomAccessFile(from.toFile(), "r")) {
+            byte[] read = new byte[block.length];
+            file.seek(block.offset);
+            file.readFully(read);
+            return read;
+        } catch (FileNotFoundException e) {
+            throw Files.notExists(from) ? new NoSuchFileException(from.toString()) : e;
+        }
     }
 
     @Nullable
@@ -174,8 +220,11 @@ final class Segment {
         return path;
     }
 
-    /** Deletes the file, if there is one. */
+    /** Frees the cached entries, and deletes the file if there is one. */
     void delete(RetainedFiles retained) throws IOException {
+        for (Block block : blocks) {
+            cache.drop(block);
+        }
         Path file = path;
         if (file != null) {
             retained.release(file);

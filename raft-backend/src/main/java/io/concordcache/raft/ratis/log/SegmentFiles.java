@@ -4,9 +4,7 @@ import io.concordcache.raft.log.Log;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -18,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * The segments of a log and their files: which exist, which one is written to, what they are named, and which are in memory. It
+ * The segments of a log and their files: which exist, which one is written to, and what they are named. It
  * does not know what is committed or acknowledged.
  *
  * <p>Any thread may look segments up and read entries. All changes need the log's write lock, unless a method says otherwise.
@@ -28,9 +26,6 @@ final class SegmentFiles {
     private static final int SEGMENT_BYTES = 4 << 20;
     /** Where nothing is kept the log is dropped sooner. */
     private static final int MEMORY_SEGMENT_BYTES = 1 << 18;
-    /** Of the files that are closed so many are in memory, too. */
-    private static final int MOST_LOADED = 2;
-
     /** Null where nothing is kept. */
     private final @Nullable Path directory;
 
@@ -39,7 +34,7 @@ final class SegmentFiles {
     private final RetainedFiles retained;
 
     private final NavigableMap<Long, Segment> segments = new ConcurrentSkipListMap<>();
-    private final Deque<Segment> loaded = new ArrayDeque<>();
+    private final BlockCache cache;
     /** Full segments that keep their open name until they are fsynced: a closed name promises all its entries. */
     private final List<Segment> unsealed = new ArrayList<>();
     /** Those of them that the running fsync covers. */
@@ -57,7 +52,8 @@ final class SegmentFiles {
     private volatile @Nullable LogFile file;
 
     /** The directory and the fsync thread are both null for a log without files. */
-    SegmentFiles(@Nullable Path directory, boolean isForced, @Nullable Forcing forcing, RetainedFiles retained) {
+    SegmentFiles(@Nullable Path directory, boolean isForced, @Nullable Forcing forcing, RetainedFiles retained, LogMemory memory) {
+        this.cache = new BlockCache(memory);
         this.directory = directory;
         this.isForced = isForced;
         this.forcing = forcing;
@@ -77,7 +73,7 @@ final class SegmentFiles {
 
     private void read(LogFiles.Segment found, Consumer<LogEntryProto> entries) throws IOException {
         byte[] bytes = Files.readAllBytes(found.path());
-        Segment segment = new Segment(found.first(), found.path(), bytes);
+        Segment segment = new Segment(found.first(), found.path(), cache);
         int at = LogFormat.HEADER_BYTES;
         while (segment.last() < found.last() && at < bytes.length && bytes[at] != 0) {
             int end = LogFormat.end(bytes, at);
@@ -94,13 +90,12 @@ final class SegmentFiles {
             Files.delete(found.path());
             return;
         }
+        segment.endBlock();
         retained.retain(found.path());
         segments.put(segment.first(), segment);
         if (found.isOpen()) {
             file = LogFile.open(found.path(), segment.bytes(), isForced);
             newest = segment;
-        } else {
-            keepLoaded(segment);
         }
     }
 
@@ -128,28 +123,6 @@ final class SegmentFiles {
         return found == null ? null : found.getValue();
     }
 
-    /** Reads an entry, and keeps its segment in memory for a while. Null if the segment does not have it. */
-    @Nullable
-    LogEntryProto get(Segment in, long index) throws IOException {
-        boolean wasLoaded = in.isLoaded();
-        LogEntryProto entry = in.get(index);
-        if (!wasLoaded) {
-            keepLoaded(in);
-        }
-        return entry;
-    }
-
-    /** It takes the place of the one that was read longest ago. */
-    private void keepLoaded(Segment segment) {
-        synchronized (loaded) {
-            loaded.add(segment);
-            Segment oldest = loaded.size() > MOST_LOADED ? loaded.poll() : null;
-            if (oldest != null && !loaded.contains(oldest) && !oldest.equals(newest)) {
-                oldest.unload();
-            }
-        }
-    }
-
     // Writing
 
     /**
@@ -173,7 +146,7 @@ final class SegmentFiles {
         endFile(false);
         long first = entry.getIndex();
         Path path = directory == null ? null : directory.resolve("log_inprogress_" + first);
-        Segment next = new Segment(first, path);
+        Segment next = new Segment(first, path, cache);
         if (path != null) {
             file = LogFile.create(path, isForced);
             createdFiles++;
@@ -215,7 +188,7 @@ final class SegmentFiles {
                 unsealed.add(full);
             }
         }
-        keepLoaded(full);
+        full.endBlock();
     }
 
     // The steps of an fsync, on its thread

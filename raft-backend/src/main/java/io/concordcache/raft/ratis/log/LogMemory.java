@@ -1,0 +1,63 @@
+package io.concordcache.raft.ratis.log;
+
+import io.concordcache.raft.store.MemoryBudget;
+
+/**
+ * The share of the buffer budget that the log and replication may use, for one run of a Raft server. Half of it is for cached
+ * entries, and half for entries in flight. Each limit has a floor, so that entries of the largest size pass in any heap.
+ * Thread-safe, and no method blocks.
+ */
+public final class LogMemory {
+    /** An entry in flight is on the heap twice: encoded and decoded. */
+    public static final int COPIES_IN_FLIGHT = 2;
+
+    /** Ratis takes 64 MB; it counts in whole megabytes, and for a moment the newest entry twice. */
+    public static final long MAX_IN_FLIGHT_BYTES = 56L << 20;
+
+    /** Two entries of the default size limit. */
+    private static final long MIN_IN_FLIGHT_BYTES = 7L << 20;
+
+    private static final long MIN_CACHE_BYTES = 1L << 20;
+
+    /** More would only give the GC more to copy: the page cache has the files. */
+    private static final long MAX_CACHE_BYTES = 8L << 20;
+
+    private static final double SHARE_OF_BUFFERS = 0.3;
+
+    private final MemoryBudget budget;
+    private long counted;
+    private boolean closed;
+
+    /** Counts against this budget until it is closed. */
+    public LogMemory(MemoryBudget budget) {
+        this.budget = budget;
+    }
+
+    private long half() {
+        return (long) (budget.bufferLimit() * SHARE_OF_BUFFERS / 2);
+    }
+
+    /** Bytes of entries that stay cached, besides those that are being written. */
+    long cacheLimit() {
+        return Math.max(MIN_CACHE_BYTES, Math.min(MAX_CACHE_BYTES, half()));
+    }
+
+    /** Encoded bytes of the entries that a member may hold between their arrival and their application. */
+    public long inFlightLimit() {
+        return Math.max(MIN_IN_FLIGHT_BYTES, Math.min(MAX_IN_FLIGHT_BYTES, half() / COPIES_IN_FLIGHT));
+    }
+
+    /** Counts heap bytes; negative for those that were freed. */
+    public synchronized void add(long delta) {
+        if (!closed) {
+            counted += delta;
+            budget.addBufferBytes(delta);
+        }
+    }
+
+    /** Takes back all that was counted, and counts nothing more. */
+    public synchronized void close() {
+        add(-counted);
+        closed = true;
+    }
+}
