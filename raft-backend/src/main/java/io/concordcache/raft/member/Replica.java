@@ -1,5 +1,6 @@
 package io.concordcache.raft.member;
 
+import io.concordcache.raft.store.MemoryBudget;
 import io.concordcache.raft.commit.LeaderClock;
 import io.concordcache.raft.commit.Threads;
 import io.concordcache.raft.core.Applied;
@@ -99,6 +100,7 @@ final class Replica {
     }
 
     private final MemberSettings settings;
+    private final MemoryBudget memory;
     private final Path directory;
     private final LeaderClock clock;
     private final RatisStateMachine.LogWatch watch;
@@ -145,6 +147,7 @@ final class Replica {
 
     Replica(
             MemberSettings settings,
+            MemoryBudget memory,
             Path directory,
             LeaderClock clock,
             RatisStateMachine.LogWatch watch,
@@ -152,6 +155,7 @@ final class Replica {
             Starter starter,
             Listener listener) {
         this.settings = settings;
+        this.memory = memory;
         this.directory = directory;
         this.clock = clock;
         this.watch = watch;
@@ -163,7 +167,7 @@ final class Replica {
     }
 
     private RatisStateMachine stateMachine(Events events) {
-        return new RatisStateMachine(settings, clock, watch, events, snapshotWriter, this::snapshotTaken);
+        return new RatisStateMachine(settings, memory, clock, watch, events, snapshotWriter, this::snapshotTaken);
     }
 
     private RatisStateMachine newStateMachine() {

@@ -95,7 +95,11 @@ final class LinkAppender extends LogAppenderBase {
     private long lastCallId;
     private int failures;
     private final Patience patience = new Patience(ANSWER_NANOS);
+    private final HeartbeatLink heartbeats;
     private volatile @Nullable Link link;
+
+    /** Whether the last entries were too large to be sent inline, so that the next are not read for it in vain. */
+    private volatile boolean sendsLarge;
 
     /**
      * An appender that starts when told to.
@@ -118,6 +122,7 @@ final class LinkAppender extends LogAppenderBase {
         this.timer = timer;
         this.compression = compression;
         this.tls = tls;
+        this.heartbeats = new HeartbeatLink(this, this::connect, timer, () -> link != null);
         this.maxBytes = RaftServerConfigKeys.Log.Appender.bufferByteLimit(
                         division.getRaftServer().getProperties())
                 .getSize();
@@ -191,7 +196,7 @@ final class LinkAppender extends LogAppenderBase {
 
     private boolean sendInline() {
         Link to = link;
-        if (to == null || !isRunning() || !isNearTheEnd() || !lock.tryLock()) {
+        if (to == null || sendsLarge || !isRunning() || !isNearTheEnd() || !lock.tryLock()) {
             return false;
         }
         try {
@@ -296,6 +301,10 @@ final class LinkAppender extends LogAppenderBase {
         outstandingBytes += sent.bytes;
         if (count > 0) {
             outstandingWithEntries++;
+            sendsLarge = sent.bytes > INLINE_BYTES;
+            if (sendsLarge) {
+                heartbeats.connect();
+            }
             getFollower().increaseNextIndex(request.getEntries(count - 1).getIndex() + 1);
         }
         resetHeartbeatTrigger();
@@ -309,6 +318,7 @@ final class LinkAppender extends LogAppenderBase {
     @Override
     public CompletableFuture<LifeCycle.State> stopAsync() {
         CompletableFuture<LifeCycle.State> ended = super.stopAsync();
+        heartbeats.close();
         Link last = link;
         if (last != null) {
             last.close();
@@ -318,6 +328,7 @@ final class LinkAppender extends LogAppenderBase {
 
     @Override
     public void run() throws InterruptedException {
+        heartbeats.start();
         try {
             while (isRunning()) {
                 long pause = attempt();
@@ -330,6 +341,7 @@ final class LinkAppender extends LogAppenderBase {
                 }
             }
         } finally {
+            heartbeats.close();
             Link last = link;
             if (last != null) {
                 last.close();

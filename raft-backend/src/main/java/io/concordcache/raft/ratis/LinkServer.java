@@ -316,7 +316,8 @@ public final class LinkServer implements Closeable, SharedPort.Links {
             }
             // The leader waits for an answer to entries. That to nothing but news of what is committed can wait itself.
             boolean isNews = request.getEntriesCount() == 0;
-            if (isNews) {
+            // A heartbeat that names no entry commits nothing, and its thread must stay free: see HeartbeatLink.
+            if (isNews && request.hasPreviousLog()) {
                 var unused = reply.thenAccept(appended -> apply(request));
             }
             answer(Link.Kind.APPEND_ENTRIES_REPLY, id, reply.thenApply(LinkServer::bytes));

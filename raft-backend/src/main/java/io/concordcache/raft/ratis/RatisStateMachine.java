@@ -1,5 +1,6 @@
 package io.concordcache.raft.ratis;
 
+import io.concordcache.raft.store.MemoryBudget;
 import io.concordcache.raft.ratis.log.LogMemory;
 import io.concordcache.raft.commit.AppliedIndex;
 import io.concordcache.raft.commit.LeaderClock;
@@ -161,6 +162,7 @@ public final class RatisStateMachine extends BaseStateMachine {
 
     public RatisStateMachine(
             MemberSettings settings,
+            MemoryBudget memory,
             LeaderClock clock,
             LogWatch watch,
             Listener listener,

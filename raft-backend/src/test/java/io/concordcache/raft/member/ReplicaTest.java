@@ -1,5 +1,6 @@
 package io.concordcache.raft.member;
 
+import io.concordcache.raft.store.MemoryBudget;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -113,6 +114,7 @@ class ReplicaTest {
     private Replica replica(MemberSettings settings) {
         return new Replica(
                 settings,
+                MemoryBudget.unshared(),
                 directory,
                 new LeaderClock(System::currentTimeMillis, System::nanoTime),
                 new RatisStateMachine.LogWatch() {},

@@ -1,5 +1,8 @@
 package io.concordcache.raft.ratis;
 
+import io.concordcache.raft.store.MemoryLimit;
+import io.concordcache.raft.ratis.log.LogMemory;
+import io.concordcache.raft.store.MemoryBudget;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.apache.ratis.conf.RaftProperties;
@@ -9,7 +12,9 @@ import org.junit.jupiter.api.Test;
 class BacklogTest {
     private static final long LARGE = 3_900_000;
 
-    private final Backlog backlog = new Backlog();
+    private final MemoryBudget budget = MemoryBudget.ofMember(MemoryLimit.ofBytes(100 << 20));
+    private final LogMemory memory = new LogMemory(budget);
+    private final Backlog backlog = new Backlog(memory);
 
     @Test
     void takesNoMoreThanItsBoundsUntilSomeIsAnswered() {
@@ -17,10 +22,19 @@ class BacklogTest {
         while (backlog.add(LARGE) == null) {
             taken++;
         }
-        assertThat(taken * LARGE).isBetween(Backlog.MAX_BYTES - LARGE, Backlog.MAX_BYTES);
+        assertThat(taken * LARGE).isBetween(memory.inFlightLimit() - LARGE, memory.inFlightLimit());
+        assertThat(budget.use().bufferBytes()).isEqualTo(2 * taken * LARGE);
         assertThat(backlog.add(LARGE)).contains(taken + " entries");
         backlog.remove(LARGE);
         assertThat(backlog.add(LARGE)).isNull();
+    }
+
+    @Test
+    void largeEntriesLeaveRoomForSmallOnes() {
+        assertThat(backlog.add(memory.inFlightLimit())).isNull();
+
+        assertThat(backlog.add(LARGE)).isNotNull();
+        assertThat(backlog.add(100)).isNull();
     }
 
     @Test
@@ -36,7 +50,7 @@ class BacklogTest {
     void itsBoundsAreBelowThoseOfTheEngine() {
         RaftProperties engine = new RaftProperties();
         assertThat(Backlog.MAX_ENTRIES).isLessThan(RaftServerConfigKeys.Write.elementLimit(engine));
-        assertThat(Backlog.MAX_BYTES + LARGE)
+        assertThat(LogMemory.MAX_IN_FLIGHT_BYTES + Backlog.RESERVE_BYTES + LARGE)
                 .isLessThan(RaftServerConfigKeys.Write.byteLimit(engine).getSize());
     }
 }

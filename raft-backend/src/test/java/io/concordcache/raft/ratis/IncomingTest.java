@@ -1,5 +1,8 @@
 package io.concordcache.raft.ratis;
 
+import io.concordcache.raft.store.MemoryLimit;
+import io.concordcache.raft.ratis.log.LogMemory;
+import io.concordcache.raft.store.MemoryBudget;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordcache.raft.core.LogEntry;
@@ -9,18 +12,32 @@ import org.junit.jupiter.api.Test;
 class IncomingTest {
     private static final LogEntry ENTRY = LogEntry.registration(1);
 
-    private final Incoming incoming = new Incoming();
+    private final MemoryBudget budget = MemoryBudget.ofMember(MemoryLimit.ofBytes(100 << 20));
+    private final Incoming incoming = new Incoming(new LogMemory(budget));
+
+    @Test
+    void aFollowerThatLagsKeepsOnlyWhatFitsItsBudget() {
+        assertThat(incoming.sent(TermIndex.valueOf(3, 7), ENTRY, 3 << 20, 6)).isTrue();
+        assertThat(incoming.sent(TermIndex.valueOf(3, 8), ENTRY, 3 << 20, 6)).isTrue();
+        assertThat(incoming.sent(TermIndex.valueOf(3, 9), ENTRY, 3 << 20, 6)).isFalse();
+        assertThat(budget.use().bufferBytes()).isBetween(12L << 20, 13L << 20);
+
+        assertThat(incoming.take(TermIndex.valueOf(3, 7))).isNotNull();
+        assertThat(incoming.take(TermIndex.valueOf(3, 8))).isNotNull();
+        assertThat(incoming.take(TermIndex.valueOf(3, 9))).isNull();
+        assertThat(budget.use().bufferBytes()).isZero();
+    }
 
     @Test
     void anEntryIsTakenOnce() {
-        incoming.sent(TermIndex.valueOf(3, 7), ENTRY, 6);
+        incoming.sent(TermIndex.valueOf(3, 7), ENTRY, 30, 6);
         assertThat(incoming.take(TermIndex.valueOf(3, 7))).isEqualTo(new Incoming.Written(ENTRY, null));
         assertThat(incoming.take(TermIndex.valueOf(3, 7))).isNull();
     }
 
     @Test
     void anotherInItsPlaceIsNotTakenForIt() {
-        incoming.sent(TermIndex.valueOf(3, 7), ENTRY, 6);
+        incoming.sent(TermIndex.valueOf(3, 7), ENTRY, 30, 6);
         assertThat(incoming.take(TermIndex.valueOf(4, 7))).isNull();
         assertThat(incoming.take(TermIndex.valueOf(3, 7))).isNull();
     }
@@ -29,7 +46,7 @@ class IncomingTest {
     @Test
     void whatWasAppliedBeforeIsNotKept() {
         for (long index = 6; index <= 8; index++) {
-            incoming.sent(TermIndex.valueOf(3, index), ENTRY, 7);
+            incoming.sent(TermIndex.valueOf(3, index), ENTRY, 30, 7);
         }
         assertThat(incoming.take(TermIndex.valueOf(3, 6))).isNull();
         assertThat(incoming.take(TermIndex.valueOf(3, 7))).isNull();

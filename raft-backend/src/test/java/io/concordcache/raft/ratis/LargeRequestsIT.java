@@ -1,5 +1,6 @@
 package io.concordcache.raft.ratis;
 
+import io.concordcache.raft.store.MemoryBudget;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -96,6 +97,7 @@ class LargeRequestsIT {
         MemberSettings settings = MemberSettings.durable(Durability.DISK, directory);
         RatisStateMachine machine = new RatisStateMachine(
                 settings,
+                MemoryBudget.unshared(),
                 new LeaderClock(System::currentTimeMillis, System::nanoTime),
                 new RatisStateMachine.LogWatch() {},
                 new RatisStateMachine.Listener() {
@@ -131,7 +133,7 @@ class LargeRequestsIT {
                     refused++;
                 }
             }
-            assertThat(refused).isBetween(1, 30);
+            assertThat(refused).isBetween(1, 39);
             assertThat(member.append(LogEntry.registration(0))
                             .get(60, TimeUnit.SECONDS)
                             .index())

@@ -1,5 +1,7 @@
 package io.concordcache.raft.ratis;
 
+import io.concordcache.raft.ratis.log.LogMemory;
+import io.concordcache.raft.store.MemoryBudget;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordcache.raft.ratis.link.Link;
@@ -61,7 +63,7 @@ class LinkServerTest {
 
     private static String hears(Link.Kind kind, boolean ending) throws IOException, InterruptedException {
         Leader leader = new Leader();
-        try (LinkServer server = new LinkServer("c", null, LinkCompression.OFF, null, MemberCheck.none());
+        try (LinkServer server = new LinkServer("c", null, LinkCompression.OFF, null, MemberCheck.none(), new LogMemory(MemoryBudget.unshared()));
                 ServerSocketChannel listener =
                         ServerSocketChannel.open().bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))) {
             server.serve(new Failing(ending));

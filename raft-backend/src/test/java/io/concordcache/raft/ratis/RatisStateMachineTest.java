@@ -1,5 +1,6 @@
 package io.concordcache.raft.ratis;
 
+import io.concordcache.raft.store.MemoryBudget;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -22,6 +23,7 @@ class RatisStateMachineTest {
     private final RatisStateMachine machine = new RatisStateMachine(
             MemberSettings.member(
                     Durability.DISK, Path.of("unused"), new ClusterSettings(MEMBERS.get(0), MEMBERS, false)),
+            MemoryBudget.unshared(),
             new LeaderClock(System::currentTimeMillis, System::nanoTime),
             new RatisStateMachine.LogWatch() {},
             new RatisStateMachine.Listener() {},

@@ -1,5 +1,7 @@
 package io.concordcache.raft.ratis.log;
 
+import io.concordcache.raft.store.MemoryLimit;
+import io.concordcache.raft.store.MemoryBudget;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -569,6 +571,31 @@ class MemberLogTest {
             assertThat(log.get(15)).isNull();
             assertThat(log.getStartIndex()).isEqualTo(21);
             assertHas(log, entries(2, 21, 25));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1_000, 100_000, 3_000_000})
+    void cachesNoMoreThanItsShareOfTheBudget(int bytes) throws Exception {
+        MemoryBudget budget = MemoryBudget.ofMember(MemoryLimit.ofBytes(100 << 20));
+        LogMemory memory = new LogMemory(budget);
+        long limit = memory.cacheLimit() + Math.max(bytes, Block.MAX_BYTES) + 4096;
+        List<LogEntryProto> all = LongStream.range(0, 12_000_000 / bytes)
+                .mapToObj(index -> entry(1, index, bytes))
+                .toList();
+        try (MemberLog log = new MemberLog(MEMBER, storage(), Durability.DISK, RetainedFiles.none(), memory, heard)) {
+            log.open(-1, configuration -> {});
+            join(log.append(all));
+            assertThat(budget.use().bufferBytes()).isBetween((long) bytes, limit);
+            assertHas(log, all);
+            assertThat(budget.use().bufferBytes()).isBetween((long) bytes, limit);
+
+            log.truncate(1).join(); // within a block that has to be read again
+            join(log.append(entries(2, 1, 3)));
+            assertHas(log, Stream.concat(Stream.of(all.get(0)), entries(2, 1, 3).stream()).toList());
+
+            log.onSnapshotInstalled(3).join();
+            assertThat(budget.use().bufferBytes()).isZero();
         }
     }
 

@@ -1,0 +1,57 @@
+package io.concordcache.raft.member;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.concordcache.raft.settings.Changed;
+import io.concordcache.raft.settings.MemberSettings;
+import io.concordcache.raft.store.Member;
+import io.concordcache.raft.store.ReadLevel;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** Members that are busy with the log hold no election. */
+@Timeout(120)
+@Tag("slow")
+class HeartbeatIT {
+    /** The entry takes two seconds to reach a follower, as with a slow network, or with TLS in a JVM that has just started. */
+    @Test
+    @SuppressWarnings("try") // the proxies are only there
+    void anEntryThatOutlastsTheElectionTimeoutCausesNoElection() throws Exception {
+        List<Member> ports = LocalCluster.freeMembers("m1", "m2", "m3", "l1", "l2", "l3");
+        List<Member> members = ports.subList(0, 3);
+        try (SlowProxy one = proxy(ports, 0);
+                SlowProxy two = proxy(ports, 1);
+                SlowProxy three = proxy(ports, 2);
+                LocalCluster cluster = LocalCluster.start(members, settings -> behindProxy(settings, ports))) {
+            long cache = Texts.create(cluster.store("m1"));
+            MemberStore leader = cluster.store(cluster.leader());
+            long term = leader.admin().status().term();
+
+            Texts.put(leader, cache, "k", "x".repeat(3_000_000));
+
+            assertThat(leader.admin().status().term()).isEqualTo(term);
+            assertThat(Texts.get(cluster.follower(), cache, "k", ReadLevel.LINEARIZABLE))
+                    .hasSize(3_000_000);
+        }
+    }
+
+    private static SlowProxy proxy(List<Member> ports, int number) throws Exception {
+        return new SlowProxy(ports.get(number).port(), ports.get(number + 3).port());
+    }
+
+    private static MemberSettings behindProxy(MemberSettings settings, List<Member> ports) {
+        Member listen = ports.get(ports.indexOf(settings.cluster().self()) + 3);
+        return Changed.with(
+                settings,
+                Map.of(
+                        "listen",
+                        new InetSocketAddress(listen.host(), listen.port()),
+                        "operationTimeout",
+                        Duration.ofSeconds(30)));
+    }
+}
