@@ -186,7 +186,10 @@ final class Size {
         void overwrite() throws FailedException, InterruptedException, IOException {
             var unused = putAll(0, entries);
             if (usesDisk) {
-                add("bytes to disk per byte written", (double) cluster.diskBytes() / SERVERS / writtenBytes, Unit.TIMES);
+                add(
+                        "bytes to disk per byte written",
+                        (double) cluster.diskBytes() / SERVERS / writtenBytes,
+                        Unit.TIMES);
             }
             endPhase("overwrite");
         }

@@ -1,10 +1,8 @@
 package io.concordcache.benchmarks.concord;
 
-import io.concordcache.benchmarks.member.RaftStatus;
-import java.util.stream.IntStream;
-import java.util.List;
 import io.concordcache.benchmarks.member.Entries;
 import io.concordcache.benchmarks.member.JCacheEntries;
+import io.concordcache.benchmarks.member.RaftStatus;
 import io.concordcache.benchmarks.member.Seat;
 import io.concordcache.benchmarks.member.Subject;
 import io.concordcache.benchmarks.member.ValueType;
@@ -12,9 +10,11 @@ import io.concordcache.raft.store.ClusterAdmin;
 import io.concordcache.raft.store.ClusterStatus;
 import io.concordcache.raft.store.StoreMetrics;
 import java.net.URI;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import javax.cache.CacheManager;
 import javax.cache.Caching;
 import org.jspecify.annotations.Nullable;
@@ -35,7 +35,8 @@ public final class ConcordClientSubject implements Subject {
         String own = "?caches.of-client-" + NUMBER.incrementAndGet() + ".near-cache=on";
         manager = Caching.getCachingProvider(ConcordSubject.PROVIDER)
                 .getCacheManager(
-                        URI.create("concord://" + addresses + own + System.getProperty("benchmarks.settings", "")), null);
+                        URI.create("concord://" + addresses + own + System.getProperty("benchmarks.settings", "")),
+                        null);
     }
 
     @Override

@@ -143,7 +143,8 @@ final class MemberParts {
                 scheduler,
                 settings.logDurability() == Durability.MEMORY ? null : directory.path(),
                 this::confirmed);
-        replica = new Replica(settings, users.memory(), directory.path(), clock, clients, snapshotWriter, new Starter(), new News());
+        replica = new Replica(
+                settings, users.memory(), directory.path(), clock, clients, snapshotWriter, new Starter(), new News());
 
         budgets = new MemberBudgets(cluster == null ? null : cluster.self(), users.memory(), forwarding.channels());
         pressure = new MemoryPressure(budgets::lowest, users.memory());

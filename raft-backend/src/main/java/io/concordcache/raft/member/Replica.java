@@ -1,6 +1,5 @@
 package io.concordcache.raft.member;
 
-import io.concordcache.raft.store.MemoryBudget;
 import io.concordcache.raft.commit.LeaderClock;
 import io.concordcache.raft.commit.Threads;
 import io.concordcache.raft.core.Applied;
@@ -16,6 +15,7 @@ import io.concordcache.raft.ratis.StartChecks;
 import io.concordcache.raft.settings.MemberSettings;
 import io.concordcache.raft.store.Answers;
 import io.concordcache.raft.store.Member;
+import io.concordcache.raft.store.MemoryBudget;
 import io.concordcache.raft.store.RequestRejectedException;
 import io.concordcache.raft.store.RequestRejectedException.Reason;
 import io.concordcache.raft.store.StartException;

@@ -1,7 +1,5 @@
 package io.concordcache.raft.ratis;
 
-import java.time.Duration;
-import io.concordcache.raft.ratis.log.LogMemory;
 import io.concordcache.raft.access.SeldomLog;
 import io.concordcache.raft.commit.Causes;
 import io.concordcache.raft.commit.Threads;
@@ -13,6 +11,7 @@ import io.concordcache.raft.ratis.link.LinkCompression;
 import io.concordcache.raft.ratis.link.MemberCheck;
 import io.concordcache.raft.ratis.link.RpcService;
 import io.concordcache.raft.ratis.link.SharedPort;
+import io.concordcache.raft.ratis.log.LogMemory;
 import io.concordcache.raft.tls.Peer;
 import io.concordcache.raft.tls.Tls;
 import io.concordcache.raft.wire.Response;
@@ -23,6 +22,7 @@ import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;

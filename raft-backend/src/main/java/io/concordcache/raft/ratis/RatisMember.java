@@ -153,7 +153,8 @@ public final class RatisMember implements AutoCloseable {
         RaftGroupId groupId = groupId(settings.clusterName());
         Parameters parameters = new Parameters();
         parameters.put(HookedRpcType.GUARD, guard, ClusterGuard.class);
-        LinkServer links = new LinkServer(settings.clusterName(), handler, compression, tls, members, stateMachine.logMemory());
+        LinkServer links =
+                new LinkServer(settings.clusterName(), handler, compression, tls, members, stateMachine.logMemory());
         parameters.put(HookedRpcType.HOOKS, hooks, HookedRpcType.Hooks.class);
         parameters.put(HookedRpcType.LINKS, links, LinkServer.class);
         GrpcServices.Customizer streams = RpcService.on(settings.clusterName(), handler, tls, members);

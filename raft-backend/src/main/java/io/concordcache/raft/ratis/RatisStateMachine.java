@@ -1,7 +1,5 @@
 package io.concordcache.raft.ratis;
 
-import io.concordcache.raft.store.MemoryBudget;
-import io.concordcache.raft.ratis.log.LogMemory;
 import io.concordcache.raft.commit.AppliedIndex;
 import io.concordcache.raft.commit.LeaderClock;
 import io.concordcache.raft.commit.Logged;
@@ -19,6 +17,7 @@ import io.concordcache.raft.lease.ReadLeases;
 import io.concordcache.raft.log.Log;
 import io.concordcache.raft.membership.Membership;
 import io.concordcache.raft.ratis.link.MemberNames;
+import io.concordcache.raft.ratis.log.LogMemory;
 import io.concordcache.raft.ratis.log.MemberLog;
 import io.concordcache.raft.ratis.log.RetainedFiles;
 import io.concordcache.raft.settings.ClusterSettings;
@@ -26,6 +25,7 @@ import io.concordcache.raft.settings.Durability;
 import io.concordcache.raft.settings.MemberSettings;
 import io.concordcache.raft.store.JvmHeap;
 import io.concordcache.raft.store.Member;
+import io.concordcache.raft.store.MemoryBudget;
 import io.concordcache.raft.wire.CommandCodec;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -255,7 +255,8 @@ public final class RatisStateMachine extends BaseStateMachine {
 
     private void startLog(RaftServer.Division server, RaftStorage raftStorage) throws IOException {
         RatisInternals internals = new RatisInternals(server);
-        MemberLog log = new MemberLog(server.getMemberId(), raftStorage, durability, retained, logMemory, new LogEvents());
+        MemberLog log =
+                new MemberLog(server.getMemberId(), raftStorage, durability, retained, logMemory, new LogEvents());
         engine = new Engine(
                 internals,
                 log,

@@ -1,6 +1,5 @@
 package io.concordcache.raft.member;
 
-import io.concordcache.raft.store.MemoryBudget;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -17,6 +16,7 @@ import io.concordcache.raft.ratis.link.MemberNames;
 import io.concordcache.raft.settings.Durability;
 import io.concordcache.raft.settings.MemberSettings;
 import io.concordcache.raft.store.Member;
+import io.concordcache.raft.store.MemoryBudget;
 import io.concordcache.raft.store.StartException;
 import io.concordcache.raft.store.StoreUnavailableException;
 import java.lang.reflect.Field;

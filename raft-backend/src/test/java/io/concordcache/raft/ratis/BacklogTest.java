@@ -1,10 +1,10 @@
 package io.concordcache.raft.ratis;
 
-import io.concordcache.raft.store.MemoryLimit;
-import io.concordcache.raft.ratis.log.LogMemory;
-import io.concordcache.raft.store.MemoryBudget;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.concordcache.raft.ratis.log.LogMemory;
+import io.concordcache.raft.store.MemoryBudget;
+import io.concordcache.raft.store.MemoryLimit;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.server.RaftServerConfigKeys;
 import org.junit.jupiter.api.Test;

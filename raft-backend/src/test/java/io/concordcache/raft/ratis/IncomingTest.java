@@ -1,11 +1,11 @@
 package io.concordcache.raft.ratis;
 
-import io.concordcache.raft.store.MemoryLimit;
-import io.concordcache.raft.ratis.log.LogMemory;
-import io.concordcache.raft.store.MemoryBudget;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordcache.raft.core.LogEntry;
+import io.concordcache.raft.ratis.log.LogMemory;
+import io.concordcache.raft.store.MemoryBudget;
+import io.concordcache.raft.store.MemoryLimit;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.junit.jupiter.api.Test;
 

@@ -1,12 +1,12 @@
 package io.concordcache.raft.ratis;
 
-import io.concordcache.raft.ratis.log.LogMemory;
-import io.concordcache.raft.store.MemoryBudget;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordcache.raft.ratis.link.Link;
 import io.concordcache.raft.ratis.link.LinkCompression;
 import io.concordcache.raft.ratis.link.MemberCheck;
+import io.concordcache.raft.ratis.log.LogMemory;
+import io.concordcache.raft.store.MemoryBudget;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -63,7 +63,13 @@ class LinkServerTest {
 
     private static String hears(Link.Kind kind, boolean ending) throws IOException, InterruptedException {
         Leader leader = new Leader();
-        try (LinkServer server = new LinkServer("c", null, LinkCompression.OFF, null, MemberCheck.none(), new LogMemory(MemoryBudget.unshared()));
+        try (LinkServer server = new LinkServer(
+                        "c",
+                        null,
+                        LinkCompression.OFF,
+                        null,
+                        MemberCheck.none(),
+                        new LogMemory(MemoryBudget.unshared()));
                 ServerSocketChannel listener =
                         ServerSocketChannel.open().bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))) {
             server.serve(new Failing(ending));

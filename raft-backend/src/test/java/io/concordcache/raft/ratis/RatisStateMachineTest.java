@@ -1,6 +1,5 @@
 package io.concordcache.raft.ratis;
 
-import io.concordcache.raft.store.MemoryBudget;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -11,6 +10,7 @@ import io.concordcache.raft.settings.ClusterSettings;
 import io.concordcache.raft.settings.Durability;
 import io.concordcache.raft.settings.MemberSettings;
 import io.concordcache.raft.store.Member;
+import io.concordcache.raft.store.MemoryBudget;
 import java.nio.file.Path;
 import java.util.List;
 import org.apache.ratis.util.LifeCycle;

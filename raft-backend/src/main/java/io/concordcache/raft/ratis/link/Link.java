@@ -1,7 +1,5 @@
 package io.concordcache.raft.ratis.link;
 
-import org.apache.ratis.thirdparty.com.google.protobuf.MessageLite;
-import java.util.Arrays;
 import io.concordcache.raft.access.Escaped;
 import io.concordcache.raft.access.SeldomLog;
 import io.concordcache.raft.commit.Threads;
@@ -22,12 +20,14 @@ import java.net.StandardSocketOptions;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
+import java.util.Arrays;
 import java.util.Queue;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
+import org.apache.ratis.thirdparty.com.google.protobuf.MessageLite;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 

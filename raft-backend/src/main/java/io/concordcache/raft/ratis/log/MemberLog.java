@@ -1,8 +1,8 @@
 package io.concordcache.raft.ratis.log;
 
-import io.concordcache.raft.store.MemoryBudget;
 import io.concordcache.raft.log.Log;
 import io.concordcache.raft.settings.Durability;
+import io.concordcache.raft.store.MemoryBudget;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
@@ -368,7 +368,8 @@ public final class MemberLog implements RaftLog {
     /** Whether Ratis has so much to follow that it should begin. */
     public boolean isFarAhead() {
         Segment now = files.newest();
-        return commits.isFarAhead() || (now != null && commits.followed() < Math.min(commits.index(), now.lastOfFullBlocks()));
+        return commits.isFarAhead()
+                || (now != null && commits.followed() < Math.min(commits.index(), now.lastOfFullBlocks()));
     }
 
     // What is written

@@ -52,7 +52,12 @@ final class SegmentFiles {
     private volatile @Nullable LogFile file;
 
     /** The directory and the fsync thread are both null for a log without files. */
-    SegmentFiles(@Nullable Path directory, boolean isForced, @Nullable Forcing forcing, RetainedFiles retained, LogMemory memory) {
+    SegmentFiles(
+            @Nullable Path directory,
+            boolean isForced,
+            @Nullable Forcing forcing,
+            RetainedFiles retained,
+            LogMemory memory) {
         this.cache = new BlockCache(memory);
         this.directory = directory;
         this.isForced = isForced;

@@ -1,12 +1,12 @@
 package io.concordcache.raft.ratis.log;
 
-import io.concordcache.raft.store.MemoryLimit;
-import io.concordcache.raft.store.MemoryBudget;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.concordcache.raft.fuzz.SampleSize;
 import io.concordcache.raft.settings.Durability;
+import io.concordcache.raft.store.MemoryBudget;
+import io.concordcache.raft.store.MemoryLimit;
 import java.io.Closeable;
 import java.io.IOException;
 import java.lang.reflect.Field;
@@ -592,7 +592,10 @@ class MemberLogTest {
 
             log.truncate(1).join(); // within a block that has to be read again
             join(log.append(entries(2, 1, 3)));
-            assertHas(log, Stream.concat(Stream.of(all.get(0)), entries(2, 1, 3).stream()).toList());
+            assertHas(
+                    log,
+                    Stream.concat(Stream.of(all.get(0)), entries(2, 1, 3).stream())
+                            .toList());
 
             log.onSnapshotInstalled(3).join();
             assertThat(budget.use().bufferBytes()).isZero();
