@@ -3,7 +3,6 @@ package io.concordcache.raft.core;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
@@ -12,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The entries of one cache. One writer; {@link #get}, {@link #size} and the iterations may run beside it.
  *
- * <p>While a {@link StateView} is open, the writer keeps the first value before each change aside for it.
+ * <p>While a {@link StateView} is open, the writer hands it the entries that it replaces.
  */
 final class CacheData {
     private record Due(long deadline, Bytes key) implements Comparable<Due> {
@@ -52,7 +51,7 @@ final class CacheData {
     /** No lock ends before this; too early after one was released, or restored. */
     private long firstLockDeadline;
 
-    private volatile @Nullable Map<Bytes, Optional<Entry>> aside;
+    private volatile @Nullable RetainedEntries aside;
     /** Null while nobody has loaded, locked or cleared anything. */
     private @Nullable Guard guard;
 
@@ -192,9 +191,9 @@ final class CacheData {
     }
 
     private void set(Bytes key, @Nullable Entry before, @Nullable Entry after) {
-        Map<Bytes, Optional<Entry>> kept = aside;
-        if (kept != null) {
-            kept.putIfAbsent(key, Optional.ofNullable(before));
+        RetainedEntries kept = aside;
+        if (kept != null && before != null) {
+            kept.replacing(key, before);
         }
         Bytes stored = key;
         if (before != null) {
@@ -340,11 +339,17 @@ final class CacheData {
         return new Outcome(held ? Outcome.Status.HELD : Outcome.Status.FAILED, 0, null, 0);
     }
 
-    /** Starts to keep entries aside; what the view then sees is this moment. */
-    Map<Bytes, Optional<Entry>> keepAside() {
-        Map<Bytes, Optional<Entry>> kept = new ConcurrentHashMap<>();
+    /** From now on the entries that leave this cache are handed to a view. */
+    void keepAside(RetainedEntries kept) {
         aside = kept;
-        return kept;
+    }
+
+    /** A clear or a destroy has taken this out of the state. */
+    void detached() {
+        RetainedEntries kept = aside;
+        if (kept != null) {
+            kept.detached(footprint.entryBytes());
+        }
     }
 
     void keepNoMore() {

@@ -34,6 +34,11 @@ final class CacheFootprint {
         return payloadBytes;
     }
 
+    /** Of the entries, without an eviction policy and hash tables. */
+    long entryBytes() {
+        return entryBytes;
+    }
+
     int peakEntries() {
         return peakEntries;
     }

@@ -115,6 +115,14 @@ public final class CacheMachine {
         return new StateView(state, mayHoldLease);
     }
 
+    /**
+     * Frees the entries, whoever still refers to this machine; called between two entries, after which none may be applied. An open
+     * view fails. Definitions, feature level and clock stay readable, and the footprint stays reserved for the state that follows.
+     */
+    public void release() {
+        state.release();
+    }
+
     /** Starts to fill an empty machine from a snapshot. */
     public Restore restore(long lastStamp) {
         state.advance(lastStamp);

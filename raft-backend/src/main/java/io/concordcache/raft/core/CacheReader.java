@@ -76,6 +76,10 @@ public final class CacheReader {
 
     /** For the writer's thread: the cache was emptied, or destroyed. */
     void replace(@Nullable CacheData now) {
+        CacheData before = data;
+        if (before != null) {
+            before.detached();
+        }
         revisions.changeAll();
         data = now;
         revisions.changeAll();

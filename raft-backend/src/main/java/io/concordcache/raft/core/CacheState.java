@@ -38,6 +38,7 @@ public final class CacheState {
 
     private volatile long timesAmended;
     private volatile long lastStamp;
+    private volatile boolean released;
     private volatile int level = FeatureLevel.INITIAL;
     private final WriteHistory history = new WriteHistory();
     private long nextDeadline = Expiry.NEVER;
@@ -76,6 +77,27 @@ public final class CacheState {
         CacheData cache = data(cacheId);
         Guard guard = cache == null ? null : cache.guardIfAny();
         return guard == null ? 0 : guard.heapBytes();
+    }
+
+    /**
+     * Whether the entries were dropped to make room for another state, see {@link CacheMachine#release}. Ask after a read: if it is
+     * true, a miss, a size or the end of an iteration means nothing.
+     */
+    public boolean isReleased() {
+        return released;
+    }
+
+    void release() {
+        released = true;
+        for (CacheReader cache : caches.values()) {
+            CacheData data = cache.data();
+            if (data != null) {
+                cache.replace(empty(data.info(), cache.revisions()));
+                data.entries().clear(); // an open iterator would keep them alive
+            }
+        }
+        sessions.clear();
+        transfers.clear();
     }
 
     /** The stamp of the last operation applied. */

@@ -1,15 +1,15 @@
 package io.concordcache.raft.core;
 
-import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.ListIterator;
 import java.util.Map;
-import java.util.Optional;
-import java.util.Set;
+import java.util.Queue;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -59,38 +59,18 @@ public final class StateView implements AutoCloseable {
     }
 
     private record CacheView(
-            CacheData data,
-            Map<Bytes, Optional<Entry>> aside,
-            SortedMap<Bytes, CacheData.Lock> locks,
-            @Nullable Guard guard) {
+            CacheData data, int size, RetainedEntries retained, SortedMap<Bytes, CacheData.Lock> locks) {
 
-        static CacheView of(CacheData data) {
-            Guard guard = data.guardIfAny();
-            return new CacheView(
-                    data, data.keepAside(), new TreeMap<>(data.locks()), guard == null ? null : guard.copy());
-        }
-
-        long id() {
-            return data.info().id();
-        }
-
-        Bytes[] sortedKeys() {
-            // Entries first: a key that leaves while we look is kept aside before it does.
-            Set<Bytes> keys = new LinkedHashSet<>(data.entries().keySet());
-            keys.addAll(aside.keySet());
-            Bytes[] sorted = keys.toArray(new Bytes[0]);
-            Arrays.sort(sorted);
-            return sorted;
-        }
-
-        @Nullable
-        Entry entry(Bytes key) {
-            Entry now = data.get(key);
-            // Asked second: a change puts the old entry aside before it touches the map.
-            Optional<Entry> then = aside.get(key);
-            return then == null ? now : then.orElse(null);
+        void close() {
+            data.keepNoMore();
+            retained.close();
         }
     }
+
+    private final CacheState state;
+    private final AtomicLong retainedBytes = new AtomicLong();
+    /** Why this view cannot be visited any more; null while it can. */
+    private volatile @Nullable String ended;
 
     private final long lastStamp;
     private final int level;
@@ -99,11 +79,15 @@ public final class StateView implements AutoCloseable {
     private final Map<ClientId, Session> sessions = new LinkedHashMap<>();
     private final SortedMap<String, Long> leases;
     private final SortedMap<Long, Transfer> transfers = new TreeMap<>();
-    private final List<CacheView> caches = new ArrayList<>();
+    /** Those that are still needed. */
+    private final Queue<CacheView> caches = new ConcurrentLinkedQueue<>();
+
+    private final SortedMap<Long, Guard> guards = new TreeMap<>();
     private final SortedMap<LockId, SoftLocks.Lock> softLocks;
     private final Map<LockId, Long> endedLocks;
 
     StateView(CacheState state, Predicate<String> mayHoldLease) {
+        this.state = state;
         lastStamp = state.lastStamp();
         level = state.level();
         historyFloor = state.history().floor();
@@ -113,7 +97,13 @@ public final class StateView implements AutoCloseable {
         leases.keySet().removeIf(mayHoldLease.negate());
         state.transfers().forEach((id, transfer) -> transfers.put(id, transfer.copy()));
         for (CacheData data : state.all()) {
-            caches.add(CacheView.of(data));
+            RetainedEntries retained = new RetainedEntries(lastStamp, state.footprint(), retainedBytes);
+            data.keepAside(retained);
+            caches.add(new CacheView(data, data.size(), retained, new TreeMap<>(data.locks())));
+            Guard guard = data.guardIfAny();
+            if (guard != null) {
+                guards.put(data.info().id(), guard.copy());
+            }
         }
         softLocks = new TreeMap<>(state.softLocks().locks());
         endedLocks = new LinkedHashMap<>(state.softLocks().ended());
@@ -128,7 +118,30 @@ public final class StateView implements AutoCloseable {
         return level;
     }
 
+    /** The estimated heap, in bytes, of the entries that only this view keeps alive. For any thread. */
+    public long retainedBytes() {
+        return retainedBytes.get();
+    }
+
+    /**
+     * Tells the visitor everything; may be repeated.
+     *
+     * @throws CancellationException if the view is closed or cancelled, or its machine released, before the end
+     */
     public <X extends Exception> void visit(Visitor<X> visitor) throws X {
+        visit(visitor, false);
+    }
+
+    /** As {@link #visit}, for the last time: nothing is retained for what the visitor has been told, and the view is closed. */
+    public <X extends Exception> void drain(Visitor<X> visitor) throws X {
+        try {
+            visit(visitor, true);
+        } finally {
+            close();
+        }
+    }
+
+    private <X extends Exception> void visit(Visitor<X> visitor, boolean isLast) throws X {
         if (level > FeatureLevel.INITIAL) {
             visitor.level(level, historyFloor);
         }
@@ -163,21 +176,52 @@ public final class StateView implements AutoCloseable {
                         lock.getValue().token(),
                         lock.getValue().deadlineMillis());
             }
-            Guard guard = cache.guard();
+            Guard guard = guards.get(info.id());
             if (guard != null) {
                 visitor.guard(info.id(), guard.floor());
                 for (Map.Entry<Bytes, Long> written : guard.lastWrites().entrySet()) {
                     visitor.lastWrite(info.id(), written.getKey(), written.getValue());
                 }
             }
-            for (Bytes key : cache.sortedKeys()) {
-                Entry entry = cache.entry(key);
-                if (entry != null) {
-                    visitor.entry(info.id(), key, entry);
-                }
+            visitEntries(visitor, cache, isLast);
+            if (isLast) {
+                caches.remove(cache);
+                cache.close();
             }
         }
         visitSoftLocks(visitor);
+        checkOpen();
+    }
+
+    private <X extends Exception> void visitEntries(Visitor<X> visitor, CacheView cache, boolean isLast) throws X {
+        RetainedEntries retained = cache.retained();
+        Bytes previous = null;
+        ListIterator<Bytes> keys =
+                retained.sortedKeys(cache.data().entries(), cache.size()).listIterator();
+        while (keys.hasNext()) {
+            Bytes key = keys.next();
+            keys.set(Bytes.EMPTY); // the cache may have dropped it
+            if (key.equals(previous)) {
+                continue;
+            }
+            previous = key;
+            Entry entry = retained.get(key, cache.data().get(key));
+            checkOpen();
+            if (isLast) {
+                retained.pass(key);
+            }
+            if (entry != null) {
+                visitor.entry(cache.data().info().id(), key, entry);
+            }
+        }
+    }
+
+    /** Asked after a read, because the reason is set before anything is dropped. */
+    private void checkOpen() {
+        String why = state.isReleased() ? "the state was replaced meanwhile" : ended;
+        if (why != null) {
+            throw new CancellationException(why);
+        }
     }
 
     private <X extends Exception> void visitSoftLocks(Visitor<X> visitor) throws X {
@@ -185,12 +229,9 @@ public final class StateView implements AutoCloseable {
             SoftLocks.Lock lock = of.getValue();
             visitor.softLock(of.getKey(), lock.deadlineMillis(), lock.ttlMillis(), lock.slots(), lock.caches());
         }
-        for (CacheView cache : caches) {
-            Guard guard = cache.guard();
-            if (guard != null) {
-                for (Bytes key : guard.contended()) {
-                    visitor.contended(cache.id(), key);
-                }
+        for (Map.Entry<Long, Guard> of : guards.entrySet()) {
+            for (Bytes key : of.getValue().contended()) {
+                visitor.contended(of.getKey(), key);
             }
         }
         for (Map.Entry<LockId, Long> of : endedLocks.entrySet()) {
@@ -198,8 +239,18 @@ public final class StateView implements AutoCloseable {
         }
     }
 
+    /** Closes the view from any thread; a visit fails with this reason. */
+    public synchronized void cancel(String why) {
+        if (ended == null) {
+            ended = why;
+        }
+        for (CacheView cache = caches.poll(); cache != null; cache = caches.poll()) {
+            cache.close();
+        }
+    }
+
     @Override
     public void close() {
-        caches.forEach(cache -> cache.data().keepNoMore());
+        cancel("the view is closed");
     }
 }

@@ -41,7 +41,8 @@ final class MemberLauncher {
         EngineLog.quiet();
         requireLibrary(settings.linkCompression());
         StoreDirectory directory = settings.durability() == Durability.MEMORY
-                ? StoreDirectory.temporary(settings.cluster() != null)
+                ? StoreDirectory.temporary(
+                        settings.cluster() != null, users.memory().dataLimit())
                 : StoreDirectory.open(Objects.requireNonNull(settings.directory()));
         MemberLife life;
         try {

@@ -151,7 +151,7 @@ final class MemberLife {
         return parts.cluster == null
                 ? ""
                 : "; until this member stops, its entries are also in unencrypted temporary files in "
-                        + parts.directory.path() + ": up to 3 snapshots of all entries, and a log of about "
+                        + parts.directory.path() + ": up to 2 snapshots of all entries, and a log of about "
                         + Math.max(1, parts.settings.snapshots().bytes() >> 20)
                         + " MB plus up to twice the size of a snapshot";
     }
@@ -291,6 +291,7 @@ final class MemberLife {
                 parts.tls.close();
             }
             finishSnapshot();
+            parts.replica.stateMachine().release();
             parts.directory.close();
         });
         closer.start();

@@ -118,8 +118,15 @@ final class MemberReader implements EntryReader {
     }
 
     private @Nullable Entry stored(RatisStateMachine from, Bytes key) {
-        Source now = source(from.state());
-        return now == null ? null : from.get(now.reader, key);
+        while (true) {
+            CacheState state = from.state();
+            Source now = source(state);
+            Entry entry = now == null ? null : from.get(now.reader, key);
+            if (entry != null || !state.isReleased()) {
+                return entry;
+            }
+            consistency.awaitLoaded(from);
+        }
     }
 
     private @Nullable Source source(CacheState state) {

@@ -2,9 +2,11 @@ package io.concordcache.raft.member;
 
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.CacheInfo;
+import io.concordcache.raft.core.CacheState;
 import io.concordcache.raft.core.Entry;
 import io.concordcache.raft.ratis.RatisStateMachine;
 import io.concordcache.raft.store.ReadLevel;
+import io.concordcache.raft.store.StoreUnavailableException;
 import java.util.Iterator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -52,10 +54,11 @@ final class MemberReads {
                 || !from.state().exists(cacheId)) {
             return null;
         }
+        CacheState state = from.state();
         List<@Nullable Entry> entries = from.getAll(cacheId, keys);
         boolean isLate =
                 entries.stream().anyMatch(entry -> entry != null && consistency.mayBeLate(entry.expiresAtMillis()));
-        if (isLate || !from.leases().areSettled(cacheId, keys, entries)) {
+        if (isLate || state.isReleased() || !from.leases().areSettled(cacheId, keys, entries)) {
             return null;
         }
         used(cacheId, keys, entries);
@@ -71,7 +74,7 @@ final class MemberReads {
     }
 
     private List<@Nullable Entry> readAll(RatisStateMachine from, long cacheId, List<Bytes> keys, ReadLevel level) {
-        List<@Nullable Entry> entries = from.getAll(cacheId, keys);
+        List<@Nullable Entry> entries = stored(from, cacheId, keys);
         if (entries.stream().noneMatch(entry -> entry != null && consistency.mayBeLate(entry.expiresAtMillis()))) {
             return entries;
         }
@@ -82,19 +85,45 @@ final class MemberReads {
                     .toList();
         }
         consistency.passTime();
-        return from.getAll(cacheId, keys);
+        return stored(from, cacheId, keys);
+    }
+
+    private List<@Nullable Entry> stored(RatisStateMachine from, long cacheId, List<Bytes> keys) {
+        return consistency.loaded(from, state -> from.getAll(cacheId, keys));
     }
 
     /** The keys of a cache, as they are when the iterator comes to them. */
     Iterator<Bytes> keys(long cacheId, ReadLevel level) {
         consistency.ready(level);
         consistency.checkExists(cacheId);
-        return replica.state().keys(cacheId).iterator();
+        return consistency.loaded(
+                readable(), state -> new KeyIterator(state, state.keys(cacheId).iterator()));
+    }
+
+    /** Fails in place of ending early when its state is released. */
+    private record KeyIterator(CacheState state, Iterator<Bytes> keys) implements Iterator<Bytes> {
+        @Override
+        public boolean hasNext() {
+            boolean more = keys.hasNext();
+            if (!more && state.isReleased()) {
+                throw new StoreUnavailableException(
+                        "not all keys were read: this member replaced its state meanwhile; iterate again");
+            }
+            return more;
+        }
+
+        @Override
+        public Bytes next() {
+            return keys.next();
+        }
+    }
+
+    private RatisStateMachine readable() {
+        return consistency.readable(ReadLevel.EVENTUAL, leases -> true);
     }
 
     long size(long cacheId) {
-        consistency.ready(ReadLevel.EVENTUAL);
-        return replica.state().size(cacheId);
+        return consistency.loaded(readable(), state -> state.size(cacheId));
     }
 
     @Nullable

@@ -3,6 +3,7 @@ package io.concordcache.raft.member;
 import io.concordcache.raft.commit.CircuitBreaker;
 import io.concordcache.raft.commit.LeaderClock;
 import io.concordcache.raft.commit.Writes;
+import io.concordcache.raft.core.CacheState;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.lease.ReadLeases;
@@ -19,6 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -28,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * operation timeout at most.
  *
  * <p>LINEARIZABLE reads hold a read lease or pass the {@link ReadBarrier}: docs/adr/0009-read-leases.md. SESSION reads go no
- * further back than what was read here before, and EVENTUAL ones wait for nothing.
+ * further back than what was read here before, and EVENTUAL ones wait only while a snapshot is loaded.
  */
 final class ReadConsistency {
     private final Replica replica;
@@ -163,6 +165,36 @@ final class ReadConsistency {
             throw new StoreUnavailableException("not read: this member lags behind what the caller has seen", e);
         } catch (InterruptedException e) {
             throw interrupted(e);
+        }
+    }
+
+    /** Waits until the snapshot is loaded for which this state machine has released its state. */
+    void awaitLoaded(RatisStateMachine from) {
+        replica.checkReadable();
+        long before = from.applied().get(); // advances when the new state is in place
+        if (!from.state().isReleased()) {
+            return;
+        }
+        CompletableFuture<Long> loaded = from.applied().await(before + 1);
+        try {
+            var unused = loaded.get(operationTimeout.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (TimeoutException | ExecutionException e) {
+            replica.checkReadable();
+            throw new StoreUnavailableException("not read: this member is loading a snapshot; try again", e);
+        } catch (InterruptedException e) {
+            throw interrupted(e);
+        }
+    }
+
+    /** Reads entries, and again from the next state if this one was released meanwhile. */
+    <T> T loaded(RatisStateMachine from, Function<CacheState, T> read) {
+        while (true) {
+            CacheState state = from.state();
+            T found = read.apply(state);
+            if (!state.isReleased()) {
+                return found;
+            }
+            awaitLoaded(from);
         }
     }
 

@@ -109,6 +109,7 @@ final class Replica {
     private final Listener listener;
     private final CompletableFuture<Void> led = new CompletableFuture<>();
     private final AtomicBoolean restarting = new AtomicBoolean();
+    private final LoadBackoff backoff = new LoadBackoff();
 
     private volatile CompletableFuture<?> starting = CompletableFuture.completedFuture(null);
     private volatile RatisStateMachine stateMachine;
@@ -171,6 +172,7 @@ final class Replica {
     }
 
     private RatisStateMachine newStateMachine() {
+        stateMachine.release(); // the heap may not hold two states
         events = new Events();
         return stateMachine(events);
     }
@@ -398,6 +400,7 @@ final class Replica {
                 ended.close();
             }
             stateMachine.end();
+            stateMachine.release();
         } finally {
             restarting.set(false);
         }
@@ -412,7 +415,7 @@ final class Replica {
     }
 
     private boolean isToStartAgain() {
-        if (retired) {
+        if (retired || backoff.isWaiting(System.nanoTime())) {
             return false;
         }
         RatisMember started = member;
@@ -454,11 +457,16 @@ final class Replica {
             if (startServer()) {
                 recovery = null;
             }
+            backoff.succeeded();
             events.serve();
             saidFailure = null;
             listener.missed();
         } catch (IOException | RuntimeException e) {
             String failure = String.valueOf(e.getMessage());
+            if (backoff.failed(e, System.nanoTime())) {
+                problem = failure;
+                unreadable = new StoreUnavailableException("this member cannot serve: " + failure, e);
+            }
             if (!failure.equals(saidFailure)) { // tried again twice a second
                 LOG.warn("the member in {} cannot be started yet: {}", directory, failure);
                 saidFailure = failure;
@@ -569,6 +577,20 @@ final class Replica {
         public void replaced(CacheState state) {
             LOG.info("the state was replaced by a snapshot of the leader");
             listener.missed();
+        }
+
+        @Override
+        public void installFailed(Throwable cause) {
+            String why = backoff.failed(cause, System.nanoTime())
+                    ? String.valueOf(cause.getMessage())
+                    : "the snapshot of the leader cannot be loaded (" + cause + ")";
+            LOG.error("{}", why);
+            whyAgain = why;
+            problem = why;
+            StoreUnavailableException failure =
+                    new StoreUnavailableException("this member cannot serve: " + why, cause);
+            applyFailure = failure;
+            unreadable = failure;
         }
 
         @Override

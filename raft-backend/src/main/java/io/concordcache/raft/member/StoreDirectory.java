@@ -32,8 +32,6 @@ import org.slf4j.Logger;
  */
 final class StoreDirectory implements AutoCloseable {
     private static final Logger LOG = Log.of(StoreDirectory.class);
-    private static final Path SHARED_MEMORY = Path.of("/dev/shm");
-    private static final long MIN_SHARED_MEMORY = 512L << 20;
     private static final String HELD = "io.concordcache.held.";
     private static final String LOCK_FILE = "concord.lock";
     private static final int CREATE_ATTEMPTS = 5;
@@ -198,15 +196,16 @@ final class StoreDirectory implements AutoCloseable {
     }
 
     /**
-     * A new directory for durability {@code memory}: in shared memory if there is enough, else a temporary one.
+     * A new directory for durability {@code memory}, at the {@link TemporaryLocation}.
      *
      * @param inCluster whether the store needs it while the JVM ends: the member hands over and leaves then. If the application
      *     does not close it, the next start on this machine removes the directory
+     * @param dataLimit how many bytes of heap the data may take
      */
-    static StoreDirectory temporary(boolean inCluster) {
-        Path parent = enoughSharedMemory() ? SHARED_MEMORY : Path.of(System.getProperty("java.io.tmpdir"));
+    static StoreDirectory temporary(boolean inCluster, long dataLimit) {
+        TemporaryLocation.candidates().forEach(StoreDirectory::removeLeftovers); // first: they take room
+        Path parent = TemporaryLocation.choose(TemporaryLocation.neededBytes(dataLimit, inCluster));
         try {
-            removeLeftovers(parent);
             StoreDirectory directory = lockNew(parent, inCluster);
             if (directory.removeAtExit != null) {
                 Runtime.getRuntime().addShutdownHook(directory.removeAtExit);
@@ -232,16 +231,7 @@ final class StoreDirectory implements AutoCloseable {
         throw new IOException("other processes keep removing the new directories");
     }
 
-    private static boolean enoughSharedMemory() {
-        try {
-            return Files.isWritable(SHARED_MEMORY)
-                    && Files.getFileStore(SHARED_MEMORY).getUsableSpace() >= MIN_SHARED_MEMORY;
-        } catch (IOException e) {
-            return false;
-        }
-    }
-
-    private static void removeLeftovers(Path parent) throws IOException {
+    private static void removeLeftovers(Path parent) {
         try (DirectoryStream<Path> found = Files.newDirectoryStream(parent, TEMPORARY_PREFIX + "*")) {
             for (Path leftover : found) {
                 // One without a lock file is being made at this moment by somebody else.
@@ -249,6 +239,8 @@ final class StoreDirectory implements AutoCloseable {
                     removeUnlessLocked(leftover);
                 }
             }
+        } catch (IOException e) {
+            LOG.debug("cannot look for leftovers in {}", parent, e);
         }
     }
 

@@ -2,9 +2,11 @@ package io.concordcache.raft.member;
 
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.ratis.link.Caller;
+import io.concordcache.raft.ratis.link.Replies;
 import io.concordcache.raft.ratis.link.RpcService;
 import io.concordcache.raft.store.RequestRejectedException;
 import io.concordcache.raft.store.RequestRejectedException.Reason;
+import io.concordcache.raft.store.StoreException;
 import io.concordcache.raft.wire.Request;
 import io.concordcache.raft.wire.Response;
 import java.util.ArrayList;
@@ -64,6 +66,16 @@ final class StreamRequests {
         }
 
         private synchronized void send() {
+            try {
+                sendWhileReady();
+            } catch (StoreException e) {
+                complete = true;
+                sink.send(Replies.response(e));
+                sink.complete();
+            }
+        }
+
+        private void sendWhileReady() {
             while (sink.isReady() && !complete) {
                 List<Bytes> some = new ArrayList<>();
                 while (keys.hasNext() && some.size() < KEYS_PER_MESSAGE) {

@@ -3,6 +3,7 @@ package io.concordcache.raft.ratis;
 import io.concordcache.raft.commit.AppliedIndex;
 import io.concordcache.raft.log.Log;
 import io.concordcache.raft.ratis.log.MemberLog;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.raftlog.RaftLogIOException;
@@ -15,11 +16,21 @@ import org.slf4j.Logger;
  */
 final class Applier {
     private static final Logger LOG = Log.of(Applier.class);
+    private static final long HALT_SECONDS = 5;
 
     /** What entries are applied to. */
     interface Machine {
         /** Applies the next entry; returns what is to be done when others may go on. */
         Runnable apply(LogEntryProto entry);
+    }
+
+    /** Slows the log down. Only Ratis' thread waits for it: the others also answer heartbeats. */
+    interface Throttle {
+        /** Whether the next entry should wait. */
+        boolean isActive();
+
+        /** Waits while it is active, for a bounded time. */
+        void pause();
     }
 
     /** Something that may fail. */
@@ -32,6 +43,7 @@ final class Applier {
     private final MemberLog log;
     private final AppliedIndex applied;
     private final Machine machine;
+    private final Throttle throttle;
     /** Nobody who holds the lock of the server may wait for this one: who applies may have to wait for that. */
     private final ReentrantLock applying = new ReentrantLock();
 
@@ -44,12 +56,19 @@ final class Applier {
      * @param serverLock that of Ratis' server
      * @param ratis has Ratis follow at once
      */
-    Applier(Object serverLock, Runnable ratis, MemberLog log, AppliedIndex applied, Machine machine) {
+    Applier(
+            Object serverLock,
+            Runnable ratis,
+            MemberLog log,
+            AppliedIndex applied,
+            Machine machine,
+            Throttle throttle) {
         this.serverLock = serverLock;
         this.ratis = ratis;
         this.log = log;
         this.applied = applied;
         this.machine = machine;
+        this.throttle = throttle;
     }
 
     /** Applies all that is committed, unless another thread is at it, which then does. */
@@ -61,7 +80,14 @@ final class Applier {
             ratis.run();
             return;
         }
-        while (isBehind() && applying.tryLock()) {
+        while (isBehind()) {
+            if (throttle.isActive()) {
+                ratis.run();
+                return;
+            }
+            if (!applying.tryLock()) {
+                break;
+            }
             Runnable after;
             try {
                 after = applyNext();
@@ -117,6 +143,9 @@ final class Applier {
 
     /** Called by Ratis, for each entry of the state machine; throws if it cannot be applied. */
     void follow(LogEntryProto entry) {
+        if (throttle.isActive() && entry.getIndex() > applied.get()) {
+            throttle.pause();
+        }
         Runnable after = Applier::nothing;
         applying.lock();
         try {
@@ -143,6 +172,21 @@ final class Applier {
             applying.unlock();
         }
         followed(applied.get());
+    }
+
+    /** Applies nothing more. Returns false if another thread is still applying after some seconds. */
+    boolean halt(Throwable why) {
+        failure = why;
+        try {
+            if (!applying.tryLock(HALT_SECONDS, TimeUnit.SECONDS)) {
+                return false;
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return false;
+        }
+        applying.unlock();
+        return true;
     }
 
     private void followed(long index) {

@@ -83,6 +83,9 @@ public final class RatisStateMachine extends BaseStateMachine {
         /** The state was replaced by a snapshot of the leader: changes were missed. */
         default void replaced(CacheState state) {}
 
+        /** A snapshot of the leader cannot be loaded, and this replica has no state until it is restarted. */
+        default void installFailed(Throwable cause) {}
+
         /** The log takes nothing more in; what is applied stays true. */
         default void logFailed(Throwable cause) {}
 
@@ -177,8 +180,8 @@ public final class RatisStateMachine extends BaseStateMachine {
         this.alone = cluster == null;
         this.durability = settings.logDurability();
         this.leases = new ReadLeases(cluster == null ? "" : cluster.self().id());
-        this.snapshots =
-                new Snapshots(settings, storage, writer, snapshotTaken, () -> leases.holders(System.nanoTime()));
+        this.snapshots = new Snapshots(
+                settings, memory, storage, writer, snapshotTaken, () -> leases.holders(System.nanoTime()));
     }
 
     @Override
@@ -260,7 +263,7 @@ public final class RatisStateMachine extends BaseStateMachine {
         engine = new Engine(
                 internals,
                 log,
-                new Applier(server, internals::follow, log, applied, this::apply),
+                new Applier(server, internals::follow, log, applied, this::apply, snapshots.throttle()),
                 new LeaderCommits(server, log, followers));
         try {
             log.open(snapshots.lastIndex(), internals::configured);
@@ -284,7 +287,7 @@ public final class RatisStateMachine extends BaseStateMachine {
     }
 
     private void load() throws IOException {
-        CacheMachine restored = snapshots.load();
+        CacheMachine restored = snapshots.load(machine);
         if (restored != null) {
             TermIndex upTo = Objects.requireNonNull(latestSnapshot(), "no snapshot, which was just read");
             incoming.clear();
@@ -297,6 +300,24 @@ public final class RatisStateMachine extends BaseStateMachine {
             applied.reached(upTo.getIndex());
         }
         clock.restored(Stamp.millis(machine.state().lastStamp()));
+    }
+
+    private void install() throws IOException {
+        try {
+            load();
+        } catch (IOException | RuntimeException | Error e) {
+            listener.installFailed(e);
+            release();
+            throw e; // StateMachineUpdater.run closes the server
+        }
+    }
+
+    /** Applies nothing more, and frees the entries. Call when reads are refused. */
+    public void release() {
+        Engine fed = engine;
+        if (fed == null || fed.applier.halt(new IllegalStateException("the state was released"))) {
+            machine.release();
+        }
     }
 
     /**
@@ -333,7 +354,7 @@ public final class RatisStateMachine extends BaseStateMachine {
                         () -> {
                             storage.loadLatestSnapshot();
                             engine().applier.exclusively(() -> {
-                                load();
+                                install();
                                 // Before the next entry is applied: its changes follow what nobody was told.
                                 listener.replaced(machine.state());
                             });
@@ -688,6 +709,7 @@ public final class RatisStateMachine extends BaseStateMachine {
         }
     }
 
+    /** The state; it is {@link CacheState#isReleased released} while a snapshot is loaded in its place. */
     public CacheState state() {
         return machine.state();
     }

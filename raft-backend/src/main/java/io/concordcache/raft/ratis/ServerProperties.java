@@ -1,5 +1,6 @@
 package io.concordcache.raft.ratis;
 
+import io.concordcache.raft.settings.Durability;
 import io.concordcache.raft.settings.MemberSettings;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -55,8 +56,9 @@ final class ServerProperties {
         // Who is behind gets the snapshot; however few entries it has replaced, they may be large.
         RaftServerConfigKeys.Log.setPurgeUptoSnapshotIndex(p, true);
         RaftServerConfigKeys.Log.setPurgeGap(p, 1);
-        // The one before may be on its way to a follower.
-        RaftServerConfigKeys.Snapshot.setRetentionFileNum(p, 2);
+        // The one before may be on its way to a follower. Temporary files may be in memory, so there a transfer
+        // that has not opened its file yet starts again.
+        RaftServerConfigKeys.Snapshot.setRetentionFileNum(p, settings.durability() == Durability.MEMORY ? 1 : 2);
         return p;
     }
 

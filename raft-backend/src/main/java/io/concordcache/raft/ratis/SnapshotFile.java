@@ -47,7 +47,7 @@ public record SnapshotFile(Path file, long index) {
 
     static boolean isWhole(Path file, String clusterName) throws IOException {
         try {
-            var unused = SnapshotCodec.read(file, clusterName);
+            var unused = SnapshotCodec.verify(file, clusterName).sum((key, entry) -> 0);
             return true;
         } catch (CorruptDataException e) {
             LOG.debug("{}", e.getMessage());

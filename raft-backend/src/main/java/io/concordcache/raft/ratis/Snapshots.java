@@ -1,15 +1,13 @@
 package io.concordcache.raft.ratis;
 
 import io.concordcache.raft.core.CacheMachine;
-import io.concordcache.raft.core.FeatureLevel;
 import io.concordcache.raft.core.StateView;
 import io.concordcache.raft.log.Log;
 import io.concordcache.raft.ratis.log.DurableFiles;
 import io.concordcache.raft.settings.Durability;
 import io.concordcache.raft.settings.MemberSettings;
 import io.concordcache.raft.store.JvmHeap;
-import io.concordcache.raft.store.StartException;
-import io.concordcache.raft.wire.CorruptDataException;
+import io.concordcache.raft.store.MemoryBudget;
 import io.concordcache.raft.wire.SnapshotCodec;
 import java.io.BufferedOutputStream;
 import java.io.File;
@@ -19,9 +17,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Queue;
 import java.util.Set;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import org.apache.ratis.server.protocol.TermIndex;
@@ -49,6 +49,7 @@ final class Snapshots {
     private final Supplier<Set<String>> leaseHolders;
 
     private final SnapshotSchedule schedule;
+    private final SnapshotThrottle throttle;
 
     private record Copy(Path file, CompletableFuture<Void> written) {}
 
@@ -58,7 +59,7 @@ final class Snapshots {
     private volatile @Nullable GroupDirectory directory;
     private volatile boolean wanted;
     private volatile boolean writing;
-    private volatile long lastIndex = RaftLog.INVALID_LOG_INDEX;
+    private final AtomicLong lastIndex = new AtomicLong(RaftLog.INVALID_LOG_INDEX);
 
     /**
      * Writes on {@code writer} and runs {@code taken} there after each snapshot.
@@ -67,6 +68,7 @@ final class Snapshots {
      */
     Snapshots(
             MemberSettings settings,
+            MemoryBudget memory,
             SimpleStateMachineStorage storage,
             Executor writer,
             Runnable taken,
@@ -76,6 +78,7 @@ final class Snapshots {
         this.writer = writer;
         this.taken = taken;
         this.leaseHolders = leaseHolders;
+        this.throttle = new SnapshotThrottle(memory, System::nanoTime);
         this.schedule = new SnapshotSchedule(settings.snapshots(), JvmHeap.maxBytes(), System::nanoTime);
     }
 
@@ -84,22 +87,21 @@ final class Snapshots {
         directory = opened;
     }
 
-    /** Reads the latest snapshot; null if there is none. */
+    /** What the log is applied under while a snapshot is written. */
+    Applier.Throttle throttle() {
+        return throttle;
+    }
+
+    /** Loads the latest snapshot in place of this machine, as {@link SnapshotLoader} does; null if there is none. */
     @Nullable
-    CacheMachine load() throws IOException {
+    CacheMachine load(CacheMachine old) throws IOException {
         SingleFileSnapshotInfo latest = storage.getLatestSnapshot();
         if (latest == null) {
             return null;
         }
         Path file = latest.getFile().getPath();
-        if (SnapshotCodec.isTooNew(file)) {
-            throw new StartException(
-                    "the snapshot " + file + " is of a feature level above " + FeatureLevel.LATEST
-                            + ", the highest that this release supports; start the newer release again. Nothing was changed",
-                    new CorruptDataException("a newer snapshot format"));
-        }
-        CacheMachine machine = SnapshotCodec.read(file, settings.clusterName());
-        lastIndex = latest.getIndex();
+        CacheMachine machine = SnapshotLoader.load(file, settings.clusterName(), old);
+        lastIndex.set(latest.getIndex());
         schedule.completed(schedule.begin(), Files.size(file), SnapshotCodec.entryBytes(machine.state()));
         return machine;
     }
@@ -117,7 +119,7 @@ final class Snapshots {
 
     /** Index of the latest snapshot that is complete. */
     long lastIndex() {
-        return lastIndex;
+        return lastIndex.get();
     }
 
     /** The next entry brings a snapshot, whatever the triggers say. */
@@ -144,10 +146,11 @@ final class Snapshots {
      */
     void applied(CacheMachine machine, TermIndex upTo, long size, boolean isWrite) {
         schedule.applied(size, isWrite);
+        throttle.update();
         if (!writing && !copies.isEmpty()) {
             writing = true;
             Copy copy = copies.remove();
-            StateView view = machine.view(leaseHolders.get()::contains);
+            StateView view = view(machine);
             writer.execute(() -> write(view, copy));
         }
         boolean hasFiles = settings.logDurability() != Durability.MEMORY;
@@ -158,14 +161,20 @@ final class Snapshots {
         SnapshotSchedule.Mark begun = schedule.begin();
         if (!hasFiles) {
             schedule.completed(begun, 0, 0);
-            lastIndex = upTo.getIndex();
+            lastIndex.set(upTo.getIndex());
             writer.execute(taken);
             return;
         }
         writing = true;
-        StateView view = machine.view(leaseHolders.get()::contains);
+        StateView view = view(machine);
         long entryBytes = SnapshotCodec.entryBytes(machine.state());
         writer.execute(() -> write(view, upTo, fileBytes -> schedule.completed(begun, fileBytes, entryBytes)));
+    }
+
+    private StateView view(CacheMachine machine) {
+        StateView view = machine.view(leaseHolders.get()::contains);
+        throttle.begin(view);
+        return view;
     }
 
     private void write(StateView view, TermIndex upTo, LongConsumer completed) {
@@ -177,6 +186,8 @@ final class Snapshots {
             try (view;
                     OutputStream out = open(temporary)) {
                 size = SnapshotCodec.write(view, settings.clusterName(), out);
+            } finally {
+                throttle.end();
             }
             DurableFiles.syncFile(temporary);
             DurableFiles.move(temporary, target);
@@ -186,9 +197,16 @@ final class Snapshots {
                 in.retain(new SnapshotFile(target, upTo.getIndex()));
             }
             written = new SingleFileSnapshotInfo(new FileInfo(target, md5), upTo);
-            completed.accept(size);
-            lastIndex = upTo.getIndex();
+            // A newer one of the leader may have been installed meanwhile.
+            if (lastIndex.accumulateAndGet(upTo.getIndex(), Math::max) == upTo.getIndex()) {
+                completed.accept(size);
+            }
+        } catch (CancellationException e) {
+            LOG.warn("The snapshot {} was abandoned: {}. The log grows until the next one", target, e.getMessage());
+            delete(temporary);
+            return;
         } catch (IOException | RuntimeException e) {
+            delete(temporary);
             LOG.error("no snapshot could be written to {}; the log grows until one can", target, e);
             return;
         } finally {
@@ -204,9 +222,18 @@ final class Snapshots {
         } catch (IOException | RuntimeException e) {
             copy.written.completeExceptionally(e);
         } finally {
+            throttle.end();
             writing = false;
         }
         copy.written.complete(null);
+    }
+
+    private static void delete(Path unfinished) {
+        try {
+            Files.deleteIfExists(unfinished);
+        } catch (IOException e) {
+            LOG.debug("{} cannot be deleted", unfinished, e);
+        }
     }
 
     private static OutputStream open(Path file) throws IOException {

@@ -28,6 +28,7 @@ import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.ToLongBiFunction;
 
 /**
  * Bytes of a snapshot: "CONCORD\n", 1 byte version, then records, each a length and its bytes, then 32 bytes SHA-256 of
@@ -76,7 +77,7 @@ public final class SnapshotCodec {
                 .sum();
     }
 
-    /** Writes the view; returns the number of bytes. Does not close the stream. */
+    /** Writes and closes the view; returns the number of bytes. Does not close the stream. */
     public static long write(StateView view, String cluster, OutputStream out) throws IOException {
         return write(view, cluster, view.level(), out);
     }
@@ -90,7 +91,7 @@ public final class SnapshotCodec {
         MessageDigest digest = sha256();
         Writer writer = new Writer(new DigestOutputStream(out, digest), version);
         writer.header(cluster, view.lastStamp());
-        view.visit(writer);
+        view.drain(writer);
         writer.end();
         out.write(digest.digest());
         return writer.written + DIGEST_LENGTH;
@@ -102,26 +103,69 @@ public final class SnapshotCodec {
      * @throws CorruptDataException if the file is damaged, of another format version or of another cluster
      */
     public static CacheMachine read(Path file, String cluster) throws IOException {
+        return verify(file, cluster).read();
+    }
+
+    /**
+     * Checks the digest and the header of a file, in constant memory.
+     *
+     * @throws CorruptDataException if the file is damaged, of another format version or of another cluster
+     */
+    public static Verified verify(Path file, String cluster) throws IOException {
         long size = Files.size(file);
         if (size < MAGIC.length + 1 + DIGEST_LENGTH) {
             throw corrupt(file, "cut off: " + size + " bytes");
         }
         checkDigest(file, size);
-        try (BufferedInputStream in = new BufferedInputStream(Files.newInputStream(file), BUFFER)) {
-            Reader reader = new Reader(in, size);
-            Origin origin = reader.origin();
+        try (InputStream in = Files.newInputStream(file)) {
+            Origin origin = new Reader(in, size).origin();
             if (!origin.cluster.equals(cluster)) {
                 throw new CorruptDataException(
                         "it belongs to the cluster '" + Reader.shown(origin.cluster) + "', not to '" + cluster + "'");
             }
-            CacheMachine machine = new CacheMachine(CommandCodec::decodeCommand, JvmHeap.layout());
-            reader.visit(machine.restore(origin.lastStamp));
-            if (in.readNBytes(DIGEST_LENGTH + 1).length != DIGEST_LENGTH) {
-                throw new CorruptDataException("it goes on after its end");
-            }
-            return machine;
-        } catch (CorruptDataException | IllegalStateException e) {
+            return new Verified(file, size, origin);
+        } catch (CorruptDataException e) {
             throw corrupt(file, String.valueOf(e.getMessage()));
+        }
+    }
+
+    /** A file whose digest and header are right. Its methods throw {@link CorruptDataException} for a record that is not. */
+    public static final class Verified {
+        private final Path file;
+        private final long size;
+        private final Origin origin;
+
+        private Verified(Path file, long size, Origin origin) {
+            this.file = file;
+            this.size = size;
+            this.origin = origin;
+        }
+
+        /** Builds the state. */
+        public CacheMachine read() throws IOException {
+            CacheMachine machine = new CacheMachine(CommandCodec::decodeCommand, JvmHeap.layout());
+            visit(machine.restore(origin.lastStamp));
+            return machine;
+        }
+
+        /** Adds a measure up over all cache entries, without building the state. */
+        public long sum(ToLongBiFunction<Bytes, Entry> measure) throws IOException {
+            EntrySum sum = new EntrySum(measure);
+            visit(sum);
+            return sum.total();
+        }
+
+        private void visit(StateView.Visitor<RuntimeException> visitor) throws IOException {
+            try (BufferedInputStream in = new BufferedInputStream(Files.newInputStream(file), BUFFER)) {
+                Reader reader = new Reader(in, size);
+                var unused = reader.origin();
+                reader.visit(visitor);
+                if (in.readNBytes(DIGEST_LENGTH + 1).length != DIGEST_LENGTH) {
+                    throw new CorruptDataException("it goes on after its end");
+                }
+            } catch (CorruptDataException | IllegalStateException e) {
+                throw corrupt(file, String.valueOf(e.getMessage()));
+            }
         }
     }
 

@@ -1,11 +1,14 @@
 package io.concordcache.raft.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.concordcache.raft.wire.CommandCodec;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
 import net.jqwik.api.Arbitrary;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
@@ -100,6 +103,12 @@ class StateViewTest {
         return notes.lines;
     }
 
+    private static List<String> drain(StateView view, Runnable writer) {
+        Notes notes = new Notes(writer);
+        view.drain(notes);
+        return notes.lines;
+    }
+
     private static List<String> still(CacheMachine machine) {
         try (StateView view = machine.view()) {
             return visit(view, () -> {});
@@ -124,6 +133,7 @@ class StateViewTest {
             assertThat(visit(view, writer)).isEqualTo(expected);
             assertThat(view.lastStamp()).isEqualTo(stamp);
             assertThat(visit(view, () -> {})).as("once more, later").isEqualTo(expected);
+            assertThat(drain(view, writer)).as("for the last time").isEqualTo(expected);
         }
         while (next[0] < log.size()) {
             machine.apply(log.get(next[0]++));
@@ -180,7 +190,7 @@ class StateViewTest {
                 };
                 try (StateView view = client.machine.view()) {
                     writer.run();
-                    assertThat(visit(view, writer)).as("place %s", place).isEqualTo(expected);
+                    assertThat(drain(view, writer)).as("place %s", place).isEqualTo(expected);
                 }
             }
         }
@@ -206,7 +216,73 @@ class StateViewTest {
         StateView view = client.machine.view();
         view.close();
         client.put(cache[0], "k4", "new");
-        assertThat(visit(view, () -> {}))
-                .anyMatch(line -> line.contains(OneClient.bytes("new").toString()));
+        assertThat(view.retainedBytes()).isZero();
+        assertThatThrownBy(() -> visit(view, () -> {})).isInstanceOf(CancellationException.class);
+    }
+
+    @Test
+    void retainsOnlyWhatTheReaderStillNeeds() {
+        long[] cache = new long[1];
+        OneClient client = full(cache);
+        StateView view = client.machine.view();
+        client.put(cache[0], "created", "first");
+        client.put(cache[0], "created", "second");
+        assertThat(view.retainedBytes()).isZero();
+        client.put(cache[0], "k3", "new");
+        long one = view.retainedBytes();
+        client.put(cache[0], "k3", "newer");
+        assertThat(view.retainedBytes()).isPositive().isEqualTo(one);
+        List<Long> retained = new ArrayList<>();
+        var unused = drain(view, () -> {
+            if (view.retainedBytes() == 0) { // k3 has been passed
+                client.put(cache[0], "k2", "new");
+                retained.add(view.retainedBytes());
+            }
+        });
+        assertThat(retained).containsExactly(0L, 0L, 0L);
+    }
+
+    @Test
+    void aClearedCacheCountsAsRetained() {
+        long[] cache = new long[1];
+        OneClient client = full(cache);
+        try (StateView view = client.machine.view()) {
+            client.one(new Command.Clear(cache[0]));
+            assertThat(view.retainedBytes()).isGreaterThan(6 * 100);
+        }
+    }
+
+    /** Its snapshot would have a valid digest and too few entries. */
+    @Test
+    void aViewOfAReleasedMachineFails() {
+        OneClient client = full(new long[1]);
+        StateView view = client.machine.view();
+        assertThatThrownBy(() -> drain(view, client.machine::release)).isInstanceOf(CancellationException.class);
+    }
+
+    @Test
+    void showsItsMomentBesideAnotherThread() throws Exception {
+        OneClient client = new OneClient();
+        long cache = client.create(CacheDefinition.named("c"));
+        Random random = new Random(1);
+        Runnable change = () -> {
+            String key = "k" + random.nextInt(500);
+            switch (random.nextInt(4)) {
+                case 0 -> client.write(cache, key, Condition.ANY, Mutation.REMOVE);
+                case 1 ->
+                    client.write(
+                            cache, key, Condition.ANY, new Mutation.Touch(Expiry.after(random.nextInt(1_000_000))));
+                default -> client.put(cache, key, "v");
+            }
+        };
+        for (int round = 0; round < 30; round++) {
+            List<String> expected = still(client.machine);
+            StateView view = client.machine.view();
+            CompletableFuture<List<String>> seen = CompletableFuture.supplyAsync(() -> drain(view, Thread::onSpinWait));
+            for (int i = 0; i < 500 || !seen.isDone(); i++) {
+                change.run();
+            }
+            assertThat(seen.get()).isEqualTo(expected);
+        }
     }
 }

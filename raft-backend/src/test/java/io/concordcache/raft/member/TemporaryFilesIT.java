@@ -77,7 +77,7 @@ class TemporaryFilesIT extends FilesFixture {
 
     @Test
     void aLinkInPlaceOfTheDirectoryIsNotWrittenThrough() throws IOException {
-        try (StoreDirectory directory = StoreDirectory.temporary(true)) {
+        try (StoreDirectory directory = StoreDirectory.temporary(true, 0)) {
             Directories.delete(directory.path());
             Files.createSymbolicLink(directory.path(), temporary);
             directory.checkFiles();

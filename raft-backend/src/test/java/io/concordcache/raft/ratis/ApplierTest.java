@@ -43,6 +43,8 @@ class ApplierTest {
     private RaftStorage storage;
     private MemberLog log;
     private Applier applier;
+    private boolean throttled;
+    private int pauses;
 
     @BeforeEach
     void open() throws IOException {
@@ -66,7 +68,17 @@ class ApplierTest {
             public void failed(IOException cause, @Nullable LogEntryProto entry) {}
         });
         log.open(-1, configuration -> {});
-        applier = new Applier(serverLock, followed::incrementAndGet, log, applied, this::apply);
+        applier = new Applier(serverLock, followed::incrementAndGet, log, applied, this::apply, new Applier.Throttle() {
+            @Override
+            public boolean isActive() {
+                return throttled;
+            }
+
+            @Override
+            public void pause() {
+                pauses++;
+            }
+        });
     }
 
     @AfterEach
@@ -115,6 +127,31 @@ class ApplierTest {
         }
         assertThat(done).isEqualTo(indexes(0, 9));
         assertThat(log.followedIndex()).isEqualTo(9);
+    }
+
+    @Test
+    void onlyRatisWaitsForTheThrottle() {
+        append(0, 3);
+        var unused = log.updateCommitIndex(3, 1, false);
+        throttled = true;
+        applier.advance();
+        assertThat(done).isEmpty();
+        assertThat(followed).hasValue(1);
+        applier.follow(entry(0));
+        assertThat(done).containsExactly(0L);
+        throttled = false;
+        applier.follow(entry(1));
+        assertThat(done).isEqualTo(indexes(0, 3));
+        assertThat(pauses).isOne();
+    }
+
+    @Test
+    void appliesNothingAfterAHalt() {
+        append(0, 3);
+        var unused = log.updateCommitIndex(3, 1, false);
+        assertThat(applier.halt(new IllegalStateException("released"))).isTrue();
+        applier.advance();
+        assertThat(done).isEmpty();
     }
 
     @Test

@@ -13,6 +13,7 @@ import io.concordcache.raft.core.LogEntry;
 import io.concordcache.raft.core.Mutation;
 import io.concordcache.raft.settings.Durability;
 import io.concordcache.raft.settings.MemberSettings;
+import io.concordcache.raft.store.MemoryBudget;
 import io.concordcache.raft.wire.CommandCodec;
 import io.concordcache.raft.wire.SnapshotCodec;
 import java.io.File;
@@ -79,7 +80,12 @@ class SnapshotsTest {
             }
         };
         return new Snapshots(
-                MemberSettings.durable(Durability.DISK, directory), storage, toWrite::add, taken, () -> Set.of("m1"));
+                MemberSettings.durable(Durability.DISK, directory),
+                MemoryBudget.unshared(),
+                storage,
+                toWrite::add,
+                taken,
+                () -> Set.of("m1"));
     }
 
     private static String value(Path snapshot, long cache) throws Exception {

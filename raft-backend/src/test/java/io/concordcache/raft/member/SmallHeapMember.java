@@ -1,0 +1,119 @@
+package io.concordcache.raft.member;
+
+import io.concordcache.raft.core.Bytes;
+import io.concordcache.raft.core.Change;
+import io.concordcache.raft.ratis.RatisMember;
+import io.concordcache.raft.ratis.RatisStateMachine;
+import io.concordcache.raft.settings.ClusterSettings;
+import io.concordcache.raft.settings.Durability;
+import io.concordcache.raft.settings.MemberSettings;
+import io.concordcache.raft.store.ChangeListener;
+import io.concordcache.raft.store.EntryReader;
+import io.concordcache.raft.store.Member;
+import io.concordcache.raft.store.ReadLevel;
+import io.concordcache.raft.store.StoreUnavailableException;
+import java.io.BufferedReader;
+import java.io.InputStreamReader;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.stream.IntStream;
+import org.awaitility.Awaitility;
+
+/** The child JVM of {@link SnapshotInstallIT}: member m3, which reads all the time and prints what is wrong. */
+final class SmallHeapMember {
+    static final int ENTRIES = 18_000;
+
+    private SmallHeapMember() {}
+
+    /** Arguments: the directory and the ports of the three members. Each line of input is a command. */
+    public static void main(String[] args) throws Exception {
+        List<Member> members = IntStream.rangeClosed(1, 3)
+                .mapToObj(i -> new Member("m" + i, "127.0.0.1", Integer.parseInt(args[i])))
+                .toList();
+        MemberStore store = MemberStore.start(MemberSettings.member(
+                Durability.DISK, Path.of(args[0]), new ClusterSettings(members.get(2), members, false)));
+        long cache = Objects.requireNonNull(store.cache("c")).id();
+        var unused = store.subscribe(cache, new ChangeListener() {
+            @Override
+            public void changed(Change change) {}
+
+            @Override
+            public void missed() {
+                System.out.println("replaced");
+            }
+        });
+        // Neither may keep the old state alive.
+        EntryReader idle = store.reader(cache, null);
+        Objects.requireNonNull(idle.get(key(), ReadLevel.EVENTUAL));
+        Iterator<Bytes> open = store.keys(cache, ReadLevel.EVENTUAL);
+        for (ReadLevel level : ReadLevel.values()) {
+            keepReading(() -> store.get(cache, key(), level) != null);
+        }
+        keepReading(() -> !store.getAll(cache, List.of(key(), key()), ReadLevel.EVENTUAL).stream()
+                .anyMatch(Objects::isNull));
+        keepReading(() -> store.size(cache) == ENTRIES);
+        System.out.println("serving");
+        BufferedReader in = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
+        for (String command = in.readLine(); command != null; command = in.readLine()) {
+            switch (command) {
+                case "read" ->
+                    System.out.println("read "
+                            + (char) Objects.requireNonNull(idle.get(Texts.bytes("k0"), ReadLevel.LINEARIZABLE))
+                                    .value()
+                                    .unwrap()[0]);
+                case "iterate" -> iterate(open);
+                default -> restart(store);
+            }
+        }
+        System.exit(0);
+    }
+
+    private static Bytes key() {
+        return Texts.bytes("k" + ThreadLocalRandom.current().nextInt(ENTRIES));
+    }
+
+    private static void keepReading(BooleanSupplier isRight) {
+        Thread reader = new Thread(() -> {
+            while (true) {
+                try {
+                    if (!isRight.getAsBoolean()) {
+                        System.out.println("WRONG");
+                        return;
+                    }
+                } catch (StoreUnavailableException e) {
+                    // allowed while the member has no state
+                }
+                LockSupport.parkNanos(500_000);
+            }
+        });
+        reader.setDaemon(true);
+        reader.start();
+    }
+
+    private static void iterate(Iterator<Bytes> keys) {
+        try {
+            keys.forEachRemaining(key -> {});
+            System.out.println("WRONG: the iteration ended as if it were complete");
+        } catch (StoreUnavailableException e) {
+            System.out.println("iteration failed: " + e.getMessage());
+        }
+    }
+
+    /** Ends the Raft server as Ratis does when it gives up. */
+    private static void restart(MemberStore store) throws Exception {
+        RatisStateMachine before = store.stateMachine();
+        before.getServer().get().getDivision(RatisMember.groupId("concord")).close();
+        Awaitility.await()
+                .atMost(Duration.ofSeconds(60))
+                .until(() ->
+                        store.stateMachine() != before && store.parts().replica.unreadable() == null);
+        System.out.println("restarted");
+    }
+}
