@@ -33,7 +33,7 @@ final class ClusterRoutes {
 
     List<Route> routes() {
         return List.of(
-                Route.open("/health/live", request -> Answer.json(Json.object("live", true))),
+                Route.open("/health/live", request -> live()),
                 Route.open("/health/ready", request -> ready()),
                 Route.any("/v1/me", ClusterRoutes::me),
                 Route.any("/v1/status", request -> status()),
@@ -53,6 +53,13 @@ final class ClusterRoutes {
             knownAt = System.nanoTime();
         }
         return fresh;
+    }
+
+    private Answer live() {
+        String fatal = store.fatalError();
+        return fatal == null
+                ? Answer.json(Json.object("live", true))
+                : Answer.json(503, Json.object("live", false, "problem", fatal));
     }
 
     private Answer ready() {

@@ -437,6 +437,11 @@ final class StoreView implements CacheStore {
     }
 
     @Override
+    public @Nullable String fatalError() {
+        return store.fatalError();
+    }
+
+    @Override
     public Subscription onOutageChange(Runnable listener) {
         return store.onOutageChange(listener);
     }

@@ -320,6 +320,12 @@ public final class ConcordMetrics implements MeterBinder, AutoCloseable {
                     null,
                     tags,
                     () -> store.outage() == null ? 0 : 1));
+            own.add(gauge(
+                    "concord.fatal.error",
+                    "1 after an Error has ended a thread or task of this store, else 0",
+                    null,
+                    tags,
+                    () -> store.fatalError() == null ? 0 : 1));
         }
 
         private double member(ToDoubleFunction<MemberMetrics> of) {

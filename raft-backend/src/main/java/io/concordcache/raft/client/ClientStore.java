@@ -1,6 +1,7 @@
 package io.concordcache.raft.client;
 
 import io.concordcache.raft.commit.CircuitBreaker;
+import io.concordcache.raft.commit.FatalErrors;
 import io.concordcache.raft.commit.GroupCommit;
 import io.concordcache.raft.commit.StoreLog;
 import io.concordcache.raft.commit.Threads;
@@ -57,7 +58,6 @@ import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -82,6 +82,7 @@ public final class ClientStore implements CacheStore {
     private final ClientSettings settings;
     private final @Nullable Tls tls;
     private final MemoryBudget memory;
+    private final FatalErrors errors;
     private final Channels channels;
     private final CircuitBreaker breaker;
     private final Servers servers;
@@ -111,7 +112,8 @@ public final class ClientStore implements CacheStore {
     public static ClientStore connect(ClientSettings settings) {
         RatisVersion.warnOnMismatch();
         EngineLog.quiet();
-        ClientStore store = new ClientStore(settings);
+        FatalErrors errors = new FatalErrors();
+        ClientStore store = Threads.ownedBy(errors, () -> new ClientStore(settings, errors));
         try {
             store.servers.refresh(settings.operationTimeout());
             var unused = store.caches();
@@ -144,8 +146,9 @@ public final class ClientStore implements CacheStore {
         }
     }
 
-    private ClientStore(ClientSettings settings) {
+    private ClientStore(ClientSettings settings, FatalErrors errors) {
         this.settings = settings;
+        this.errors = errors;
         memory = MemoryBudget.ofClient(settings.limits().memory());
         TlsSettings secured = settings.tls();
         try {
@@ -158,7 +161,7 @@ public final class ClientStore implements CacheStore {
         breaker = new CircuitBreaker(settings.operationTimeout(), this::probe);
         servers = new Servers(settings.servers(), channels, this::checkOpen, breaker);
         admin = new ClientAdmin(servers, channels, settings.operationTimeout());
-        scheduler = Executors.newSingleThreadScheduledExecutor(Threads.daemon("concord-client-timer"));
+        scheduler = Threads.timer("concord-client-timer");
         commit = new GroupCommit(
                 this::append,
                 scheduler,
@@ -415,6 +418,11 @@ public final class ClientStore implements CacheStore {
     @Override
     public @Nullable String outage() {
         return breaker.outage();
+    }
+
+    @Override
+    public @Nullable String fatalError() {
+        return errors.problem();
     }
 
     @Override

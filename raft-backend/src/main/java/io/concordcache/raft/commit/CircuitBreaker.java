@@ -9,6 +9,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -61,11 +62,7 @@ public final class CircuitBreaker implements AutoCloseable {
 
     /** @param probes makes a probe for each suspected outage */
     public CircuitBreaker(Duration operationTimeout, Supplier<Probe> probes) {
-        this(
-                operationTimeout,
-                probes,
-                task -> Threads.daemon("concord-probe").newThread(task).start(),
-                System::nanoTime);
+        this(operationTimeout, probes, threadPerTask(Threads.daemon("concord-probe")), System::nanoTime);
     }
 
     CircuitBreaker(
@@ -76,6 +73,10 @@ public final class CircuitBreaker implements AutoCloseable {
         this.executor = executor;
         this.nanoTime = nanoTime;
         this.lastSuccessNanos = nanoTime.getAsLong() - slowNanos;
+    }
+
+    private static Executor threadPerTask(ThreadFactory threads) {
+        return task -> threads.newThread(task).start();
     }
 
     /** One that never opens, where there is no quorum to lose or calls must not fail fast. */

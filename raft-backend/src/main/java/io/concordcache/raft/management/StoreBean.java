@@ -119,7 +119,7 @@ public final class StoreBean implements StoreMXBean {
     @Override
     public @Nullable String getProblem() {
         MemberMetrics member = member();
-        return member == null ? null : member.problem();
+        return member == null ? store.fatalError() : member.problem();
     }
 
     @Override

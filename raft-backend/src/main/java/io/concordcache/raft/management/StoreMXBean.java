@@ -19,7 +19,7 @@ public interface StoreMXBean {
 
     boolean isServing();
 
-    /** What keeps it from serving, null for nothing. */
+    /** What keeps it from serving, or a fatal error of one of its threads; null for nothing. */
     @Nullable
     String getProblem();
 

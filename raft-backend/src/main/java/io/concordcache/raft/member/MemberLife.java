@@ -45,6 +45,7 @@ final class MemberLife {
     private static final Duration LEAVE_PATIENCE = Duration.ofSeconds(10);
 
     private final MemberParts parts;
+    private final ErrorWatchdog watchdog;
 
     /** The read barrier that the start waits for; null for none. Used by the thread that waits. */
     private @Nullable CompletableFuture<Void> catchUp;
@@ -54,6 +55,7 @@ final class MemberLife {
 
     MemberLife(MemberParts parts) {
         this.parts = parts;
+        this.watchdog = new ErrorWatchdog(parts.users.errors(), parts.replica, parts.admin);
     }
 
     MemberParts parts() {
@@ -113,6 +115,7 @@ final class MemberLife {
         if (access != null) {
             repeat(() -> lookAt(access), FileWatch.LOOK_MILLIS);
         }
+        watchdog.start();
         tellTheLog();
         served = true;
         return true;
@@ -261,6 +264,7 @@ final class MemberLife {
         if (!parts.closed.compareAndSet(false, true)) {
             return;
         }
+        watchdog.close();
         MembershipMonitor monitor = parts.monitor;
         if (monitor != null) {
             monitor.close();

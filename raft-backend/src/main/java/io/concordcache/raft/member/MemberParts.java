@@ -133,7 +133,7 @@ final class MemberParts {
         Path accessFile = settings.security().accessFile();
         access = accessFile == null || cluster == null ? null : Access.open(accessFile);
         tls = secured == null || cluster == null ? null : Tls.open(secured);
-        scheduler = Executors.newSingleThreadScheduledExecutor(Threads.daemon("concord-timer"));
+        scheduler = Threads.timer("concord-timer");
         snapshotWriter = Executors.newSingleThreadExecutor(Threads.daemon("concord-snapshot"));
         linkCompression = new LinkCompression(settings.linkCompression());
         forwarding = new Forwarding(settings.clusterName(), linkCompression, tls, traces);
@@ -160,8 +160,8 @@ final class MemberParts {
         OtherMembers others = new OtherMembers(cluster, replica, forwarding);
         barrier = new ReadBarrier(others, scheduler);
         reconnector = new Reconnector(others);
-        standing = new Standing(settings, directory, replica, barrier, meters, clients);
         evictor = new Evictor(upkeep, forwarding.channels(), scheduler, replica::state, new Lead(), pressure);
+        standing = new Standing(settings, directory, replica, barrier, meters, clients, users);
         leases = new LeaseKeeper(
                 cluster == null ? "" : cluster.self().id(),
                 cluster == null ? Duration.ZERO : settings.readLease(),
@@ -394,6 +394,11 @@ final class MemberParts {
         @Override
         public void diverged(String why) {
             Objects.requireNonNull(monitor).diverged(why);
+        }
+
+        @Override
+        public void fatal(Error error) {
+            users.errors().record(Thread.currentThread(), error);
         }
 
         @Override

@@ -1,6 +1,8 @@
 package io.concordcache.raft.member;
 
 import io.concordcache.raft.commit.CircuitBreaker;
+import io.concordcache.raft.commit.FatalErrors;
+import io.concordcache.raft.commit.Threads;
 import io.concordcache.raft.commit.Writes;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.CacheInfo;
@@ -49,14 +51,15 @@ public final class MemberStore implements CacheStore {
     private final MemberSupervisor supervisor;
     private final CompletableFuture<MemberSupervisor> constructed = new CompletableFuture<>();
 
-    private MemberStore(MemberSettings settings) {
+    private MemberStore(MemberSettings settings, FatalErrors errors) {
         this.settings = settings;
         MemoryBudget memory = MemoryBudget.ofMember(settings.limits().memory());
         this.users = new Users(
                 settings.cluster() == null
                         ? CircuitBreaker.disabled()
                         : new CircuitBreaker(settings.operationTimeout(), this::probe),
-                memory);
+                memory,
+                errors);
         try {
             this.supervisor = new MemberSupervisor(settings, users);
         } catch (RuntimeException | Error e) {
@@ -101,11 +104,15 @@ public final class MemberStore implements CacheStore {
 
     /** With a member that may not know a leader yet, see {@link #awaitService}. */
     static MemberStore open(MemberSettings settings) {
-        return new MemberStore(settings);
+        FatalErrors errors = new FatalErrors();
+        return Threads.ownedBy(errors, () -> new MemberStore(settings, errors));
     }
 
     void awaitService() {
-        supervisor.awaitService();
+        var unused = Threads.ownedBy(users.errors(), () -> {
+            supervisor.awaitService();
+            return this;
+        });
     }
 
     @Override
@@ -221,6 +228,11 @@ public final class MemberStore implements CacheStore {
     @Override
     public @Nullable String outage() {
         return users.breaker().outage();
+    }
+
+    @Override
+    public @Nullable String fatalError() {
+        return users.errors().problem();
     }
 
     @Override

@@ -95,6 +95,9 @@ final class Replica {
         /** The leader's log conflicts with entries that were applied here. */
         default void diverged(String why) {}
 
+        /** An {@link Error} has stopped this replica for good; called on the thread that met it. */
+        default void fatal(Error error) {}
+
         /** No more can be written here, and nobody mends it. */
         void failed(StoreUnavailableException why);
     }
@@ -369,6 +372,12 @@ final class Replica {
         }
     }
 
+    /** Restarts the Raft server, which gives it new threads. Does not wait. */
+    void restartBecause(String why) {
+        problem = why;
+        supervise();
+    }
+
     /**
      * As {@link #supervise}, for one that waits until the server serves; blocks while it is started.
      */
@@ -628,10 +637,14 @@ final class Replica {
 
         @Override
         public void applyFailed(String what, Throwable cause) {
+            boolean restarts = cause instanceof OutOfMemoryError && settings.cluster() != null;
+            if (!restarts && cause instanceof Error error) {
+                listener.fatal(error);
+            }
             StoreUnavailableException failure = new StoreUnavailableException(what, cause);
             applyFailure = failure;
             unreadable = failure;
-            if (cause instanceof OutOfMemoryError && settings.cluster() != null) {
+            if (restarts) {
                 // Whoever took the memory may have given it back, and the others have what is missed meanwhile.
                 whyAgain = what + " (" + cause.getMessage() + "; if it happens again, give the JVM more memory)";
                 problem = whyAgain;

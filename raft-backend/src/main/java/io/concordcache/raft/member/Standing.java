@@ -28,6 +28,7 @@ final class Standing {
     private final ReadBarrier barrier;
     private final Meters meters;
     private final ClientLeases clients;
+    private final Users users;
 
     /** Why this member has no place in a working cluster, and what helps; null if nothing is known to be wrong. */
     private volatile @Nullable String advice;
@@ -38,7 +39,9 @@ final class Standing {
             Replica replica,
             ReadBarrier barrier,
             Meters meters,
-            ClientLeases clients) {
+            ClientLeases clients,
+            Users users) {
+        this.users = users;
         this.clients = clients;
         this.settings = settings;
         this.cluster = settings.cluster();
@@ -55,9 +58,15 @@ final class Standing {
     /** Why this member cannot serve; null if nothing is known to be wrong. */
     @Nullable
     String problem() {
-        String own = replica.problem();
+        String own = ownProblem();
         String advised = advice;
         return own != null || advised == null || leader() != null ? own : advised;
+    }
+
+    /** A fatal error comes first: the member may get over the other problems by itself. */
+    private @Nullable String ownProblem() {
+        String fatal = users.errors().problem();
+        return fatal != null ? fatal : replica.problem();
     }
 
     /** Null also for a single node, which has no address. Ratis would never let a replica forget a leader that is silent. */
@@ -92,7 +101,7 @@ final class Standing {
         RatisMember now = replica.memberOrNull();
         if (now == null) {
             return new ClusterStatus.MemberStatus(
-                    self, ClusterStatus.Role.IMPAIRED, 0, -1, -1, -1, 0, 0, replica.problem(), leased());
+                    self, ClusterStatus.Role.IMPAIRED, 0, -1, -1, -1, 0, 0, ownProblem(), leased());
         }
         RatisStateMachine machine = replica.stateMachine();
         List<CacheInfo> caches = machine.state().caches();

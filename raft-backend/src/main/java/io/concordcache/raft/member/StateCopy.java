@@ -17,6 +17,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
@@ -32,6 +33,7 @@ final class StateCopy {
     private final Writes writes;
     private final Replica replica;
     private final StoreDirectory directory;
+    private final ThreadFactory senders = Threads.daemon("concord-copy");
 
     /** @param directory where the files are written */
     StateCopy(Writes writes, Replica replica, StoreDirectory directory) {
@@ -112,7 +114,7 @@ final class StateCopy {
         Sending sending = new Sending(sink);
         sink.onReady(sending::send);
         sink.onCancel(sending::end);
-        Threads.daemon("concord-copy").newThread(() -> sending.send(this)).start();
+        senders.newThread(() -> sending.send(this)).start();
     }
 
     private static final class Sending {

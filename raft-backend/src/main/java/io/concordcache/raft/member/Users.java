@@ -1,6 +1,7 @@
 package io.concordcache.raft.member;
 
 import io.concordcache.raft.commit.CircuitBreaker;
+import io.concordcache.raft.commit.FatalErrors;
 import io.concordcache.raft.store.CacheUses;
 import io.concordcache.raft.store.MemoryBudget;
 import io.concordcache.raft.store.Observers;
@@ -14,8 +15,9 @@ record Users(
         Subscriptions subscriptions,
         CacheUses uses,
         CircuitBreaker breaker,
-        MemoryBudget memory) {
-    Users(CircuitBreaker breaker, MemoryBudget memory) {
-        this(new Observers(), Traces.found(), new Subscriptions(), new CacheUses(), breaker, memory);
+        MemoryBudget memory,
+        FatalErrors errors) {
+    Users(CircuitBreaker breaker, MemoryBudget memory, FatalErrors errors) {
+        this(new Observers(), Traces.found(), new Subscriptions(), new CacheUses(), breaker, memory, errors);
     }
 }

@@ -83,8 +83,7 @@ public final class LinkServer implements Closeable, SharedPort.Links {
     private final AtomicInteger handshakes = new AtomicInteger();
     private final Set<Link> links = ConcurrentHashMap.newKeySet();
     private final ExecutorService executor = Executors.newCachedThreadPool(Threads.daemon("concord-call"));
-    private final ScheduledThreadPoolExecutor timer =
-            new ScheduledThreadPoolExecutor(1, Threads.daemon("concord-link-timer"));
+    private final ScheduledThreadPoolExecutor timer = Threads.timer("concord-link-timer");
 
     private volatile @Nullable Raft raft;
     private volatile boolean closed;

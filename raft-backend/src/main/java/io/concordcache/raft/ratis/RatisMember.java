@@ -53,6 +53,7 @@ import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.storage.RaftStorage;
+import org.apache.ratis.util.Daemon;
 import org.apache.ratis.util.ExitUtils;
 import org.apache.ratis.util.LifeCycle;
 import org.apache.ratis.util.Timestamp;
@@ -565,6 +566,25 @@ public final class RatisMember implements AutoCloseable {
                     });
         } catch (CompletionException e) {
             LOG.debug("the log was not shortened this time", e);
+        }
+    }
+
+    /**
+     * Gives this handler to the threads that Ratis runs for the group now; it starts new ones with each change of role. A {@link
+     * ThreadGroup} with a handler would need no repeated calls, but before JDK 19 it would keep this class loader alive for ever.
+     */
+    public void reportUncaughtTo(Thread.UncaughtExceptionHandler handler) {
+        RaftServer.Division in = division;
+        if (in == null) {
+            return;
+        }
+        ThreadGroup group = in.getThreadGroup();
+        Thread[] threads = new Thread[group.activeCount() + 1];
+        int count = group.enumerate(threads);
+        for (int i = 0; i < count; i++) {
+            if (threads[i] instanceof Daemon) { // the others are pool threads, which stores may share
+                threads[i].setUncaughtExceptionHandler(handler);
+            }
         }
     }
 

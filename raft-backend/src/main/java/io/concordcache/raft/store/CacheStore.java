@@ -105,6 +105,15 @@ public interface CacheStore extends AutoCloseable {
     }
 
     /**
+     * Names the first {@link Error} that ended a thread or a task of this store, the thread, and the remedy; null if there was none.
+     * The store keeps serving as well as it can, but stays unhealthy until the process is restarted, so a liveness probe should fail
+     * when this is not null. Does not block.
+     */
+    default @Nullable String fatalError() {
+        return null;
+    }
+
+    /**
      * Calls the listener after each begin and end of an {@link #outage}.
      *
      * @param listener runs on the thread of the probe, and must not block

@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
  * Whether a store can serve, in a form that health checks show: a {@code HealthIndicator} of Spring Boot, for example, is
  * {@code Health.of(store)} and an {@code if}.
  *
- * @param healthy whether a quorum follows a leader and this store has just served a linearizable read
+ * @param healthy whether a quorum follows a leader, this store has just served a linearizable read, and it has had no {@linkplain
+ *     CacheStore#fatalError fatal error}
  * @param role of the member in this JVM, null for a client
  * @param leader id of the member that leads, null if none is known
  * @param lag entries of the leader's log that are not applied at this member, at a client at the member that is furthest
@@ -41,11 +42,13 @@ public record Health(
      */
     public static Health of(CacheStore store) {
         StoreMetrics.MemberMetrics member = store.metrics().member();
+        Health health;
         try {
-            return member == null ? ofClient(store) : ofMember(store, member);
+            health = member == null ? ofClient(store) : ofMember(store, member);
         } catch (StoreException e) {
-            return broken(e);
+            health = broken(e);
         }
+        return health.after(store.fatalError());
     }
 
     private static Health ofMember(CacheStore store, StoreMetrics.MemberMetrics member) {
@@ -76,8 +79,8 @@ public record Health(
         }
     }
 
-    private Health after(@Nullable String readFailure) {
-        return readFailure == null ? this : new Health(false, role, leader, lag, quorum, leaderUptime, readFailure);
+    private Health after(@Nullable String failure) {
+        return failure == null ? this : new Health(false, role, leader, lag, quorum, leaderUptime, failure);
     }
 
     private static Health broken(StoreException failure) {

@@ -93,7 +93,7 @@ public final class Channels implements AutoCloseable {
         this.tls = tls;
         this.token = token;
         grpcTls = tls == null ? null : GrpcTls.client(tls);
-        timer = new ScheduledThreadPoolExecutor(1, Threads.daemon("concord-call-timer"));
+        timer = Threads.timer("concord-call-timer");
         timer.setRemoveOnCancelPolicy(true);
     }
 
@@ -350,7 +350,7 @@ public final class Channels implements AutoCloseable {
         /** On a thread of its own, for it may take a while. */
         private void connect() {
             if (connecting.compareAndSet(false, true)) {
-                Threads.daemon("concord-connect").newThread(this::connected).start();
+                Threads.daemon("concord-connect", timer).newThread(this::connected).start();
             }
         }
 

@@ -24,6 +24,7 @@ import java.util.Arrays;
 import java.util.Queue;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
@@ -198,7 +199,7 @@ public final class Link implements Closeable {
         try {
             socket.connect(new InetSocketAddress(address.getHostString(), address.getPort()), CONNECT_MILLIS);
             Link link = new Link(socket, Handshake.with(socket, address, tls), timer, compression);
-            link.read(threadName, receiver);
+            link.read(Threads.daemon(threadName, timer), receiver);
             link.ask();
             return link;
         } catch (IOException | RuntimeException e) {
@@ -221,7 +222,7 @@ public final class Link implements Closeable {
             Function<Link, Receiver> receiver)
             throws IOException {
         Link link = new Link(socket, through, timer, compression);
-        link.read(threadName, receiver.apply(link));
+        link.read(Threads.daemon(threadName, timer), receiver.apply(link));
         return link;
     }
 
@@ -237,9 +238,9 @@ public final class Link implements Closeable {
         agreement.await(millis);
     }
 
-    private void read(String threadName, Receiver receiver) {
+    private void read(ThreadFactory reader, Receiver receiver) {
         DataInputStream frames = new DataInputStream(new BufferedInputStream(in, BUFFER_BYTES));
-        Threads.daemon(threadName).newThread(() -> read(frames, receiver)).start();
+        reader.newThread(() -> read(frames, receiver)).start();
     }
 
     private void read(DataInputStream frames, Receiver receiver) {

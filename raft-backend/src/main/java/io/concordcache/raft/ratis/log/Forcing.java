@@ -61,7 +61,7 @@ final class Forcing {
         this.target = target;
         this.movesOpenFiles = movesOpenFiles;
         this.isAwaited = isAwaited;
-        this.thread = new ScheduledThreadPoolExecutor(1, Threads.daemon("concord-disk"));
+        this.thread = Threads.timer("concord-disk");
     }
 
     /** Something was written. */

@@ -1,0 +1,71 @@
+package io.concordcache.raft.commit;
+
+import io.concordcache.raft.log.Log;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Records the {@link Error}s that end threads or tasks of one store. Such a thread may have left any state half changed, so the store
+ * stays unhealthy until it is closed. Thread-safe. Recording allocates nothing, so it works with a full heap.
+ */
+public final class FatalErrors implements Thread.UncaughtExceptionHandler {
+    private volatile @Nullable Error first;
+
+    // Guarded by this.
+    private @Nullable String threadName;
+    private int count;
+    private boolean isLogged;
+
+    /** Records an {@link Error}; the application's default handler hears of it as of any other uncaught exception. */
+    @Override
+    public void uncaughtException(Thread thread, Throwable failure) {
+        if (failure instanceof Error error) {
+            record(thread, error);
+        }
+        thread.getThreadGroup().uncaughtException(thread, failure);
+    }
+
+    /** Records an {@link Error} that ended a task on this thread. */
+    public void record(Thread thread, Error error) {
+        synchronized (this) {
+            count++;
+            if (first == null) {
+                threadName = thread.getName();
+                first = error;
+            }
+        }
+        try {
+            logOnce();
+        } catch (OutOfMemoryError e) {
+            // a later call logs it
+        }
+    }
+
+    /** Logs the first error, unless that has succeeded before. */
+    public synchronized void logOnce() {
+        if (first != null && !isLogged) {
+            Log.STORES.error("The store is unhealthy: {}", problem(), first);
+            isLogged = true;
+        }
+    }
+
+    /** How many errors were recorded. */
+    public synchronized int count() {
+        return count;
+    }
+
+    /** The thread and the error of the first failure, and the remedy; null if there was none. */
+    public @Nullable String problem() {
+        Error error = first;
+        if (error == null) {
+            return null;
+        }
+        String remedy = error instanceof OutOfMemoryError
+                ? "restart the process, with a larger heap (-Xmx) or a lower memory.max if the heap was full"
+                : "restart the process; its log has the stack trace";
+        String what = error.toString().lines().findFirst().orElse("an Error");
+        synchronized (this) {
+            return "thread '" + Objects.requireNonNull(threadName) + "' failed with " + what + "; " + remedy;
+        }
+    }
+}

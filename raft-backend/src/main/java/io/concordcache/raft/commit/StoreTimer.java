@@ -1,0 +1,52 @@
+package io.concordcache.raft.commit;
+
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/** A single-threaded scheduler that records the {@link Error}s of its tasks, which would otherwise vanish in their futures. */
+final class StoreTimer extends ScheduledThreadPoolExecutor {
+    private final FatalErrors errors;
+
+    StoreTimer(ThreadFactory thread, FatalErrors errors) {
+        super(1, thread);
+        this.errors = errors;
+    }
+
+    FatalErrors errors() {
+        return errors;
+    }
+
+    /** The task is repeated after an {@link Error} too: an unhealthy store keeps serving as well as it can. */
+    @Override
+    public ScheduledFuture<?> scheduleWithFixedDelay(Runnable task, long initialDelay, long delay, TimeUnit unit) {
+        Runnable guarded = () -> {
+            try {
+                task.run();
+            } catch (Error e) {
+                errors.record(Thread.currentThread(), e);
+            }
+        };
+        return super.scheduleWithFixedDelay(guarded, initialDelay, delay, unit);
+    }
+
+    /** If the heap is too full to unwrap the error, this thread dies of that, which is recorded as well. */
+    @Override
+    protected void afterExecute(Runnable task, @Nullable Throwable thrown) {
+        if (task instanceof Future<?> result && result.isDone() && !result.isCancelled()) {
+            try {
+                var unused = result.get();
+            } catch (ExecutionException e) {
+                if (e.getCause() instanceof Error error) {
+                    errors.record(Thread.currentThread(), error);
+                }
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+            }
+        }
+    }
+}
