@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.Collection;
 import org.apache.ratis.grpc.server.GrpcServices;
+import org.apache.ratis.grpc.server.GrpcServicesImpl;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
@@ -19,7 +20,15 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.rpc.RpcType;
 
 /** Ratis' gRPC transport, with the {@link ClusterStamp} on the election requests that it sends. The log goes over links. */
-record GuardedRpc(GrpcServices ratis, ClusterGuard guard) implements GrpcServices {
+final class GuardedRpc implements GrpcServices {
+    private final GrpcServices ratis;
+    private final ClusterGuard guard;
+    private volatile boolean wasStarted;
+
+    GuardedRpc(GrpcServices ratis, ClusterGuard guard) {
+        this.ratis = ratis;
+        this.guard = guard;
+    }
     private RaftRpcRequestProto.Builder stamped(RaftRpcRequestProto request) {
         return ClusterStamp.stamp(request.toBuilder(), guard.clusterId());
     }
@@ -77,11 +86,22 @@ record GuardedRpc(GrpcServices ratis, ClusterGuard guard) implements GrpcService
 
     @Override
     public void start() throws IOException {
+        wasStarted = true;
         ratis.start();
     }
 
     @Override
     public void close() throws IOException {
         ratis.close();
+    }
+
+    /**
+     * Shuts down a transport that was never started, which Ratis does not do. gRPC would keep it in a static registry, and through it
+     * the state machine with all its data.
+     */
+    void releaseIfUnstarted() {
+        if (!wasStarted && ratis instanceof GrpcServicesImpl transport) {
+            transport.closeImpl();
+        }
     }
 }

@@ -139,7 +139,9 @@ public final class HookedRpcType implements RpcType {
                             .setCustomizer(customizer)
                             .setServerSslContextForClient(GrpcTls.client(tls))
                             .build();
-            return new GuardedRpc(services, guard);
+            GuardedRpc rpc = new GuardedRpc(services, guard);
+            links.onClose(rpc::releaseIfUnstarted);
+            return rpc;
         }
 
         /** Told by what they bring, not by the names of methods, that nothing gets into the log past {@link FollowerLog}. */

@@ -86,6 +86,7 @@ public final class LinkServer implements Closeable, SharedPort.Links {
     private final ScheduledThreadPoolExecutor timer = Threads.timer("concord-link-timer");
 
     private volatile @Nullable Raft raft;
+    private volatile Runnable onClose = () -> {};
     private volatile boolean closed;
 
     LinkServer(
@@ -123,6 +124,11 @@ public final class LinkServer implements Closeable, SharedPort.Links {
 
     MemberCheck members() {
         return members;
+    }
+
+    /** Sets what {@link #close} runs last; that is called whether or not the Raft server has started. */
+    void onClose(Runnable action) {
+        onClose = action;
     }
 
     void serve(Raft with) {
@@ -241,6 +247,7 @@ public final class LinkServer implements Closeable, SharedPort.Links {
         links.forEach(Link::close);
         executor.shutdownNow();
         timer.shutdownNow();
+        onClose.run();
     }
 
     public static ByteBuffer bytes(MessageLite message) {
