@@ -150,7 +150,7 @@ public final class Link implements Closeable {
         this.compression = compression;
         agreement = new CompressionAgreement(compression, String.valueOf(socket.getRemoteSocketAddress()));
         socket.setOption(StandardSocketOptions.TCP_NODELAY, true);
-        socket.setKeepAlive(true);
+        TcpKeepAlive.enable(socket);
         in = through.getInputStream();
         out = through.getOutputStream();
         watch = timer.scheduleWithFixedDelay(this::look, WATCH_MILLIS, WATCH_MILLIS, TimeUnit.MILLISECONDS);

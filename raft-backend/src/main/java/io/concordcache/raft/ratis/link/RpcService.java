@@ -44,6 +44,9 @@ public final class RpcService {
     private static final Logger LOG = Log.of(RpcService.class);
     /** Clients may ask so often whether the connection lives. */
     private static final long MIN_KEEP_ALIVE_MILLIS = 500;
+    /** A silent client is pinged after so long, and loses its streams after as long again; gRPC's default is two hours. */
+    private static final long KEEP_ALIVE_SECONDS = 30;
+
     /** Who has not ended the handshakes of TLS and HTTP/2 by then is cut off. */
     private static final long HANDSHAKE_SECONDS = 4;
     /** Connections without a call are closed after so long; who needs one again makes it. */
@@ -155,6 +158,8 @@ public final class RpcService {
                 .intercept(new Guard(members))
                 .addService(service)
                 .handshakeTimeout(HANDSHAKE_SECONDS, TimeUnit.SECONDS)
+                .keepAliveTime(KEEP_ALIVE_SECONDS, TimeUnit.SECONDS)
+                .keepAliveTimeout(KEEP_ALIVE_SECONDS, TimeUnit.SECONDS)
                 .maxConnectionIdle(IDLE_HOURS, TimeUnit.HOURS)
                 .maxConcurrentCallsPerConnection(MAX_CALLS)
                 .maxInboundMessageSize(Rpc.MAX_MESSAGE_BYTES)

@@ -3,6 +3,7 @@ package io.concordcache.raft.ratis.link;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.concordcache.raft.marshal.Compression;
 import java.io.DataInputStream;
@@ -25,6 +26,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import jdk.net.ExtendedSocketOptions;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -89,6 +91,22 @@ class LinkTest {
             bytes[i] = (byte) (id + i);
         }
         return ByteBuffer.wrap(bytes);
+    }
+
+    /** A peer that gives a connection up during a partition cannot say so, and the default for finding out is two hours. */
+    @Test
+    void aHalfOpenConnectionIsProbedWithinAMinute() throws Exception {
+        try (Socket peer = new Socket(listener.getInetAddress(), listener.getLocalPort());
+                Socket socket = listener.accept();
+                Link link = Link.serve(socket, socket, "to", timer, LinkCompression.OFF, made -> new Seen())) {
+            assumeTrue(peer.supportedOptions().contains(ExtendedSocketOptions.TCP_KEEPIDLE));
+            int seconds = socket.getOption(ExtendedSocketOptions.TCP_KEEPIDLE)
+                    + socket.getOption(ExtendedSocketOptions.TCP_KEEPINTERVAL)
+                            * socket.getOption(ExtendedSocketOptions.TCP_KEEPCOUNT);
+
+            assertThat(link.isOpen() && socket.getKeepAlive()).isTrue();
+            assertThat(seconds).isLessThanOrEqualTo(60);
+        }
     }
 
     @Test
