@@ -30,6 +30,11 @@ final class Nodes implements AutoCloseable {
     static final long START_SECONDS = 120;
 
     private static final long STATUS_SECONDS = 5;
+
+    /** As {@code bin/concord server} sets it. */
+    private static final Map<String, String> ALLOCATOR =
+            Map.of("MALLOC_ARENA_MAX", "2", "MALLOC_MMAP_THRESHOLD_", "131072");
+
     private static final String DISK_SIZE = "size=512m";
     private static final String DISK = "concord-faults-";
 
@@ -260,10 +265,11 @@ final class Nodes implements AutoCloseable {
                 classPaths.getOrDefault(id, System.getProperty("java.class.path")),
                 Node.class.getName()));
         command.addAll(arguments.words());
-        Child process = Child.start(
-                command,
-                logs.resolve(id + ".log"),
-                id.startsWith("m") ? failingDisk(id).environment(library, data(id)) : Map.of());
+        Map<String, String> environment = new TreeMap<>(ALLOCATOR);
+        if (id.startsWith("m")) {
+            environment.putAll(failingDisk(id).environment(library, data(id)));
+        }
+        Child process = Child.start(command, logs.resolve(id + ".log"), environment);
         running.put(id, new Running(session, process));
         return process.first(START_SECONDS);
     }

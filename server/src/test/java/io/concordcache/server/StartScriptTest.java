@@ -44,7 +44,7 @@ class StartScriptTest {
               *" -Xshare:on "*)
                 echo check >>"$jdk/calls"
                 [ -f "$archive" ] ;;
-              *) echo "$@" ;;
+              *) echo "$@" "arenas=$MALLOC_ARENA_MAX threshold=$MALLOC_MMAP_THRESHOLD_" ;;
             esac
             """;
 
@@ -269,6 +269,13 @@ class StartScriptTest {
                 .containsSubsequence(soon, "-XX:TieredStopAtLevel=4"); // the last counts
         assertThat(said(start("", List.of(), "server"))).doesNotContain(soon);
         assertThat(said(start("", List.of(), "import"))).doesNotContain(soon);
+    }
+
+    @Test
+    void aServerLimitsTheArenasOfGlibcUnlessTheUserHasChosen() throws Exception {
+        assertThat(said(start("", List.of("env", "MALLOC_ARENA_MAX=", "MALLOC_MMAP_THRESHOLD_="), "server")))
+                .contains("arenas=2 threshold=131072");
+        assertThat(said(start("", List.of("env", "MALLOC_ARENA_MAX=8"), "server"))).contains("arenas=8 ");
     }
 
     /** Makes the distribution read-only, also for root, who is somebody else then. */
