@@ -61,3 +61,42 @@ tests:
           - {labels: '{alertname="ConcordElections"}', value: 1}
           - {labels: '{alertname="ConcordLag"}', value: 1}
           - {labels: '{alertname="ConcordSlowWrites"}', value: 1}
+
+  - name: memory; a cluster that evicts is not full, and the smallest member decides
+    interval: 1m
+    input_series:
+      - {series: 'concord_memory_used_bytes{job="concord", instance="a", cluster="evicting", area="data"}', values: '95x60'}
+      - {series: 'concord_memory_evictable_bytes{job="concord", instance="a", cluster="evicting"}', values: '80x60'}
+      - {series: 'concord_memory_data_limit_bytes{job="concord", instance="a", cluster="evicting"}', values: '100x60'}
+      - {series: 'concord_memory_refused_writes_total{job="concord", instance="a", cluster="evicting"}', values: '0x60'}
+      - {series: 'concord_memory_used_bytes{job="concord", instance="b", cluster="full", area="data"}', values: '50x10 95x30 50x20'}
+      - {series: 'concord_memory_evictable_bytes{job="concord", instance="b", cluster="full"}', values: '0x62'}
+      - {series: 'concord_memory_data_limit_bytes{job="concord", instance="b", cluster="full"}', values: '200x62'}
+      - {series: 'concord_memory_refused_writes_total{job="concord", instance="b", cluster="full"}', values: '0x30 1+1x5 6x30'}
+      - {series: 'concord_memory_used_bytes{job="concord", instance="c", cluster="full", area="data"}', values: '50x10 95x30 50x20'}
+      - {series: 'concord_memory_evictable_bytes{job="concord", instance="c", cluster="full"}', values: '0x62'}
+      - {series: 'concord_memory_data_limit_bytes{job="concord", instance="c", cluster="full"}', values: '100x62'}
+      - {series: 'concord_memory_refused_writes_total{job="concord", instance="c", cluster="full"}', values: '0x62'}
+    promql_expr_test:
+      - {expr: ALERTS, eval_time: 9m}
+      - expr: count by (alertname, cluster) (ALERTS{alertstate="firing"})
+        eval_time: 25m
+        exp_samples:
+          - {labels: '{alertname="ConcordMemoryNearlyFull", cluster="full"}', value: 1}
+      - expr: count by (alertname, cluster) (ALERTS{alertstate="firing"})
+        eval_time: 35m
+        exp_samples:
+          - {labels: '{alertname="ConcordMemoryNearlyFull", cluster="full"}', value: 1}
+          - {labels: '{alertname="ConcordWritesRefused", cluster="full"}', value: 1}
+      - {expr: ALERTS, eval_time: 55m}
+
+  - name: a thread dies
+    interval: 1m
+    input_series:
+      - {series: 'concord_fatal_error{job="concord", instance="a", cluster="c"}', values: '0x10 1x10'}
+    promql_expr_test:
+      - {expr: ALERTS, eval_time: 9m}
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 12m
+        exp_samples:
+          - {labels: '{alertname="ConcordFatalError", instance="a"}', value: 1}

@@ -62,3 +62,24 @@ groups:
         annotations:
           summary: Writes of {{ $labels.instance }} ended without an answer
           description: They may or may not have been applied. Operations that are not idempotent must be looked at.
+      - alert: ConcordMemoryNearlyFull
+        expr: >-
+          max by (cluster) ((concord_memory_used_bytes{area="data"} - ignoring (area) concord_memory_evictable_bytes)
+          / concord_memory_data_limit_bytes) > 0.9
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: Data that cannot be evicted takes {{ $value | humanizePercentage }} of the data limit of {{ $labels.cluster }}
+          description: At the limit writes are refused. Remove entries, give caches max-entries or a TTL, or raise memory.max and the heap.
+      - alert: ConcordWritesRefused
+        expr: sum by (cluster) (increase(concord_memory_refused_writes_total[5m])) > 0
+        labels: {severity: critical}
+        annotations:
+          summary: The cluster {{ $labels.cluster }} refuses writes because it is full
+          description: Reads and removals work. Remove entries, give caches max-entries or a TTL, or raise memory.max and the heap.
+      - alert: ConcordFatalError
+        expr: concord_fatal_error == 1
+        labels: {severity: critical}
+        annotations:
+          summary: An Error has ended a thread of Concord at {{ $labels.instance }}
+          description: Restart the process. Its log and its health check name the thread and the error.

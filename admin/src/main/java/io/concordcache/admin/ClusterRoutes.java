@@ -8,6 +8,7 @@ import io.concordcache.raft.store.ClusterStatus;
 import io.concordcache.raft.store.ClusterStatus.MemberStatus;
 import io.concordcache.raft.store.Health;
 import io.concordcache.raft.store.Member;
+import io.concordcache.raft.store.MemoryUse;
 import io.concordcache.raft.store.StoreMetrics;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -120,6 +121,7 @@ final class ClusterRoutes {
                     "copies", clients == null ? null : clients.copies(),
                     "drops", clients == null ? null : clients.drops(),
                     "awaitedDrops", clients == null ? null : clients.waiting(),
+                    "memory", memory(member.memory()),
                     "problem", member.problem()));
         }
         return Answer.json(Json.object(
@@ -131,6 +133,8 @@ final class ClusterRoutes {
                 status.featureLevel(),
                 "featuresOff",
                 FeatureLevel.disabledAt(status.featureLevel()),
+                "memoryWarning",
+                status.memoryWarning(),
                 "self",
                 own == null ? null : own.id(),
                 "leader",
@@ -139,6 +143,21 @@ final class ClusterRoutes {
                 status.term(),
                 "members",
                 members));
+    }
+
+    private static @Nullable Map<String, @Nullable Object> memory(@Nullable MemoryUse use) {
+        return use == null
+                ? null
+                : Json.object(
+"maxBytes", use.maxBytes(),
+"usedBytes", use.usedBytes(),
+"dataLimitBytes", use.dataLimitBytes(),
+"dataBytes", use.dataBytes(),
+"evictableBytes", use.evictableBytes(),
+"nearCacheBytes", use.nearCacheBytes(),
+"bufferBytes", use.bufferBytes(),
+"evictions", use.evictions(),
+"refusedWrites", use.refusedWrites());
     }
 
     private static @Nullable Object known(long index) {

@@ -250,6 +250,23 @@ function named(made, id) {
   return made;
 }
 
+function memoryCell(memory) {
+  if (!memory) {
+    return element('td', '–', 'number');
+  }
+  const cell = element('td', bytes(memory.usedBytes) + ' of ' + bytes(memory.maxBytes), 'number memory');
+  const bar = element('meter');
+  bar.value = Math.round(100 * memory.dataBytes / memory.dataLimitBytes) / 100;
+  if (memory.dataBytes - memory.evictableBytes > 0.9 * memory.dataLimitBytes) {
+    bar.high = 0.89;
+  }
+  bar.title = 'Data: ' + bytes(memory.dataBytes) + ' of ' + bytes(memory.dataLimitBytes) + ', '
+    + bytes(memory.evictableBytes) + ' evictable';
+  bar.setAttribute('aria-label', bar.title);
+  cell.append(bar);
+  return cell;
+}
+
 function memberRow(member) {
   const actions = element('td', null, 'actions');
   if (administers()) {
@@ -269,7 +286,7 @@ function memberRow(member) {
   return row(
     element('td', member.id), element('td', member.address, 'wide'), element('td', member.role, 'role-' + member.role),
     element('td', count(member.term < 0 ? null : member.term), 'number wide'), element('td', count(member.appliedIndex), 'number'),
-    element('td', count(member.lastIndex), 'number wide'), element('td', count(member.entries), 'number'),
+    element('td', count(member.lastIndex), 'number wide'), element('td', count(member.entries), 'number'), memoryCell(member.memory),
     element('td', count(member.clients), 'number wide'), element('td', count(member.copies), 'number wide'),
     element('td', count(member.awaitedDrops), 'number wide'), element('td', member.problem, 'problem'), actions);
 }
@@ -546,7 +563,7 @@ function pill(good, text) {
 }
 
 /** What is wrong with the cluster, in a sentence; empty if nothing is. */
-function condition(health, members) {
+function condition(health, members, full) {
   const away = members.filter(member => member.role === 'unreachable').map(member => member.id);
   const names = (away.length === 1 ? 'Member ' : 'Members ') + away.join(', ')
     + (away.length === 1 ? ' does' : ' do') + ' not answer';
@@ -559,7 +576,12 @@ function condition(health, members) {
   if (!health.healthy) {
     return 'This member cannot serve' + (health.lastError ? ': ' + health.lastError : '.');
   }
-  return away.length ? names + '; the others read and write.' : health.lastError || '';
+  const other = away.length ? names + '; the others read and write.' : health.lastError || '';
+  if (!full) {
+    return other;
+  }
+  const warning = full[0].toUpperCase() + full.slice(1) + '.';
+  return !other || other.startsWith('the store is full') ? warning : warning + ' ' + other;
 }
 
 async function look() {
@@ -574,7 +596,7 @@ async function look() {
   $('cluster').textContent = status.cluster + (status.self ? ' at ' + status.self : '');
   document.title = 'Concord ' + status.cluster;
   fill($('member-rows'), status.members, memberRow);
-  const wrong = condition(health, status.members);
+  const wrong = condition(health, status.members, status.memoryWarning);
   $('state').classList.toggle('warn', health.healthy);
   banner($('state'), wrong);
   chart(await ask('GET', '/metrics'));

@@ -174,6 +174,7 @@ public final class ConcordMetrics implements MeterBinder, AutoCloseable {
             if (member != null) {
                 bindMember();
             }
+            own.addAll(MemoryMeters.register(store.memory(), member != null, tags, registry));
             observing = store.observe(new Times(
                     timers("concord.write", "Writes that this process asked for"),
                     timers("concord.append", "Entries of the log that this member put there as the leader"),

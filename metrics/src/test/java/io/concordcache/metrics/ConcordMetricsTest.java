@@ -65,6 +65,20 @@ class ConcordMetricsTest {
     }
 
     @Test
+    void showsMemoryUseAgainstTheBudget() {
+        metrics.bindTo(registry);
+        long cache = store.execute(new Command.CreateCache(CacheDefinition.named("orders")))
+                .afterVersion();
+        put(cache, "a", "x".repeat(100_000));
+
+        assertThat(gauge("concord.memory.used", "area", "data")).isBetween(100_000.0, 200_000.0);
+        assertThat(gauge("concord.memory.data.limit")).isPositive().isLessThan(gauge("concord.memory.max"));
+        assertThat(gauge("concord.memory.evictable")).isZero();
+        assertThat(count("concord.memory.refused.writes")).isZero();
+        assertThat(gauge("concord.fatal.error")).isZero();
+    }
+
+    @Test
     void tellsOfTheMemberAndItsWrites() {
         metrics.bindTo(registry);
         long cache = store.execute(new Command.CreateCache(CacheDefinition.named("orders")))

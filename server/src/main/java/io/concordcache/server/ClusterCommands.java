@@ -41,7 +41,8 @@ final class ClusterCommands {
                 "Shows the leader and the progress of each member. Works without a quorum; exits with 1 if there is no leader.",
                 "clients: how many answer reads from copies, under a lease of the member; copies: keys that they may hold;"
                         + " drops: how often one was told to drop copies; awaited: drops that are not answered, for which"
-                        + " writes wait."
+                        + " writes wait.",
+                "memory: estimated heap use and the budget, memory.max; data: the replicated data and its limit."
             },
             footerHeading = "%nExamples:%n",
             footer = {"  concord status", "  concord status --servers a:7800,b:7800 --output json"})
@@ -52,7 +53,7 @@ final class ClusterCommands {
             List<Map<String, @Nullable Object>> rows = new ArrayList<>();
             for (MemberStatus member : status.members()) {
                 LeasedClients clients = member.clients();
-                rows.add(Output.row(
+                Map<String, @Nullable Object> row = Output.row(
                         "member", member.member().name(),
                         "address", member.member().address(),
                         "role", member.role().name().toLowerCase(java.util.Locale.ROOT),
@@ -65,8 +66,10 @@ final class ClusterCommands {
                         "clients", clients == null ? null : clients.leases(),
                         "copies", clients == null ? null : clients.copies(),
                         "drops", clients == null ? null : clients.drops(),
-                        "awaited", clients == null ? null : clients.waiting(),
-                        "problem", member.problem()));
+                        "awaited", clients == null ? null : clients.waiting());
+                row.putAll(target.output().isJson() ? MemoryColumns.json(member.memory()) : MemoryColumns.table(member.memory()));
+                row.put("problem", member.problem());
+                rows.add(row);
             }
             target.output()
                     .many(
@@ -79,6 +82,8 @@ final class ClusterCommands {
                                     status.featureLevel(),
                                     "features-off",
                                     featuresOff(status),
+                                    "memory-warning",
+                                    status.memoryWarning(),
                                     "reported-by",
                                     server.member().name()));
             if (status.leader() == null) {

@@ -32,6 +32,10 @@ final class Output {
         return row;
     }
 
+    boolean isJson() {
+        return format == Format.JSON;
+    }
+
     /** One record: a line for each of its fields. */
     void one(Map<String, @Nullable Object> row) {
         if (format == Format.JSON) {

@@ -204,6 +204,41 @@ public final class StoreBean implements StoreMXBean {
     }
 
     @Override
+    public long getMemoryMaxBytes() {
+        return store.memory().use().maxBytes();
+    }
+
+    @Override
+    public long getMemoryUsedBytes() {
+        return store.memory().use().usedBytes();
+    }
+
+    @Override
+    public long getMemoryDataLimitBytes() {
+        return store.memory().use().dataLimitBytes();
+    }
+
+    @Override
+    public long getMemoryDataBytes() {
+        return store.memory().use().dataBytes();
+    }
+
+    @Override
+    public long getMemoryEvictableBytes() {
+        return store.memory().use().evictableBytes();
+    }
+
+    @Override
+    public long getMemoryEvictions() {
+        return store.memory().use().evictions();
+    }
+
+    @Override
+    public long getMemoryRefusedWrites() {
+        return store.memory().use().refusedWrites();
+    }
+
+    @Override
     public Map<String, Long> getEntriesOfCaches() {
         return ofCaches(Stored::entries);
     }

@@ -45,7 +45,8 @@ final class LoneAdmin implements ClusterAdmin {
                 caches,
                 entries,
                 member.problem(),
-                member.clients());
+                member.clients(),
+                store.memory().use());
         return new ClusterStatus(member.cluster(), member.leader(), member.term(), List.of(own), null, levels.level());
     }
 

@@ -15,6 +15,7 @@ import io.concordcache.raft.store.ClusterStatus;
 import io.concordcache.raft.store.ClusterStatus.MemberStatus;
 import io.concordcache.raft.store.ClusterStatus.Role;
 import io.concordcache.raft.store.Member;
+import io.concordcache.raft.store.MemoryUse;
 import io.concordcache.raft.store.OutcomeUnknownException;
 import io.concordcache.raft.store.RequestRejectedException;
 import io.concordcache.raft.store.RequestRejectedException.Reason;
@@ -28,6 +29,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -51,6 +53,7 @@ final class MemberAdmin implements ClusterAdmin {
     private final MemberSnapshots snapshots;
     private final Recovery recovery;
     private final LevelUpgrader levels;
+    private final MemberBudgets budgets;
 
     /** @param settings of a member in a cluster */
     MemberAdmin(
@@ -61,7 +64,9 @@ final class MemberAdmin implements ClusterAdmin {
             Channels channels,
             MemberSnapshots snapshots,
             ClientLeases clients,
-            LevelUpgrader levels) {
+            LevelUpgrader levels,
+            MemberBudgets budgets) {
+        this.budgets = budgets;
         this.levels = levels;
         this.settings = settings;
         this.clients = clients;
@@ -82,18 +87,15 @@ final class MemberAdmin implements ClusterAdmin {
     @Override
     public ClusterStatus status(Duration timeout) {
         Response.Here own = monitor.here(null);
+        MemberStatus ownStatus = own.status().withMemory(budgets.own());
         List<Member> all = own.all();
         Map<String, CompletableFuture<MemberStatus>> asked = new LinkedHashMap<>();
         for (Member member : all.isEmpty() ? cluster.members() : all) {
             asked.put(
                     member.id(),
                     member.id().equals(cluster.self().id())
-                            ? CompletableFuture.completedFuture(own.status())
-                            : statusOf(member, own)
-                                    .completeOnTimeout(
-                                            MemberStatus.unreachable(member, noAnswer(timeout)),
-                                            timeout.toNanos(),
-                                            TimeUnit.NANOSECONDS));
+                            ? CompletableFuture.completedFuture(ownStatus)
+                            : statusOf(member, own, timeout));
         }
         for (Member replicating : own.replicas()) {
             asked.computeIfPresent(
@@ -102,7 +104,7 @@ final class MemberAdmin implements ClusterAdmin {
                             ? MemberStatus.silentReplica(replicating, status.problem())
                             : status));
         }
-        asked.computeIfAbsent(cluster.self().id(), self -> CompletableFuture.completedFuture(own.status()));
+        asked.computeIfAbsent(cluster.self().id(), self -> CompletableFuture.completedFuture(ownStatus));
         List<MemberStatus> answers = asked.values().stream()
                 .map(CompletableFuture::join)
                 .sorted(Comparator.comparing(status -> status.member().id()))
@@ -117,7 +119,18 @@ final class MemberAdmin implements ClusterAdmin {
                 settings.clusterName(), leader, term, answers, own.clusterId().text(), levels.level());
     }
 
-    private CompletableFuture<MemberStatus> statusOf(Member member, Response.Here own) {
+    private CompletableFuture<MemberStatus> statusOf(Member member, Response.Here own, Duration timeout) {
+        CompletableFuture<Optional<MemoryUse>> memory = budgets.useOf(member)
+                .completeOnTimeout(Optional.empty(), timeout.toNanos(), TimeUnit.NANOSECONDS);
+        return probe(member, own)
+                .completeOnTimeout(
+                        MemberStatus.unreachable(member, noAnswer(timeout)), timeout.toNanos(), TimeUnit.NANOSECONDS)
+                .thenCompose(status -> status.role() == Role.UNREACHABLE
+                        ? CompletableFuture.completedFuture(status)
+                        : memory.thenApply(use -> status.withMemory(use.orElse(null))));
+    }
+
+    private CompletableFuture<MemberStatus> probe(Member member, Response.Here own) {
         return channels.call(member, new Request.Probe(null, true), STATUS_TIMEOUT)
                 .handle((response, failure) -> response instanceof Response.Here here
                         ? statusAt(member, here, own)

@@ -3,6 +3,7 @@ package io.concordcache.raft.member;
 import io.concordcache.raft.ratis.link.Channels;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.MemoryBudget;
+import io.concordcache.raft.store.MemoryUse;
 import io.concordcache.raft.wire.Request;
 import io.concordcache.raft.wire.Response;
 import java.time.Duration;
@@ -10,7 +11,9 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -51,6 +54,17 @@ final class MemberBudgets {
         DataLimit others = lowestOfOthers;
         long own = budget.dataLimit();
         return others != null && others.bytes() < own ? others : new DataLimit(own, self == null ? "" : self.name());
+    }
+
+    MemoryUse own() {
+        return budget.use();
+    }
+
+    /** Asks another member now; empty if it does not answer or has no budget. */
+    CompletableFuture<Optional<MemoryUse>> useOf(Member member) {
+        return channels.call(member, new Request.Memory(), TIMEOUT)
+                .handle((response, failure) ->
+                        response instanceof Response.Memory memory ? Optional.of(memory.use()) : Optional.empty());
     }
 
     /** As the leader: asks these members, and forgets all others. */

@@ -44,15 +44,32 @@ public record ClusterStatus(
         return leader == null ? null : Member.nameOf(leader);
     }
 
+    /**
+     * Says that the store is {@linkplain MemoryUse#isFull full}, on which member, and what helps; null if it is not. A full store is
+     * still healthy.
+     */
+    public @Nullable String memoryWarning() {
+        for (MemberStatus member : members) {
+            MemoryUse use = member.memory();
+            if (use != null && use.isFull()) {
+                return "the store is full: data that cannot be evicted takes "
+                        + 100 * (use.dataBytes() - use.evictableBytes()) / use.dataLimitBytes()
+                        + " % of the data limit of " + member.member().name()
+                        + ". Writes that do not fit are refused; reads and removals work. Remove entries, give caches"
+                        + " max-entries or a time-to-live, or raise memory.max and the heap";
+            }
+        }
+        return null;
+    }
+
     /** The same, as if nothing were known of {@link MemberStatus#clients}. */
     public ClusterStatus withoutClients() {
-        return new ClusterStatus(
-                cluster,
-                leader,
-                term,
-                members.stream().map(member -> member.withClients(null)).toList(),
-                id,
-                featureLevel);
+        return withMembers(members.stream().map(member -> member.withClients(null)).toList());
+    }
+
+    /** The same with these members. */
+    public ClusterStatus withMembers(List<MemberStatus> others) {
+        return new ClusterStatus(cluster, leader, term, others, id, featureLevel);
     }
 
     /** What a member does in the group. */
@@ -85,6 +102,8 @@ public record ClusterStatus(
      * @param entries in all caches
      * @param problem what is wrong with it, null if nothing is known to be
      * @param clients who answer reads by leases of this member; null if not known, as of a member of an older release
+     * @param memory its heap use against its budget; null if it did not answer, or if it or the member that was asked runs release
+     *     0.2.0 or older
      */
     public record MemberStatus(
             Member member,
@@ -96,7 +115,23 @@ public record ClusterStatus(
             int caches,
             long entries,
             @Nullable String problem,
-            @Nullable LeasedClients clients) {
+            @Nullable LeasedClients clients,
+            @Nullable MemoryUse memory) {
+
+        /** One whose memory use is not known. */
+        public MemberStatus(
+                Member member,
+                Role role,
+                long term,
+                long lastIndex,
+                long appliedIndex,
+                long snapshotIndex,
+                int caches,
+                long entries,
+                @Nullable String problem,
+                @Nullable LeasedClients clients) {
+            this(member, role, term, lastIndex, appliedIndex, snapshotIndex, caches, entries, problem, clients, null);
+        }
 
         /** One of whose clients nothing is known. */
         public MemberStatus(
@@ -115,7 +150,13 @@ public record ClusterStatus(
         /** The same with these clients, null for what is not known. */
         public MemberStatus withClients(@Nullable LeasedClients known) {
             return new MemberStatus(
-                    member, role, term, lastIndex, appliedIndex, snapshotIndex, caches, entries, problem, known);
+                    member, role, term, lastIndex, appliedIndex, snapshotIndex, caches, entries, problem, known, memory);
+        }
+
+        /** The same with this memory use, null for what is not known. */
+        public MemberStatus withMemory(@Nullable MemoryUse known) {
+            return new MemberStatus(
+                    member, role, term, lastIndex, appliedIndex, snapshotIndex, caches, entries, problem, clients, known);
         }
 
         /** A replica that did not answer. */

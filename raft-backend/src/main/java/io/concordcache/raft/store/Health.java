@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
  *     behind of those that answer; -1 if not known
  * @param quorum whether a majority of the members answers and follows the leader
  * @param leaderUptime since when this member knows this leader; null if not known
- * @param lastError why the store is not healthy. For a healthy store it names a member that is unreachable or impaired, and is null
- *     if there is none
+ * @param lastError why the store is not healthy. For a healthy store it names a member that is unreachable or impaired, or says
+ *     that the store is full, and is null otherwise
  */
 public record Health(
         boolean healthy,
@@ -163,7 +163,7 @@ public record Health(
                     ? "this member has not been added to the cluster yet"
                     : "this member does not follow the leader " + status.leaderName();
         }
-        return other;
+        return other != null ? other : status.memoryWarning();
     }
 
     /** Prefers what a member reports about itself, which names the remedy, to the fact that one does not answer. */

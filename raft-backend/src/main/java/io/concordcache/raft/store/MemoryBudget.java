@@ -34,10 +34,11 @@ public final class MemoryBudget implements AutoCloseable {
      *
      * @param heapBytes estimated cost
      * @param payloadBytes of keys and values alone
+     * @param evictableBytes the part of the cost that eviction can free
      */
-    public record DataSize(long heapBytes, long payloadBytes, long entries) {
+    public record DataSize(long heapBytes, long payloadBytes, long entries, long evictableBytes) {
         /** No data. */
-        public static final DataSize EMPTY = new DataSize(0, 0, 0);
+        public static final DataSize EMPTY = new DataSize(0, 0, 0, 0);
     }
 
     private final boolean isMember;
@@ -179,14 +180,16 @@ public final class MemoryBudget implements AutoCloseable {
 
     /** The counts as they are now. */
     public MemoryUse use() {
+        DataSize size = data.get();
         return new MemoryUse(
                 maxBytes(),
                 dataLimit(),
-                data.get().heapBytes(),
                 nearCaches.bytes(),
+                size.heapBytes(),
                 buffers.get(),
                 evictions.sum(),
-                refusedWrites.sum());
+                refusedWrites.sum(),
+                size.evictableBytes());
     }
 
     /** Gives the share of the default budget back to the other stores. */

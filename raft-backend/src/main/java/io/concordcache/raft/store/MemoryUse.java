@@ -10,6 +10,7 @@ package io.concordcache.raft.store;
  * @param bufferBytes change streams, replies, cached log entries and values retained for a snapshot
  * @param evictions entries that this member chose to evict for the budget while it led
  * @param refusedWrites writes that this member refused for the budget while it led
+ * @param evictableBytes the part of {@code dataBytes} that eviction can free
  */
 public record MemoryUse(
         long maxBytes,
@@ -18,10 +19,22 @@ public record MemoryUse(
         long nearCacheBytes,
         long bufferBytes,
         long evictions,
-        long refusedWrites) {
+        long refusedWrites,
+        long evictableBytes) {
+
+    /** The rest of the data limit is too small for many writes. */
+    private static final double FULL = 0.98;
 
     /** All that counts against {@link #maxBytes}. */
     public long usedBytes() {
         return dataBytes + nearCacheBytes + bufferBytes;
+    }
+
+    /**
+     * Whether data that cannot be evicted takes 98 % of the data limit or more, so that growing writes are refused or are about to
+     * be. A large write is refused earlier. Always false on a client.
+     */
+    public boolean isFull() {
+        return dataLimitBytes > 0 && dataBytes - evictableBytes >= dataLimitBytes * FULL;
     }
 }

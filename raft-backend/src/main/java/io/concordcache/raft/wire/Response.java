@@ -255,7 +255,11 @@ public sealed interface Response {
     record Status(ClusterStatus status) implements Response {
         @Override
         public Status older() {
-            return new Status(new ClusterStatus(status.cluster(), status.leader(), status.term(), status.members()));
+            return new Status(new ClusterStatus(
+                    status.cluster(),
+                    status.leader(),
+                    status.term(),
+                    status.members().stream().map(member -> member.withMemory(null)).toList()));
         }
     }
 

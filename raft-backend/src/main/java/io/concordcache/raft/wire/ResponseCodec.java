@@ -24,6 +24,7 @@ import io.concordcache.raft.store.StoreMetrics.LeasedClients;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -59,7 +60,8 @@ public final class ResponseCodec {
         KEPT_WITH_STAMP,
         HERE_WITH_LEVEL,
         STATUS_WITH_LEVEL,
-        MEMORY
+        MEMORY,
+        STATUS_WITH_MEMORY
     }
 
     private ResponseCodec() {}
@@ -138,6 +140,7 @@ public final class ResponseCodec {
             out.writeVarLong(changes.index());
             out.writeLong(changes.nowMillis());
         } else if (response instanceof Response.Status status) {
+            writeMemoryOfMembers(out, status.status().members());
             String id = status.status().id();
             if (status.status().featureLevel() != FeatureLevel.INITIAL) {
                 Tags.write(out, ResponseTag.STATUS_WITH_LEVEL);
@@ -231,16 +234,8 @@ public final class ResponseCodec {
             case PIECE ->
                 new Response.Piece(
                         in.readVarLong(), in.readVarLong(), in.readVarLong(), in.readBytes(), in.readBytes());
-            case STATUS, STATUS_WITH_CLIENTS -> readCluster(in, tag, null, FeatureLevel.INITIAL);
-            case STATUS_WITH_ID -> {
-                String id = in.readString();
-                yield readCluster(in, Tags.read(in, ResponseTag.values(), "response"), id, FeatureLevel.INITIAL);
-            }
-            case STATUS_WITH_LEVEL -> {
-                int level = in.readByte();
-                String id = readOptional(in, ByteReader::readString);
-                yield readCluster(in, Tags.read(in, ResponseTag.values(), "response"), id, level);
-            }
+            case STATUS, STATUS_WITH_CLIENTS, STATUS_WITH_ID, STATUS_WITH_LEVEL -> readCluster(in, tag);
+            case STATUS_WITH_MEMORY -> readClusterWithMemory(in);
             case MEMORY -> new Response.Memory(readMemory(in));
             case CHUNK -> new Response.Chunk(in.readBytes());
         };
@@ -254,10 +249,12 @@ public final class ResponseCodec {
         out.writeVarLong(use.bufferBytes());
         out.writeVarLong(use.evictions());
         out.writeVarLong(use.refusedWrites());
+        out.writeVarLong(use.evictableBytes());
     }
 
     private static MemoryUse readMemory(ByteReader in) {
         return new MemoryUse(
+                in.readVarLong(),
                 in.readVarLong(),
                 in.readVarLong(),
                 in.readVarLong(),
@@ -334,9 +331,43 @@ public final class ResponseCodec {
         return new Applied(result, readList(in, from -> readList(from, OutcomeCodec::read)), List.of());
     }
 
+    /** A prefix of the status, in the order of its members; nothing if no member's use is known. */
+    private static void writeMemoryOfMembers(ByteWriter out, List<MemberStatus> members) {
+        if (members.stream().anyMatch(member -> member.memory() != null)) {
+            Tags.write(out, ResponseTag.STATUS_WITH_MEMORY);
+            writeList(out, members, (to, member) -> writeOptional(to, member.memory(), ResponseCodec::writeMemory));
+        }
+    }
+
+    private static Response.Status readClusterWithMemory(ByteReader in) {
+        List<Optional<MemoryUse>> uses =
+                readList(in, from -> Optional.ofNullable(readOptional(from, ResponseCodec::readMemory)));
+        ClusterStatus status =
+                readCluster(in, Tags.read(in, ResponseTag.values(), "response")).status();
+        if (uses.size() != status.members().size()) {
+            throw new CorruptDataException(
+                    "a status has " + status.members().size() + " members and the memory use of " + uses.size());
+        }
+        List<MemberStatus> members = new ArrayList<>();
+        for (int i = 0; i < uses.size(); i++) {
+            members.add(status.members().get(i).withMemory(uses.get(i).orElse(null)));
+        }
+        return new Response.Status(status.withMembers(members));
+    }
+
+    private static Response.Status readCluster(ByteReader in, ResponseTag tag) {
+        if (tag != ResponseTag.STATUS_WITH_ID && tag != ResponseTag.STATUS_WITH_LEVEL) {
+            return readCluster(in, tag, null, FeatureLevel.INITIAL);
+        }
+        boolean hasLevel = tag == ResponseTag.STATUS_WITH_LEVEL;
+        int level = hasLevel ? in.readByte() : FeatureLevel.INITIAL;
+        String id = hasLevel ? readOptional(in, ByteReader::readString) : in.readString();
+        return readCluster(in, Tags.read(in, ResponseTag.values(), "response"), id, level);
+    }
+
     private static Response.Status readCluster(ByteReader in, ResponseTag tag, @Nullable String id, int level) {
         if (tag != ResponseTag.STATUS && tag != ResponseTag.STATUS_WITH_CLIENTS) {
-            throw new CorruptDataException("a cluster id precedes a response of kind " + tag);
+            throw new CorruptDataException("details of a status precede a response of kind " + tag);
         }
         return new Response.Status(new ClusterStatus(
                 in.readString(),

@@ -39,6 +39,8 @@ class RpcCodecTest {
     private static final MemberStatus STATUS =
             new MemberStatus(M, ClusterStatus.Role.FOLLOWER, 3, 4, -1, -1, 5, 6, null);
 
+    private static final MemoryUse MEMORY = new MemoryUse(7, 6, 5, 4, 3, 2, 1, 0);
+
     private static final MemberStatus WITH_CLIENTS = STATUS.withClients(new LeasedClients(1, 2, 1L << 40, 0));
 
     private static final Response.Drop DROP = new Response.Drop(-3, 9, List.of(new Slot(7, KEY)), List.of(-8L), true);
@@ -99,7 +101,8 @@ class RpcCodecTest {
                         new Response.Details(new ClusterId(-7, 1), 3)),
                 new Response.Status(new ClusterStatus("x", null, 2, List.of(STATUS), "0123456789abcdef")),
                 new Response.Position(-1, 8),
-                new Response.Memory(new MemoryUse(7, 6, 5, 4, 3, 2, 1)),
+                new Response.Memory(MEMORY),
+                new Response.Status(new ClusterStatus("x", null, 2, List.of(STATUS.withMemory(MEMORY), STATUS))),
                 new Response.Appended(
                         new Applied(
                                 Applied.Result.REPEATED,
@@ -143,6 +146,13 @@ class RpcCodecTest {
         byte[] array = new byte[buffer.remaining()];
         buffer.get(array);
         return array;
+    }
+
+    @Test
+    void anOlderCallerGetsAStatusWithoutMemoryUse() {
+        ClusterStatus status = new ClusterStatus("x", null, 2, List.of(STATUS.withMemory(MEMORY)));
+
+        assertThat(new Response.Status(status).older().status().members()).containsExactly(STATUS);
     }
 
     @ParameterizedTest
