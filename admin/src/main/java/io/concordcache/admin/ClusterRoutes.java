@@ -149,15 +149,15 @@ final class ClusterRoutes {
         return use == null
                 ? null
                 : Json.object(
-"maxBytes", use.maxBytes(),
-"usedBytes", use.usedBytes(),
-"dataLimitBytes", use.dataLimitBytes(),
-"dataBytes", use.dataBytes(),
-"evictableBytes", use.evictableBytes(),
-"nearCacheBytes", use.nearCacheBytes(),
-"bufferBytes", use.bufferBytes(),
-"evictions", use.evictions(),
-"refusedWrites", use.refusedWrites());
+                        "maxBytes", use.maxBytes(),
+                        "usedBytes", use.usedBytes(),
+                        "dataLimitBytes", use.dataLimitBytes(),
+                        "dataBytes", use.dataBytes(),
+                        "evictableBytes", use.evictableBytes(),
+                        "nearCacheBytes", use.nearCacheBytes(),
+                        "bufferBytes", use.bufferBytes(),
+                        "evictions", use.evictions(),
+                        "refusedWrites", use.refusedWrites());
     }
 
     private static @Nullable Object known(long index) {

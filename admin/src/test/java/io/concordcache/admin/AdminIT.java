@@ -93,8 +93,12 @@ class AdminIT {
         assertThat(member.keySet()).isEqualTo(described.keySet());
         JsonObject memory = member.getAsJsonObject("memory");
         assertThat(memory.keySet())
-                .isEqualTo(described.getAsJsonObject("memory").getAsJsonObject("properties").keySet());
-        assertThat(memory.get("usedBytes").getAsLong()).isBetween(1L, memory.get("maxBytes").getAsLong());
+                .isEqualTo(described
+                        .getAsJsonObject("memory")
+                        .getAsJsonObject("properties")
+                        .keySet());
+        assertThat(memory.get("usedBytes").getAsLong())
+                .isBetween(1L, memory.get("maxBytes").getAsLong());
         assertThat(status.get("memoryWarning").isJsonNull()).isTrue();
         assertThat(json(port.get("/v1/members")).getAsJsonArray("members")).hasSize(1);
         assertThat(json(port.get("/v1/me")))

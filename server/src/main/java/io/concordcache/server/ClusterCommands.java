@@ -67,7 +67,10 @@ final class ClusterCommands {
                         "copies", clients == null ? null : clients.copies(),
                         "drops", clients == null ? null : clients.drops(),
                         "awaited", clients == null ? null : clients.waiting());
-                row.putAll(target.output().isJson() ? MemoryColumns.json(member.memory()) : MemoryColumns.table(member.memory()));
+                row.putAll(
+                        target.output().isJson()
+                                ? MemoryColumns.json(member.memory())
+                                : MemoryColumns.table(member.memory()));
                 row.put("problem", member.problem());
                 rows.add(row);
             }

@@ -275,7 +275,8 @@ class StartScriptTest {
     void aServerLimitsTheArenasOfGlibcUnlessTheUserHasChosen() throws Exception {
         assertThat(said(start("", List.of("env", "MALLOC_ARENA_MAX=", "MALLOC_MMAP_THRESHOLD_="), "server")))
                 .contains("arenas=2 threshold=131072");
-        assertThat(said(start("", List.of("env", "MALLOC_ARENA_MAX=8"), "server"))).contains("arenas=8 ");
+        assertThat(said(start("", List.of("env", "MALLOC_ARENA_MAX=8"), "server")))
+                .contains("arenas=8 ");
     }
 
     /** Makes the distribution read-only, also for root, who is somebody else then. */

@@ -120,8 +120,8 @@ final class MemberAdmin implements ClusterAdmin {
     }
 
     private CompletableFuture<MemberStatus> statusOf(Member member, Response.Here own, Duration timeout) {
-        CompletableFuture<Optional<MemoryUse>> memory = budgets.useOf(member)
-                .completeOnTimeout(Optional.empty(), timeout.toNanos(), TimeUnit.NANOSECONDS);
+        CompletableFuture<Optional<MemoryUse>> memory =
+                budgets.useOf(member).completeOnTimeout(Optional.empty(), timeout.toNanos(), TimeUnit.NANOSECONDS);
         return probe(member, own)
                 .completeOnTimeout(
                         MemberStatus.unreachable(member, noAnswer(timeout)), timeout.toNanos(), TimeUnit.NANOSECONDS)

@@ -200,7 +200,8 @@ final class MemberParts {
                 cluster, hasDisk, settings.readLease(), predecessor, retired, new SecureRandom()::nextLong);
         monitor = new MembershipMonitor(context, identity, replica, standing, forwarding.channels());
         levels = new LevelUpgrader(replica, upkeep, monitor, settings.operationTimeout());
-        admin = new MemberAdmin(settings, replica, seats, monitor, forwarding.channels(), snapshots, clients, levels, budgets);
+        admin = new MemberAdmin(
+                settings, replica, seats, monitor, forwarding.channels(), snapshots, clients, levels, budgets);
         levelReconciler = new LevelReconciler(settings.featureLevel(), replica::level, admin::raiseLevel);
         departure = new GracefulShutdown(cluster, admin, monitor.prober(), hasDisk);
         AccessGate gate = new AccessGate(access, memberCheck, replica, consistency);
@@ -249,7 +250,10 @@ final class MemberParts {
         CacheState state = replica.state();
         Footprint footprint = state.footprint();
         return new MemoryBudget.DataSize(
-                footprint.totalBytes() + state.transferBytes(), footprint.payloadBytes(), footprint.entries(), footprint.evictableBytes());
+                footprint.totalBytes() + state.transferBytes(),
+                footprint.payloadBytes(),
+                footprint.entries(),
+                footprint.evictableBytes());
     }
 
     private void growing(long demand) {

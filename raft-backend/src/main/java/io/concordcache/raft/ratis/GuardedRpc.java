@@ -29,6 +29,7 @@ final class GuardedRpc implements GrpcServices {
         this.ratis = ratis;
         this.guard = guard;
     }
+
     private RaftRpcRequestProto.Builder stamped(RaftRpcRequestProto request) {
         return ClusterStamp.stamp(request.toBuilder(), guard.clusterId());
     }

@@ -64,7 +64,8 @@ public record ClusterStatus(
 
     /** The same, as if nothing were known of {@link MemberStatus#clients}. */
     public ClusterStatus withoutClients() {
-        return withMembers(members.stream().map(member -> member.withClients(null)).toList());
+        return withMembers(
+                members.stream().map(member -> member.withClients(null)).toList());
     }
 
     /** The same with these members. */
@@ -150,13 +151,33 @@ public record ClusterStatus(
         /** The same with these clients, null for what is not known. */
         public MemberStatus withClients(@Nullable LeasedClients known) {
             return new MemberStatus(
-                    member, role, term, lastIndex, appliedIndex, snapshotIndex, caches, entries, problem, known, memory);
+                    member,
+                    role,
+                    term,
+                    lastIndex,
+                    appliedIndex,
+                    snapshotIndex,
+                    caches,
+                    entries,
+                    problem,
+                    known,
+                    memory);
         }
 
         /** The same with this memory use, null for what is not known. */
         public MemberStatus withMemory(@Nullable MemoryUse known) {
             return new MemberStatus(
-                    member, role, term, lastIndex, appliedIndex, snapshotIndex, caches, entries, problem, clients, known);
+                    member,
+                    role,
+                    term,
+                    lastIndex,
+                    appliedIndex,
+                    snapshotIndex,
+                    caches,
+                    entries,
+                    problem,
+                    clients,
+                    known);
         }
 
         /** A replica that did not answer. */

@@ -259,7 +259,9 @@ public sealed interface Response {
                     status.cluster(),
                     status.leader(),
                     status.term(),
-                    status.members().stream().map(member -> member.withMemory(null)).toList()));
+                    status.members().stream()
+                            .map(member -> member.withMemory(null))
+                            .toList()));
         }
     }
 

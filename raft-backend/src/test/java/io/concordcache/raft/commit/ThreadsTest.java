@@ -88,8 +88,8 @@ class ThreadsTest {
 
         public static void main(String[] args) throws InterruptedException {
             FatalErrors errors = new FatalErrors();
-            Thread filler =
-                    Threads.ownedBy(errors, () -> Threads.daemon("filler")).newThread(() -> {
+            Thread filler = Threads.ownedBy(errors, () -> Threads.daemon("filler"))
+                    .newThread(() -> {
                         while (true) {
                             retained = new Object[] {retained};
                         }

@@ -110,8 +110,7 @@ class FatalErrorsIT {
 
             awaitUnhealthy(cluster.store("m2"), "StateMachineUpdater");
             for (String other : List.of("m1", "m3")) {
-                patiently()
-                        .until(() -> Health.of(cluster.store(other)).healthy());
+                patiently().until(() -> Health.of(cluster.store(other)).healthy());
             }
         }
     }

@@ -61,7 +61,8 @@ class MemoryStatusIT {
             ClusterStatus status = store.admin().status();
             assertThat(status.memoryWarning()).isNull();
             assertThat(status.members())
-                    .allMatch(member -> member.memory() != null && member.memory().evictableBytes() > BUDGET / 2);
+                    .allMatch(
+                            member -> member.memory() != null && member.memory().evictableBytes() > BUDGET / 2);
         });
 
         long pinned = create(store, "pinned", CacheDefinition.UNBOUNDED);
@@ -89,17 +90,27 @@ class MemoryStatusIT {
     @Tag("slow")
     void atAClientOfThreeMembersOfWhichOneIsSmaller() throws Exception {
         try (LocalCluster cluster = LocalCluster.start(
-                        3, settings -> with(settings, settings.cluster().self().id().equals("m2") ? BUDGET : 2 * BUDGET));
+                        3,
+                        settings ->
+                                with(settings, settings.cluster().self().id().equals("m2") ? BUDGET : 2 * BUDGET));
                 ClientStore client = ClientStore.connect(ClientSettings.of("concord", cluster.members()))) {
             await().atMost(PATIENCE)
-                    .until(() -> cluster.store(cluster.leader()).parts().budgets.lowest().member().equals("m2"));
+                    .until(() -> cluster.store(cluster.leader())
+                            .parts()
+                            .budgets
+                            .lowest()
+                            .member()
+                            .equals("m2"));
 
             isFullOnlyWithNothingToEvict(client, "m2");
 
             cluster.stop("m3");
             await().atMost(PATIENCE)
-                    .untilAsserted(() -> assertThat(cluster.store("m1").admin().status().members())
-                            .extracting(member -> member.memory() == null ? null : member.memory().maxBytes())
+                    .untilAsserted(() -> assertThat(
+                                    cluster.store("m1").admin().status().members())
+                            .extracting(member -> member.memory() == null
+                                    ? null
+                                    : member.memory().maxBytes())
                             .containsExactly(2 * BUDGET, BUDGET, null));
         }
     }

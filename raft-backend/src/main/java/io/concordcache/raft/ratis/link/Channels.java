@@ -350,7 +350,9 @@ public final class Channels implements AutoCloseable {
         /** On a thread of its own, for it may take a while. */
         private void connect() {
             if (connecting.compareAndSet(false, true)) {
-                Threads.daemon("concord-connect", timer).newThread(this::connected).start();
+                Threads.daemon("concord-connect", timer)
+                        .newThread(this::connected)
+                        .start();
             }
         }
 
