@@ -184,8 +184,8 @@ public final class MemoryBudget implements AutoCloseable {
         return new MemoryUse(
                 maxBytes(),
                 dataLimit(),
-                nearCaches.bytes(),
                 size.heapBytes(),
+                nearCaches.bytes(),
                 buffers.get(),
                 evictions.sum(),
                 refusedWrites.sum(),
