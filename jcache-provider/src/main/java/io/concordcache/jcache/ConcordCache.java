@@ -3,6 +3,7 @@ package io.concordcache.jcache;
 import io.concordcache.jcache.event.EventDispatcher;
 import io.concordcache.jcache.management.CacheStatistics;
 import io.concordcache.jcache.operation.Binding;
+import io.concordcache.jcache.operation.CacheClient;
 import io.concordcache.jcache.operation.Failures;
 import io.concordcache.jcache.operation.LoadCounters;
 import io.concordcache.jcache.operation.ProcessorPath;
@@ -55,6 +56,9 @@ import org.slf4j.Logger;
  * <p>With read-through, one thread of this JVM loads a key; those that miss it meanwhile wait as long as that takes, and get
  * what it got. A loaded value is neither stored nor shared if its key was written, removed or cleared, on any node, after the load
  * began. That needs feature level 2, at which new stores start.
+ *
+ * <p>While the store is full, reads return what they load without storing it, and a change that the writer has made removes the
+ * entry. Other writes that add data are rejected, and leave the entry as it is.
  *
  * <p>Failures: {@link CacheUnavailableException} (not applied), {@link CacheOutcomeUnknownException}, {@link
  * CacheRejectedException}; {@code IllegalStateException} once the cache is closed or destroyed.
@@ -521,7 +525,7 @@ public sealed class ConcordCache<K, V> implements Cache<K, V> permits TracedCach
     boolean storeLoaded(K key, Supplier<Boolean> store) {
         checkOpen();
         long started = statistics.start();
-        boolean isStored = events.awaitingListeners(key, store);
+        boolean isStored = events.awaitingListeners(key, () -> Objects.equals(CacheClient.unlessFull(store), true));
         statistics.put(isStored ? 1 : 0, started);
         return isStored;
     }

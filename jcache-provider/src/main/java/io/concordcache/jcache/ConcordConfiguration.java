@@ -333,7 +333,7 @@ public final class ConcordConfiguration<K, V> implements CompleteConfiguration<K
             return this;
         }
 
-        /** The cache grows until the heap is full. */
+        /** Nothing is ever evicted from the cache; writes that add data are rejected once the store reaches {@code memory.max}. */
         public Builder<K, V> unbounded() {
             maxEntries = CacheDefinition.UNBOUNDED;
             maxBytes = CacheDefinition.UNBOUNDED;

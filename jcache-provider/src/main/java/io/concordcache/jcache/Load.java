@@ -23,7 +23,7 @@ public final class Load<V> {
      * return it to the caller that started the load, and to nobody else.
      *
      * @param value not null
-     * @return whether it was stored
+     * @return whether it was stored; false also if the store is full, and then a reload has removed the old entry
      */
     public boolean store(V value) {
         return prepare(value).getAsBoolean();

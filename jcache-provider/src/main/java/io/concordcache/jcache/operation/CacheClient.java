@@ -1,5 +1,6 @@
 package io.concordcache.jcache.operation;
 
+import io.concordcache.jcache.CacheRejectedException;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.CacheInfo;
 import io.concordcache.raft.core.Command;
@@ -148,6 +149,18 @@ public final class CacheClient {
             if (wasInterrupted) {
                 Thread.currentThread().interrupt();
             }
+        }
+    }
+
+    /** The result of a write that the caller can do without; null if the store is full, and nothing was applied. */
+    public static <T> @Nullable T unlessFull(Supplier<T> write) {
+        try {
+            return write.get();
+        } catch (CacheRejectedException e) {
+            if (CacheRejectedException.isStoreFull(e)) {
+                return null;
+            }
+            throw e;
         }
     }
 

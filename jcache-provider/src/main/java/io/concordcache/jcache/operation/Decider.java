@@ -173,8 +173,12 @@ final class Decider {
         if (mutation == null) {
             return new Round<>(Decided.left(made.result(), seen), null);
         }
-        Outcome outcome = client.write(
-                new Command.Write(client.cacheId(), key, when, mutation, Command.Returning.VALUE_BEFORE, token));
+        Command.Write write =
+                new Command.Write(client.cacheId(), key, when, mutation, Command.Returning.VALUE_BEFORE, token);
+        Outcome outcome = made.isLoad() ? CacheClient.unlessFull(() -> client.write(write)) : client.write(write);
+        if (outcome == null) {
+            return new Round<>(Decided.left(made.result(), seen), null);
+        }
         if (outcome.held()) {
             return new Round<>(Decided.written(made.result(), outcome), null);
         }

@@ -3,11 +3,14 @@ package io.concordcache.jcache.operation;
 import io.concordcache.jcache.CacheOutcomeUnknownException;
 import io.concordcache.jcache.CacheRejectedException;
 import io.concordcache.jcache.CacheUnavailableException;
+import io.concordcache.raft.access.SeldomLog;
+import io.concordcache.raft.log.Log;
 import io.concordcache.raft.store.OutcomeUnknownException;
 import io.concordcache.raft.store.RequestRejectedException;
 import io.concordcache.raft.store.StoreException;
 import java.io.InterruptedIOException;
 import java.nio.channels.ClosedByInterruptException;
+import java.time.Duration;
 import java.util.Objects;
 import java.util.stream.Stream;
 
@@ -15,6 +18,9 @@ import java.util.stream.Stream;
 public final class Failures {
     /** Causes may form a cycle. */
     private static final int MAX_CAUSES = 32;
+
+    /** Loads and annotations go on after a refusal for the budget, so their callers would not learn of it. */
+    private static final SeldomLog FULL = new SeldomLog(Log.of(Failures.class), 1, Duration.ofMinutes(1));
 
     private Failures() {}
 
@@ -25,6 +31,13 @@ public final class Failures {
             return switch (rejected.reason()) {
                 case NO_SUCH_CACHE -> destroyed(cacheName, failure);
                 case STORE_CLOSED -> new IllegalStateException(message, failure);
+                case STORE_FULL -> {
+                    FULL.warn(
+                            "Values are not cached while the store is full, here in cache '{}': {}",
+                            cacheName,
+                            String.valueOf(failure.getMessage()));
+                    yield new CacheRejectedException(message, failure);
+                }
                 case KEY_TOO_LARGE,
                         VALUE_TOO_LARGE,
                         BATCH_TOO_LARGE,
@@ -32,7 +45,6 @@ public final class Failures {
                         UNAUTHENTICATED,
                         FORBIDDEN,
                         TOO_MANY_CACHES,
-                        STORE_FULL,
                         NOT_UNDERSTOOD -> new CacheRejectedException(message, failure);
             };
         }

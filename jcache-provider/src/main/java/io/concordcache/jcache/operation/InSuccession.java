@@ -170,7 +170,11 @@ final class InSuccession<R> {
         Basis basis = made.basis();
         boolean isGivenBack = basis.lock() == 0;
         try {
-            Outcome outcome = visit.remembered(() -> client.await(outcomes));
+            Supplier<Outcome> answer = () -> visit.remembered(() -> client.await(outcomes));
+            Outcome outcome = made.isLoad() ? CacheClient.unlessFull(answer) : answer.get();
+            if (outcome == null) {
+                return Decided.left(made.result().get(), null);
+            }
             if (outcome.held()) {
                 isGivenBack = true;
                 Seen stored = made.put() == null ? null : made.put().stored();

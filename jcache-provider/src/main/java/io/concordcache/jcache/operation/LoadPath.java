@@ -1,5 +1,6 @@
 package io.concordcache.jcache.operation;
 
+import io.concordcache.jcache.CacheRejectedException;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Command.Returning;
@@ -24,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Loads of one cache (JSR-107 chapter 5). A loaded value is stored only if its key was not written since before the load began: see
- * docs/adr/0032-guarded-loads.md. Loads call no writer, and wait for no key lock.
+ * docs/adr/0032-guarded-loads.md. Loads call no writer, and wait for no key lock. A read returns what it has loaded even if the store is full.
  */
 public final class LoadPath<K, V> {
     private final CacheClient client;
@@ -96,7 +97,7 @@ public final class LoadPath<K, V> {
             Command.Write write = toWrite(visit, loaded, stamp);
             V winner = write == null
                     ? null
-                    : settle(visit, write, client.tryWrites(List.of(write)).get(0));
+                    : settle(visit, write, storeOrCheck(List.of(write)).get(0));
             return winner == null ? loaded : winner;
         } catch (CacheException e) {
             if (isFailureShared) {
@@ -136,6 +137,20 @@ public final class LoadPath<K, V> {
     private Command.Write guarded(Bytes key, Bytes value, long stamp) {
         Mutation put = new Mutation.Put(value, expiry.forCreation());
         return new Command.Write(client.cacheId(), key, CacheClient.absentSince(stamp), put, Returning.VALUE_BEFORE, 0);
+    }
+
+    /** In a full store only checks the conditions, so that waiters still share a current value and do not load one after the other. */
+    private List<Outcome> storeOrCheck(List<Command.Write> writes) {
+        List<Outcome> stored = CacheClient.unlessFull(() -> client.tryWrites(writes));
+        return stored != null ? stored : client.tryWrites(instead(writes, new Mutation.Touch(Expiry.BY_RULE)));
+    }
+
+    /** Another mutation under the same conditions. */
+    static List<Command.Write> instead(List<Command.Write> writes, Mutation then) {
+        return writes.stream()
+                .map(write -> new Command.Write(
+                        write.cacheId(), write.key(), write.when(), then, write.returning(), write.lock()))
+                .toList();
     }
 
     /** Tells the waiters what is current, if that is known. Returns the value that was stored first by somebody else, or null. */
@@ -238,7 +253,7 @@ public final class LoadPath<K, V> {
                 writes.add(guarded(key, binding.value(value), stamp)); // a loader may bring more than it was asked for
             }
         });
-        List<Outcome> outcomes = client.tryWrites(writes);
+        List<Outcome> outcomes = storeOrCheck(writes);
         for (int i = 0; i < writes.size(); i++) {
             KeyLocks.Visit visit = missing.get(writes.get(i).key());
             V winner = visit == null ? null : settle(visit, writes.get(i), outcomes.get(i));
@@ -337,7 +352,11 @@ public final class LoadPath<K, V> {
         return outcome.held();
     }
 
-    /** Stores values whose keys were not written after the stamp, also over entries. Returns how many it stored. */
+    /**
+     * Stores values whose keys were not written after the stamp, also over entries. Returns how many it stored.
+     *
+     * @throws CacheRejectedException if the store is full; the entries that they would have replaced are removed
+     */
     public int replace(Map<Bytes, Bytes> values, long stamp) {
         List<Bytes> keys = List.copyOf(values.keySet());
         List<@Nullable Entry> there = expiry.isAsked() && !keys.isEmpty() ? client.getAll(keys) : null;
@@ -350,9 +369,16 @@ public final class LoadPath<K, V> {
             writes.add(new Command.Write(client.cacheId(), keys.get(i), when, put));
         }
         // An entry that is to be replaced must not outlast a lock.
-        int stored =
-                (int) client.writeAll(writes).stream().filter(Outcome::held).count();
-        client.loads().refused.add(writes.size() - stored);
-        return stored;
+        try {
+            int stored =
+                    (int) client.writeAll(writes).stream().filter(Outcome::held).count();
+            client.loads().refused.add(writes.size() - stored);
+            return stored;
+        } catch (CacheRejectedException e) {
+            if (CacheRejectedException.isStoreFull(e)) {
+                var unused = client.writeAll(instead(writes, Mutation.REMOVE));
+            }
+            throw e;
+        }
     }
 }

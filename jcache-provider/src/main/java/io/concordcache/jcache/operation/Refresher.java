@@ -134,7 +134,13 @@ public final class Refresher<K, V> {
         }
         Mutation result = value == null ? Mutation.REMOVE : new Mutation.Put(binding.value(value), expiry.forRefresh());
         Command.Write write = new Command.Write(client.cacheId(), bytes, when, result);
-        boolean isStored = client.tryWrites(List.of(write)).get(0).held();
+        List<Outcome> outcomes = CacheClient.unlessFull(() -> client.tryWrites(List.of(write)));
+        if (outcomes == null) { // the entry is known to be outdated
+            var unused = client.tryWrites(LoadPath.instead(List.of(write), Mutation.REMOVE));
+            client.loads().refreshFailures.increment();
+            return;
+        }
+        boolean isStored = outcomes.get(0).held();
         (isStored ? client.loads().refreshes : client.loads().refused).increment();
         isFailing = false;
     }

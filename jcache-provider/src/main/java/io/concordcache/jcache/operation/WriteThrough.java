@@ -191,7 +191,11 @@ final class WriteThrough {
         }
 
         private <R> Decided<R> load(Lock lock, Mutation put, R result, @Nullable Seen seen) {
-            Outcome outcome = client.tryWrites(List.of(write(lock, put))).get(0);
+            Outcome outcome = CacheClient.unlessFull(
+                    () -> client.tryWrites(List.of(write(lock, put))).get(0));
+            if (outcome == null) {
+                return Decided.left(result, seen);
+            }
             if (outcome.held()) {
                 locks.remove(lock.key);
                 return Decided.written(result, outcome);
@@ -201,7 +205,8 @@ final class WriteThrough {
         }
 
         /**
-         * Applies what the writer has done, as one change. All outcomes are held, as of the time of the locks.
+         * Applies what the writer has done, as one change. All outcomes are held, as of the time of the locks. In a full
+         * store the entries are removed instead.
          *
          * @throws CacheOutcomeUnknownException if the store fails; the caller must not take the change for undone
          */
@@ -222,16 +227,24 @@ final class WriteThrough {
         }
 
         private List<Outcome> commit(List<Command.Write> writes) {
-            List<Outcome> outcomes =
-                    writes.size() == 1 ? List.of(client.write(writes.get(0))) : client.writeAll(writes);
+            List<Outcome> outcomes = CacheClient.unlessFull(() -> apply(writes));
+            if (outcomes == null) {
+                var unused = apply(writes.stream().map(this::removal).toList());
+            }
             List<Outcome> settled = new ArrayList<>(writes.size());
             for (int i = 0; i < writes.size(); i++) {
                 Lock lock = of(writes.get(i).key());
-                long version = outcomes.get(i).held() ? outcomes.get(i).afterVersion() : repair(lock, writes.get(i));
+                long version = outcomes == null
+                        ? lock.token
+                        : outcomes.get(i).held() ? outcomes.get(i).afterVersion() : repair(lock, writes.get(i));
                 settled.add(new Outcome(Outcome.Status.HELD, lock.version, null, version));
                 locks.remove(lock.key);
             }
             return settled;
+        }
+
+        private List<Outcome> apply(List<Command.Write> writes) {
+            return writes.size() == 1 ? List.of(client.write(writes.get(0))) : client.writeAll(writes);
         }
 
         /**
@@ -241,9 +254,9 @@ final class WriteThrough {
         private long repair(Lock lock, Command.Write failed) {
             if (lock.version != 0 && failed.then() instanceof Mutation.Put put) {
                 Expiry life = put.expiry().equals(Expiry.UNCHANGED) ? expiry.forCreation() : put.expiry();
-                Outcome created = client.write(
-                        write(new Lock(lock.key, lock.token, 0, lock.stamp), new Mutation.Put(put.value(), life)));
-                if (created.held()) {
+                Outcome created = CacheClient.unlessFull(() -> client.write(
+                        write(new Lock(lock.key, lock.token, 0, lock.stamp), new Mutation.Put(put.value(), life))));
+                if (created != null && created.held()) {
                     return created.afterVersion();
                 }
             }
