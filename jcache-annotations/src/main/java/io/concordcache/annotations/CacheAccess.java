@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import javax.cache.Cache;
+import javax.cache.CacheException;
 import javax.cache.annotation.GeneratedCacheKey;
 import javax.cache.configuration.CompleteConfiguration;
 import org.jspecify.annotations.Nullable;
@@ -40,6 +41,11 @@ interface CacheAccess {
         return Standard.HAS_CONCORD && ConcordAccess.isOutage(failure);
     }
 
+    /** Whether Concord's store has no room for a value or a cache. The provider logs that. */
+    static boolean isStoreFull(Throwable failure) {
+        return Standard.HAS_CONCORD && ConcordAccess.isStoreFull(failure);
+    }
+
     /**
      * Runs a change of the cache. If an outage fails it, the stale entry is removed when the store is back.
      *
@@ -56,11 +62,19 @@ interface CacheAccess {
         }
     }
 
-    /** Stores whatever has happened to the key. */
+    /** Stores whatever has happened to the key. In a full store it removes the old value instead, and returns false. */
     static Function<Object, BooleanSupplier> plainPut(Cache<GeneratedCacheKey, Object> cache, GeneratedCacheKey key) {
         return value -> () -> {
-            cache.put(key, value);
-            return true;
+            try {
+                cache.put(key, value);
+                return true;
+            } catch (CacheException e) {
+                if (!isStoreFull(e)) {
+                    throw e;
+                }
+                of(cache).invalidate(key);
+                return false;
+            }
         };
     }
 

@@ -26,7 +26,10 @@ final class ChangeHandler<A extends Annotation> {
     Object put(Call<A> call, Invocation invocation) throws Exception {
         Object value = call.argument(method.valuePosition());
         GeneratedCacheKey key = resolved.key(call);
-        Cache<GeneratedCacheKey, Object> cache = resolved.cache(resolved.resolver, call);
+        Cache<GeneratedCacheKey, Object> cache = resolved.cacheToChange(call);
+        if (cache == null) {
+            return withoutCache(call, key, invocation);
+        }
         return around(invocation, () -> {
             if (value == null) {
                 throw new NullPointerException(method
@@ -68,7 +71,10 @@ final class ChangeHandler<A extends Annotation> {
     @Nullable
     Object remove(Call<A> call, Invocation invocation) throws Exception {
         GeneratedCacheKey key = resolved.key(call);
-        Cache<GeneratedCacheKey, Object> cache = resolved.cache(resolved.resolver, call);
+        Cache<GeneratedCacheKey, Object> cache = resolved.cacheToChange(call);
+        if (cache == null) {
+            return withoutCache(call, key, invocation);
+        }
         return around(invocation, () -> {
             TransactionScope transaction = transactions.join();
             if (transaction != null) {
@@ -80,7 +86,10 @@ final class ChangeHandler<A extends Annotation> {
 
     @Nullable
     Object removeAll(Call<A> call, Invocation invocation) throws Exception {
-        Cache<GeneratedCacheKey, Object> cache = resolved.cache(resolved.resolver, call);
+        Cache<GeneratedCacheKey, Object> cache = resolved.cacheToChange(call);
+        if (cache == null) {
+            return withoutCache(call, null, invocation);
+        }
         return around(invocation, () -> {
             TransactionScope transaction = transactions.join();
             if (transaction != null) {
@@ -88,6 +97,11 @@ final class ChangeHandler<A extends Annotation> {
             }
             counted(() -> CacheAccess.change(cache, null, cache::removeAll));
         });
+    }
+
+    private @Nullable Object withoutCache(Call<A> call, @Nullable GeneratedCacheKey key, Invocation invocation)
+            throws Exception {
+        return around(invocation, () -> resolved.invalidateIfCreated(call, key, transactions.join()));
     }
 
     private void counted(Runnable removal) {

@@ -1,5 +1,6 @@
 package io.concordcache.annotations;
 
+import io.concordcache.jcache.CacheRejectedException;
 import io.concordcache.jcache.ConcordCache;
 import io.concordcache.jcache.DeferredInvalidations;
 import io.concordcache.raft.store.StoreHolder;
@@ -23,6 +24,10 @@ final class ConcordAccess implements CacheAccess {
 
     static boolean isOutage(Throwable failure) {
         return DeferredInvalidations.isTransient(failure);
+    }
+
+    static boolean isStoreFull(Throwable failure) {
+        return CacheRejectedException.isStoreFull(failure);
     }
 
     /** False also for a cache of another provider. */

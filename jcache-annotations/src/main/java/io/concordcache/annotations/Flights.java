@@ -13,6 +13,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import javax.cache.Cache;
 import javax.cache.CacheException;
@@ -218,12 +219,22 @@ final class Flights {
     }
 
     private static @Nullable Object locked(Place place, ComputeOnce once, Search search) throws Exception {
-        Cache<GeneratedCacheKey, String> locks = locks(place.cache, once.deadlineMillis());
+        Cache<GeneratedCacheKey, String> locks = unlessFull(() -> locks(place.cache, once.deadlineMillis()));
+        if (locks == null) {
+            return search.compute();
+        }
         String token = UUID.randomUUID().toString();
         long start = System.nanoTime();
         long deadline = TimeUnit.MILLISECONDS.toNanos(once.deadlineMillis());
         long pause = FIRST_PAUSE_NANOS;
-        while (!locks.putIfAbsent(place.key, token)) {
+        while (true) {
+            Boolean isLocked = unlessFull(() -> locks.putIfAbsent(place.key, token));
+            if (isLocked == null) {
+                return search.compute();
+            }
+            if (isLocked) {
+                break;
+            }
             Object found = search.look();
             if (found != null) {
                 return found;
@@ -242,6 +253,18 @@ final class Flights {
             return found == null ? search.compute() : found;
         } finally {
             unlock(locks, place.key, token);
+        }
+    }
+
+    /** Null if the store has no room for the lock; each process computes for itself then. */
+    private static <T> @Nullable T unlessFull(Supplier<T> step) {
+        try {
+            return step.get();
+        } catch (CacheException e) {
+            if (CacheAccess.isStoreFull(e)) {
+                return null;
+            }
+            throw e;
         }
     }
 

@@ -78,6 +78,45 @@ final class ResolvedMethod<A extends Annotation> {
         return present(cache, resolver, "resolveCache");
     }
 
+    /** As {@link #cache}; null if the cache does not exist and the store has no room to create it. */
+    <V> @Nullable Cache<GeneratedCacheKey, V> cacheUnlessFull(CacheResolver resolver, Call<A> call) {
+        try {
+            return cache(resolver, call);
+        } catch (CacheException e) {
+            if (CacheAccess.isStoreFull(e)) {
+                return null;
+            }
+            throw e;
+        }
+    }
+
+    /** As {@link #cacheUnlessFull} for a change. An application's resolver might give its cache a writer, which must not be skipped. */
+    @Nullable
+    Cache<GeneratedCacheKey, Object> cacheToChange(Call<A> call) {
+        return method.resolverFactory() == CacheResolverFactory.class
+                ? cacheUnlessFull(resolver, call)
+                : cache(resolver, call);
+    }
+
+    /**
+     * Stands in for a change of a cache that could not be created: another call may have created and filled it since.
+     *
+     * @param key null for all entries
+     * @param transaction after whose end this is repeated; null for none
+     */
+    void invalidateIfCreated(Call<A> call, @Nullable GeneratedCacheKey key, @Nullable TransactionScope transaction) {
+        if (transaction != null) {
+            transaction.afterEnd(method.getCacheName(), () -> invalidateIfCreated(call, key, null));
+        }
+        Cache<GeneratedCacheKey, Object> cache = cacheUnlessFull(resolver, call);
+        if (cache != null) {
+            CacheAccess.change(
+                    cache,
+                    key,
+                    key == null ? cache::clear : () -> CacheAccess.of(cache).invalidate(key));
+        }
+    }
+
     /** @param store returns whether it has stored the value, as this does */
     boolean putValue(Cache<?, ?> cache, BooleanSupplier store, Object value, String what) {
         boolean isStored = withValue(cache, store::getAsBoolean, value, what);

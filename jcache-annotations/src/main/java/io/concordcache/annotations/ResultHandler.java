@@ -90,9 +90,13 @@ final class ResultHandler<A extends Annotation> {
     }
 
     private @Nullable Object result(Call<A> call, GeneratedCacheKey key, Invocation invocation) throws Exception {
-        Cache<GeneratedCacheKey, Object> cache = resolved.cache(resolved.resolver, call);
+        Cache<GeneratedCacheKey, Object> cache =
+                method.skipGet() ? resolved.cacheToChange(call) : resolved.cacheUnlessFull(resolved.resolver, call);
+        if (cache == null) {
+            return withoutCache(call, key, invocation);
+        }
         Cache<GeneratedCacheKey, Throwable> exceptions =
-                resolved.exceptionResolver == null ? null : resolved.cache(resolved.exceptionResolver, call);
+                resolved.exceptionResolver == null ? null : resolved.cacheUnlessFull(resolved.exceptionResolver, call);
         TransactionScope.Change own = transactions.change(cache, key);
         if (!method.skipGet()) {
             Object cached = own == null ? cached(cache, key) : own.value();
@@ -115,6 +119,23 @@ final class ResultHandler<A extends Annotation> {
         return method.isAsynchronous()
                 ? flights.runStage(cache, key, once, computation)
                 : flights.run(cache, key, once, computation);
+    }
+
+    private @Nullable Object withoutCache(Call<A> call, GeneratedCacheKey key, Invocation invocation) throws Exception {
+        resolved.meter.fallback();
+        Object result = invocation.proceed();
+        if (!method.skipGet()) {
+            return result;
+        }
+        TransactionScope transaction = transactions.join();
+        if (result != null && method.isAsynchronous()) {
+            return completions.then(
+                    result,
+                    method.getMethod().getReturnType(),
+                    (value, failure) -> resolved.invalidateIfCreated(call, key, transaction));
+        }
+        resolved.invalidateIfCreated(call, key, transaction);
+        return result;
     }
 
     private <V> @Nullable V cached(Cache<GeneratedCacheKey, V> cache, GeneratedCacheKey key) {

@@ -40,6 +40,8 @@ final class TransactionScope {
     /** Results that were cached in the transaction, and may show its uncommitted data. */
     private final Set<Slot> loaded = new HashSet<>();
 
+    private final List<Runnable> lastSteps = new ArrayList<>();
+
     /** Null while the transaction runs. */
     private @Nullable Boolean committed;
 
@@ -82,6 +84,11 @@ final class TransactionScope {
             changes.keySet().removeIf(slot -> slot.cache.equals(cache));
             emptied.add(cache);
         }
+    }
+
+    /** Has a change of a cache that is not open run when the transaction ends; does nothing if it has ended. */
+    synchronized void afterEnd(String cacheName, Runnable change) {
+        lastSteps.add(() -> attempt(cacheName, change));
     }
 
     private boolean beginChange() {
@@ -128,6 +135,7 @@ final class TransactionScope {
             if (!isCommitted) {
                 loaded.forEach(slot -> steps.add(() -> attempt(slot.cache, slot.key, slot::invalidate)));
             }
+            steps.addAll(lastSteps);
         }
         boolean wasInterrupted = Thread.interrupted();
         try {
@@ -151,12 +159,16 @@ final class TransactionScope {
     }
 
     private static void attempt(Cache<GeneratedCacheKey, ?> cache, @Nullable GeneratedCacheKey key, Runnable step) {
+        attempt(cache.getName(), () -> CacheAccess.change(cache, key, step));
+    }
+
+    private static void attempt(String cacheName, Runnable step) {
         try {
-            CacheAccess.change(cache, key, step);
+            step.run();
         } catch (RuntimeException e) {
             LOG.log(
                     System.Logger.Level.ERROR,
-                    "The cache '" + cache.getName()
+                    "The cache '" + cacheName
                             + "' could not be updated after a transaction ended, and may hold a stale entry"
                             + (CacheAccess.isOutage(e) ? " until a retry removes it" : "; clear it"),
                     e);

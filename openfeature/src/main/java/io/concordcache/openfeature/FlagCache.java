@@ -2,11 +2,14 @@ package io.concordcache.openfeature;
 
 import io.concordcache.jcache.CacheHandle;
 import io.concordcache.jcache.CacheOutcomeUnknownException;
+import io.concordcache.jcache.CacheRejectedException;
 import io.concordcache.jcache.CacheUnavailableException;
 import io.concordcache.jcache.ConcordCache;
 import io.concordcache.jcache.ConcordConfiguration;
+import io.concordcache.raft.core.CacheInfo;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.ReadLevel;
+import io.concordcache.raft.store.StoreException;
 import io.concordcache.raft.store.StoreHolder;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,6 +25,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The cache of a provider's flags. It stays open and observed across outages and destruction, also without checks. Thread-safe. */
 final class FlagCache implements AutoCloseable {
+    private static final System.Logger LOG = System.getLogger(ConcordFeatureProvider.class.getName());
     private static final long RETRY_MILLIS = 1_000;
 
     /** What a provider reports to the SDK. */
@@ -79,7 +83,7 @@ final class FlagCache implements AutoCloseable {
     }
 
     /**
-     * Opens the cache, or leaves that to the background if the store does not answer.
+     * Opens the cache, or leaves that to the background if the store does not answer or is full.
      *
      * @throws CacheException if the store refuses it
      * @throws IllegalStateException if the manager is closed
@@ -88,16 +92,37 @@ final class FlagCache implements AutoCloseable {
         FlagCache flags = new FlagCache(manager, name, events);
         try {
             var unused = flags.reopen();
+            flags.warnIfEvictable();
         } catch (CacheUnavailableException | CacheOutcomeUnknownException e) {
             flags.missedChanges.set(true);
         } catch (RuntimeException e) {
-            flags.close();
-            throw e;
+            if (!CacheRejectedException.isStoreFull(e)) {
+                flags.close();
+                throw e;
+            }
+            flags.missedChanges.set(true);
         }
         if (flags.whyStale() != null) {
             flags.refreshLater(); // not now: the SDK sets the state READY when the initialization returns
         }
         return flags;
+    }
+
+    /** The store protects only the default name, and other code may have created the cache with the default bounds. */
+    private void warnIfEvictable() {
+        CacheInfo info;
+        try {
+            info = store.cache(handle.name());
+        } catch (StoreException e) {
+            return; // checks report it
+        }
+        if (info != null && info.definition().isEvictableForBudget()) {
+            LOG.log(
+                    System.Logger.Level.WARNING,
+                    "The flag cache ''{0}'' is bounded, so flags may be evicted when the store nears memory.max; run"
+                            + " ''concord cache alter {0} --max-entries unlimited --max-bytes unlimited''",
+                    handle.name());
+        }
     }
 
     private synchronized void opened(ConcordCache<String, Object> cache) {

@@ -119,7 +119,7 @@ class OutageTest {
         }
     }
 
-    private static List<String> freeAddresses() throws IOException {
+    static List<String> freeAddresses() throws IOException {
         InetAddress loopback = InetAddress.getLoopbackAddress();
         try (ServerSocket a = new ServerSocket(0, 1, loopback);
                 ServerSocket b = new ServerSocket(0, 1, loopback);

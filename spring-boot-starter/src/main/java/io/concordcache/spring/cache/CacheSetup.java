@@ -1,5 +1,6 @@
 package io.concordcache.spring.cache;
 
+import io.concordcache.jcache.CacheRejectedException;
 import io.concordcache.jcache.ConcordCacheManager;
 import io.concordcache.jcache.DeferredInvalidations;
 import io.concordcache.raft.log.Log;
@@ -72,11 +73,24 @@ public final class CacheSetup {
 
     /** Creates the listed caches, and runs the customizers. Blocks, and throws what they do. */
     public void run(CacheManager manager, Consumer<CacheManager> customizers) {
-        names.forEach(name -> manager.createCache(name, configuration()));
+        names.forEach(name -> createUnlessFull(manager, name));
         customizers.accept(manager);
     }
 
-    /** As {@link #run}; in an outage it returns, and the set-up is done when the store is available. */
+    private void createUnlessFull(CacheManager manager, String name) {
+        try {
+            var unused = manager.createCache(name, configuration());
+        } catch (CacheRejectedException e) {
+            if (!CacheRejectedException.isStoreFull(e)) { // otherwise a later use creates it
+                throw e;
+            }
+        }
+    }
+
+    /**
+     * As {@link #run}; in an outage it returns, and the set-up is done when the store is available. If the store is too full for a
+     * customizer, each use of a cache tries again.
+     */
     public void runWhenAvailable(ConcordCacheManager manager, Consumer<CacheManager> customizers) {
         try {
             run(manager, customizers);
@@ -99,7 +113,7 @@ public final class CacheSetup {
     private static @Nullable RuntimeException outageIn(Throwable failure) {
         return (RuntimeException) Stream.iterate(failure, each -> each != null, Throwable::getCause)
                 .limit(MAX_CAUSES)
-                .filter(DeferredInvalidations::isTransient)
+                .filter(each -> DeferredInvalidations.isTransient(each) || CacheRejectedException.isStoreFull(each))
                 .findFirst()
                 .orElse(null);
     }

@@ -1,5 +1,6 @@
 package io.concordcache.spring.cache;
 
+import io.concordcache.jcache.CacheRejectedException;
 import io.concordcache.jcache.DeferredInvalidations;
 import io.concordcache.raft.config.ConfigurationException;
 import io.concordcache.raft.log.Log;
@@ -50,6 +51,11 @@ final class ErrorPolicy {
 
     /** Whether the lookup or the store of a load is skipped after this failure. If not, the failure is for the {@link #handler}. */
     boolean tolerates(Throwable failure, SpringCache cache) {
+        if (CacheRejectedException.isStoreFull(
+                failure)) { // no room to create the cache: no outage, and the provider has logged it
+            cache.fallbacks().increment();
+            return true;
+        }
         if (!runsMethod
                 || !DeferredInvalidations.isTransient(failure)
                 || handler().getClass() != SimpleCacheErrorHandler.class) {

@@ -1,6 +1,7 @@
 package io.concordcache.spring.cache;
 
 import io.concordcache.jcache.CacheHandle;
+import io.concordcache.jcache.CacheRejectedException;
 import io.concordcache.jcache.ConcordCache;
 import io.concordcache.jcache.DeferredInvalidations;
 import java.util.Iterator;
@@ -8,11 +9,13 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import javax.cache.Cache;
 import javax.cache.CacheException;
 import javax.cache.CacheManager;
 import javax.cache.configuration.CacheEntryListenerConfiguration;
+import javax.cache.configuration.CompleteConfiguration;
 import javax.cache.configuration.Configuration;
 import javax.cache.configuration.MutableConfiguration;
 import javax.cache.integration.CompletionListener;
@@ -44,6 +47,23 @@ final class ReopeningCache implements Cache<Object, Object> {
     <T extends @Nullable Object> T call(Function<ConcordCache<Object, Object>, T> operation) {
         beforeUse.run();
         return handle.call(operation);
+    }
+
+    /** As {@link #call} for a change; null if there is no cache to change, because the store has no room to create it. */
+    @Nullable
+    Boolean change(Predicate<ConcordCache<Object, Object>> change) {
+        beforeUse.run();
+        try {
+            var unused = handle.get();
+        } catch (CacheRejectedException e) {
+            boolean needsWriter =
+                    planned() instanceof CompleteConfiguration<?, ?> complete && complete.isWriteThrough();
+            if (CacheRejectedException.isStoreFull(e) && !needsWriter) {
+                return null;
+            }
+            throw e;
+        }
+        return handle.call(change::test);
     }
 
     void run(Consumer<ConcordCache<Object, Object>> operation) {
@@ -170,7 +190,8 @@ final class ReopeningCache implements Cache<Object, Object> {
         try {
             return call(cache -> cache.getConfiguration(type));
         } catch (RuntimeException e) {
-            if (DeferredInvalidations.isTransient(e) && type.isInstance(planned())) {
+            if ((DeferredInvalidations.isTransient(e) || CacheRejectedException.isStoreFull(e))
+                    && type.isInstance(planned())) {
                 return type.cast(planned());
             }
             throw e;

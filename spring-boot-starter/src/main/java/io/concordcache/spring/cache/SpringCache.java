@@ -1,5 +1,6 @@
 package io.concordcache.spring.cache;
 
+import io.concordcache.jcache.CacheRejectedException;
 import io.concordcache.jcache.ConcordCache;
 import io.concordcache.jcache.ConcordCacheManager;
 import io.concordcache.jcache.ConcordConfiguration;
@@ -7,6 +8,7 @@ import io.concordcache.jcache.DeferredInvalidations;
 import io.concordcache.jcache.LoadMark;
 import io.concordcache.jcache.Versioned;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -20,8 +22,8 @@ import org.springframework.cache.jcache.JCacheCache;
 
 /**
  * Spring's cache on a Concord cache. Only {@code retrieve} does not block. Every failure is thrown; one that may leave a stale entry
- * also defers an invalidation. In a transaction, evictions are repeated after its end, and puts are private until the commit.
- * Thread-safe.
+ * also defers an invalidation. A put that a full store refuses is an eviction instead. In a transaction, evictions are repeated after
+ * its end, and puts are private until the commit. Thread-safe.
  */
 final class SpringCache extends JCacheCache {
     private final ReopeningCache cache;
@@ -41,7 +43,7 @@ final class SpringCache extends JCacheCache {
         this.asyncLoads = new AsyncLoads(this, pool);
     }
 
-    /** Calls that went on without this cache in an outage. */
+    /** Calls that went on without this cache: in an outage, or because a full store had no room to create it. */
     LongAdder fallbacks() {
         return fallbacks;
     }
@@ -172,14 +174,28 @@ final class SpringCache extends JCacheCache {
     public void put(Object key, @Nullable Object value) {
         Object stored = toStoreValue(value);
         TransactionScope transaction = transaction();
-        var unused = change(key, opened -> {
+        boolean hasCache = change(key, opened -> {
             if (transaction == null) {
-                opened.put(key, stored);
+                putOrInvalidate(opened, key, stored);
             } else {
                 putAtCommit(opened, key, stored, transaction);
             }
             return true;
         });
+        if (!hasCache && transaction != null) {
+            transaction.changed(this, key, TransactionScope.Change.EVICTION); // it may be created before the commit
+        }
+    }
+
+    private static void putOrInvalidate(ConcordCache<Object, Object> opened, Object key, Object stored) {
+        try {
+            opened.put(key, stored);
+        } catch (CacheRejectedException e) {
+            if (!CacheRejectedException.isStoreFull(e)) {
+                throw e;
+            }
+            var unused = opened.invalidate(key);
+        }
     }
 
     /** Removes the old value now. The new one is stored as a load is, so of two commits the older cannot win. */
@@ -280,12 +296,16 @@ final class SpringCache extends JCacheCache {
         }
     }
 
-    /** @param key null for a change of all entries */
+    /**
+     * Returns what the change does; false if the cache does not exist and the store is full.
+     *
+     * @param key null for a change of all entries
+     */
     private boolean change(@Nullable Object key, Predicate<ConcordCache<Object, Object>> change) {
         try {
-            return cache.call(change::test);
+            return Objects.equals(cache.change(change), true);
         } catch (RuntimeException e) {
-            if (DeferredInvalidations.isTransient(e)) {
+            if (DeferredInvalidations.isTransient(e) || CacheRejectedException.isStoreFull(e)) {
                 DeferredInvalidations deferred = manager.unwrap(DeferredInvalidations.class);
                 if (key == null) {
                     deferred.clear(getName());

@@ -1,5 +1,6 @@
 package io.concordcache.spring.cache;
 
+import io.concordcache.jcache.CacheRejectedException;
 import io.concordcache.jcache.ConcordCacheManager;
 import io.concordcache.jcache.DeferredInvalidations;
 import java.util.Collection;
@@ -87,7 +88,7 @@ final class SpringCacheManager extends JCacheCacheManager {
             completeSetup();
             return manager.getCache(name) != null;
         } catch (CacheException e) {
-            if (DeferredInvalidations.isTransient(e)) {
+            if (DeferredInvalidations.isTransient(e) || CacheRejectedException.isStoreFull(e)) {
                 return setup != null && setup.isPending();
             }
             throw e;

@@ -35,7 +35,7 @@ final class SessionCacheMonitor implements AutoCloseable {
     }
 
     /**
-     * Opens the cache now, or in the background if the store is unavailable.
+     * Opens the cache now, or in the background if the store is unavailable or full.
      *
      * @throws RequestRejectedException if the application may not use or create the cache
      */
@@ -59,6 +59,14 @@ final class SessionCacheMonitor implements AutoCloseable {
         } catch (StoreUnavailableException | OutcomeUnknownException e) {
             LOG.debug("The session cache is unavailable: {}", e.getMessage());
             return RETRY_MILLIS;
+        } catch (RequestRejectedException e) {
+            if (e.reason() != RequestRejectedException.Reason.STORE_FULL) {
+                throw e;
+            }
+            LOG.debug(
+                    "There is no room for the session cache yet: {}",
+                    e.getMessage()); // new sessions fail with the reason
+            return CHECK_MILLIS;
         }
     }
 

@@ -27,12 +27,14 @@ final class Cluster implements AutoCloseable {
     /** Short, since tests wait for it to pass. It also bounds the start of a client. */
     static final String SHORT_TIMEOUT = "concord.operation-timeout=2s";
 
+    private final String more;
     private final Path directory;
     private final List<Member> members;
     private final Map<Integer, CompletableFuture<ConcordCacheManager>> running = new HashMap<>();
 
-    /** Starts no member. */
-    Cluster(int size) throws IOException {
+    /** Starts no member. The settings, as {@code key=value}, are for those that {@link #start} starts. */
+    Cluster(int size, String... settings) throws IOException {
+        more = Arrays.stream(settings).map(each -> "&" + each).collect(Collectors.joining());
         directory = Files.createTempDirectory("concord-spring-");
         members = LocalCluster.freeMembers(
                 IntStream.range(0, size).mapToObj(i -> "m" + i).toArray(String[]::new));
@@ -41,7 +43,7 @@ final class Cluster implements AutoCloseable {
     /** Returns at once, since members wait for each other. */
     Cluster start(int... indexes) {
         for (int index : indexes) {
-            URI uri = URI.create("concord:local?" + String.join("&", settings(index)));
+            URI uri = URI.create("concord:local?" + String.join("&", settings(index)) + more);
             running.put(
                     index,
                     inBackground(() -> new ConcordCachingProvider()
