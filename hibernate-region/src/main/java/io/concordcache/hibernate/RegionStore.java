@@ -23,8 +23,10 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongFunction;
@@ -45,6 +47,9 @@ final class RegionStore implements AutoCloseable {
 
     private static final long WARNING_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
 
+    /** Between attempts to create regions in a full store. */
+    private static final Duration FULL_RETRY_DELAY = Duration.ofSeconds(2);
+
     private final CacheStore store;
     private final Runnable closing;
     private final RegionSettings settings;
@@ -58,6 +63,7 @@ final class RegionStore implements AutoCloseable {
     /** Regions that were destroyed, or could not be opened yet. */
     private final Set<StoreRegion> reopening = ConcurrentHashMap.newKeySet();
 
+    private final AtomicBoolean isRetryDue = new AtomicBoolean();
     private final RetryTimer timer = new RetryTimer();
     private final RegionRecovery recovery;
     private final CacheStore.Subscription outages;
@@ -166,7 +172,7 @@ final class RegionStore implements AutoCloseable {
     }
 
     /** Once a minute at most, and not in an outage, which the store logs. */
-    private void warn(String what, RuntimeException why) {
+    private void warn(String what, Throwable why) {
         long now = System.nanoTime();
         long next = nextWarningNanos.get();
         if (store.outage() == null
@@ -183,7 +189,7 @@ final class RegionStore implements AutoCloseable {
         }
     }
 
-    /** The next use of a region that fails here asks for another attempt. */
+    /** The next use of a region that fails here asks for another attempt. In a full store that may be too late for a writer. */
     private void reopenAll() {
         for (StoreRegion region : List.copyOf(reopening)) {
             if (store.outage() != null) {
@@ -194,6 +200,14 @@ final class RegionStore implements AutoCloseable {
                 region.reopen();
             } catch (StoreException | CacheException e) {
                 warn("Region " + region.getName() + " cannot be opened yet", e);
+                if (isFull(e) && reopening.add(region) && isRetryDue.compareAndSet(false, true)) {
+                    var unused = timer.schedule(
+                            () -> {
+                                isRetryDue.set(false);
+                                reopenAll();
+                            },
+                            FULL_RETRY_DELAY);
+                }
             }
         }
     }
@@ -209,8 +223,23 @@ final class RegionStore implements AutoCloseable {
             offered.decrementAndGet();
             if (failure instanceof RequestRejectedException e && isTooLarge(e)) {
                 warnTooLarge(region, e);
+            } else if (failure != null && isFull(failure)) {
+                warn(
+                        "Loads are not cached while the store is full, here in region " + region.getName(),
+                        cause(failure));
             }
         });
+    }
+
+    /** Whether a command failed because the store has reached its budget. */
+    static boolean isFull(Throwable failure) {
+        return cause(failure) instanceof RequestRejectedException e
+                && e.reason() == RequestRejectedException.Reason.STORE_FULL;
+    }
+
+    private static Throwable cause(Throwable failure) {
+        Throwable cause = failure.getCause();
+        return failure instanceof CompletionException && cause != null ? cause : failure;
     }
 
     private static boolean isTooLarge(RequestRejectedException e) {
@@ -257,7 +286,7 @@ final class RegionStore implements AutoCloseable {
                                     + " (setting " + RegionSettings.PREFIX + "lock-timeout)");
             };
         } catch (RequestRejectedException e) {
-            if (isTooLarge(e)) {
+            if (isTooLarge(e) || isFull(e)) { // a full store refuses only a lock that needs several log entries
                 return Locked.TOO_LARGE;
             }
             throw e;
@@ -336,8 +365,12 @@ final class RegionStore implements AutoCloseable {
                     id, written.stream().map(Written::fill).toList(), marks));
             return true;
         } catch (RequestRejectedException e) {
-            if (!isTooLarge(e) || written.isEmpty()) {
+            if (written.isEmpty() || !(isTooLarge(e) || isFull(e))) {
                 throw e;
+            }
+            if (isFull(e)) { // the leader drops the fills by itself, unless they need several log entries
+                written.subList(1, written.size()).clear();
+                return false;
             }
             warnTooLarge(written.get(0).region, e);
             if (e.reason() == RequestRejectedException.Reason.BATCH_TOO_LARGE) {

@@ -5,7 +5,10 @@ import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.CacheInfo;
 import io.concordcache.raft.core.Command;
+import io.concordcache.raft.core.Condition;
 import io.concordcache.raft.core.Entry;
+import io.concordcache.raft.core.Mutation;
+import io.concordcache.raft.core.Outcome;
 import io.concordcache.raft.core.Slot;
 import io.concordcache.raft.log.Log;
 import io.concordcache.raft.marshal.DecodedValue;
@@ -20,6 +23,7 @@ import io.concordcache.raft.store.ReadLevel;
 import io.concordcache.raft.store.RequestRejectedException;
 import io.concordcache.raft.store.StoreException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -101,7 +105,7 @@ class StoreRegion implements Region, ExtendedStatisticsSupport {
     }
 
     /**
-     * Opens the region, or leaves that to the background if the store does not answer.
+     * Opens the region, or leaves that to the background if the store does not answer or is full.
      *
      * @throws CacheException if the store or the settings refuse it; the message says why and what to do
      */
@@ -109,7 +113,10 @@ class StoreRegion implements Region, ExtendedStatisticsSupport {
         try {
             var unused = opened();
         } catch (RequestRejectedException e) {
-            throw new CacheException("region " + factory.qualify(name) + " cannot be opened: " + e.getMessage(), e);
+            if (!RegionStore.isFull(e)) {
+                throw new CacheException("region " + factory.qualify(name) + " cannot be opened: " + e.getMessage(), e);
+            }
+            store().reopenLater(this);
         } catch (StoreException e) {
             store().reopenLater(this);
         }
@@ -259,13 +266,21 @@ class StoreRegion implements Region, ExtendedStatisticsSupport {
      * Sends what was loaded, and does not wait; who looks for it here meanwhile does. False if it was dropped at once.
      */
     final boolean offer(Bytes key, Command command) {
-        CompletableFuture<?> sent = store().offer(this, command);
-        if (sent == null) {
+        CompletableFuture<?> offered = store().offer(this, command);
+        if (offered == null) {
             return false;
         }
+        CompletableFuture<?> sent = offered.handle(
+                        (outcomes, failure) -> failure != null && RegionStore.isFull(failure))
+                .thenCompose(isFull -> isFull ? evict(key) : CompletableFuture.completedFuture(List.of()));
         arriving.put(key, sent);
         var unused = sent.whenComplete((outcomes, failure) -> arriving.remove(key, sent));
         return true;
+    }
+
+    /** A refused load may have been meant to replace the entry, as with {@code CacheMode.REFRESH}. */
+    private CompletableFuture<List<Outcome>> evict(Bytes key) {
+        return store().store().submit(new Command.Write(cacheId(), key, Condition.PRESENT, Mutation.EVICT));
     }
 
     /** Waits until what this node has offered is there, or is not to come. */
