@@ -69,7 +69,11 @@ final class Port implements AutoCloseable {
 
     /** @param access null for a port that anybody may use */
     static Port start(@Nullable Path access) throws IOException {
-        MemberStore store = memberAlone();
+        return start(memberAlone(), access);
+    }
+
+    /** Closing it closes the store. */
+    static Port start(MemberStore store, @Nullable Path access) throws IOException {
         return new Port(store, AdminServer.start(store, new AdminSettings(anyPort(), null, access, MAX_BODY)));
     }
 

@@ -11,8 +11,10 @@ import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
 
 /** Commands about backups of a whole cluster. */
 final class BackupCommands {
@@ -49,6 +51,9 @@ final class BackupCommands {
                 "  concord restore monday.concord.gz --check"
             })
     static final class Restore implements Callable<Integer> {
+        @Spec
+        private CommandSpec spec;
+
         @Mixin
         private Target target;
 
@@ -75,11 +80,23 @@ final class BackupCommands {
                 progress.close();
                 target.output()
                         .one(Output.row(
-                                "caches", restored.caches(),
-                                "entries", restored.entries(),
-                                "expired", restored.expired(),
+                                "caches",
+                                restored.caches(),
+                                "entries",
+                                restored.entries(),
+                                "expired",
+                                restored.expired(),
                                 "left-out",
-                                        restored.leftOut().isEmpty() ? null : String.join(",", restored.leftOut())));
+                                restored.leftOut().isEmpty() ? null : String.join(",", restored.leftOut()),
+                                "evicted",
+                                restored.evicted()));
+                if (restored.evicted() > 0) {
+                    spec.commandLine()
+                            .getErr()
+                            .println(
+                                    "concord: " + restored.evicted()
+                                            + " of the restored entries are gone again, evicted from bounded caches; raise memory.max and the heap to keep them all");
+                }
                 return 0;
             }
         }

@@ -12,6 +12,8 @@ import io.concordcache.raft.core.Mutation;
 import io.concordcache.raft.core.Outcome;
 import io.concordcache.raft.store.Definitions;
 import io.concordcache.raft.store.ReadLevel;
+import io.concordcache.raft.store.RequestRejectedException;
+import io.concordcache.raft.store.StoreUnavailableException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -42,6 +44,16 @@ final class EntryCommands {
 
         Main.NotFoundException notFound() {
             return new Main.NotFoundException("there is no entry of key '" + key + "' in cache '" + cacheName + "'");
+        }
+    }
+
+    /** Throws if an unconditional write came to nothing. */
+    static void requireApplied(Outcome outcome, long cacheId) {
+        if (outcome.status() == Outcome.Status.NO_CACHE) {
+            throw RequestRejectedException.noSuchCache(cacheId);
+        }
+        if (outcome.status() == Outcome.Status.LOCKED) {
+            throw new StoreUnavailableException("not applied: an application holds the lock of a key; try again");
         }
     }
 
@@ -93,6 +105,7 @@ final class EntryCommands {
             Command.Write write =
                     new Command.Write(cache.id(), key(), Condition.ANY, new Mutation.Put(EntryText.value(value), life));
             Outcome outcome = store.execute(Definitions.living(store, cache, write));
+            requireApplied(outcome, cache.id());
             print("key", key, "version", outcome.afterVersion());
         }
     }

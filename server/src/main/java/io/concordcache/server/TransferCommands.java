@@ -8,7 +8,10 @@ import io.concordcache.raft.core.Condition;
 import io.concordcache.raft.core.Entry;
 import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.core.Mutation;
+import io.concordcache.raft.core.Outcome;
 import io.concordcache.raft.store.ReadLevel;
+import io.concordcache.raft.store.RequestRejectedException;
+import io.concordcache.raft.store.StoreUnavailableException;
 import io.concordcache.raft.tls.TextFile;
 import java.io.BufferedReader;
 import java.io.BufferedWriter;
@@ -133,9 +136,7 @@ final class TransferCommands {
                 throw new IllegalArgumentException("there is no file " + file, e);
             } catch (CharacterCodingException e) {
                 throw new IllegalArgumentException(
-                        file + " is neither UTF-8 nor UTF-16; save it as UTF-8 (" + imported
-                                + " entries were imported)",
-                        e);
+                        file + " is neither UTF-8 nor UTF-16; save it as UTF-8" + soFar(), e);
             } catch (IOException e) {
                 throw new IllegalArgumentException(file + " cannot be read: " + e, e);
             }
@@ -147,15 +148,25 @@ final class TransferCommands {
                 return text == null ? null : EntryLine.read(text);
             } catch (IllegalArgumentException e) {
                 throw new IllegalArgumentException(
-                        file + ", line " + texts.line() + ": " + e.getMessage() + " (" + imported
-                                + " entries were imported)",
-                        e);
+                        file + ", line " + texts.line() + ": " + e.getMessage() + soFar(), e);
             }
+        }
+
+        private String soFar() {
+            return " (" + imported + " entries were imported)";
         }
 
         private void send(ClientStore store, long id, Map<Bytes, Command.Write> batch) {
             if (!batch.isEmpty()) {
-                var unused = store.executeAll(new Command.Batch(id, List.copyOf(batch.values())));
+                try {
+                    Outcome first = store.executeAll(new Command.Batch(id, List.copyOf(batch.values())))
+                            .get(0);
+                    EntryCommands.requireApplied(first, id);
+                } catch (RequestRejectedException e) {
+                    throw new RequestRejectedException(e.reason(), e.getMessage() + soFar());
+                } catch (StoreUnavailableException e) {
+                    throw new StoreUnavailableException(e.getMessage() + soFar(), e);
+                }
                 imported += batch.size();
                 batch.clear();
             }

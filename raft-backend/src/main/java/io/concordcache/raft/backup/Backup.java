@@ -68,10 +68,17 @@ public final class Backup {
      *
      * @param expired entries whose time was over
      * @param leftOut caches that were not restored, because they hold copies of what is in a database
+     * @param evicted those of the entries that bounded caches no longer held at the end, usually because they exceed {@code memory.max};
+     *     an estimate if applications write meanwhile
      */
-    public record Restored(int caches, long entries, long expired, List<String> leftOut) {
+    public record Restored(int caches, long entries, long expired, List<String> leftOut, long evicted) {
         public Restored {
             leftOut = List.copyOf(leftOut);
+        }
+
+        /** A restore of which nothing was evicted. */
+        public Restored(int caches, long entries, long expired, List<String> leftOut) {
+            this(caches, entries, expired, leftOut, 0);
         }
     }
 
@@ -237,7 +244,7 @@ public final class Backup {
             return restorer.restored();
         } catch (StoreException | CacheRestorer.ConflictException e) {
             throw new BackupException(
-                    "only " + restorer.restored().entries() + " of " + contents.totalEntries()
+                    "only " + restorer.entries() + " of " + contents.totalEntries()
                             + " entries were restored from " + file + ": " + e.getMessage() + "; try again with "
                             + REPLACE,
                     e);

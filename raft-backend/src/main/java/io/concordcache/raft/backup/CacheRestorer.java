@@ -59,6 +59,7 @@ final class CacheRestorer extends BackupVisitor {
     private final Map<Long, String> namesInStore = new HashMap<>();
     private final List<String> leftOut = new ArrayList<>();
     private final List<Command.Write> batch = new ArrayList<>();
+    private final EvictionCounter evictions = new EvictionCounter();
     private int batchBytes;
     private long entries;
     private long expired;
@@ -84,8 +85,14 @@ final class CacheRestorer extends BackupVisitor {
         return cacheName.startsWith("hibernate:");
     }
 
+    /** How many entries the store has acknowledged. */
+    long entries() {
+        return entries;
+    }
+
+    /** After the last {@link #flush}; reads the store. */
     Backup.Restored restored() {
-        return new Backup.Restored(idsInStore.size(), entries, expired, leftOut);
+        return new Backup.Restored(idsInStore.size(), entries, expired, leftOut, evictions.count(store));
     }
 
     @Override
@@ -102,6 +109,9 @@ final class CacheRestorer extends BackupVisitor {
         long id = emptyCache(info);
         idsInStore.put(info.id(), id);
         namesInStore.put(id, name);
+        if (inForce.getOrDefault(info.id(), info.definition()).isBounded()) {
+            evictions.watch(id);
+        }
     }
 
     /** The id of an empty cache that is defined as in the backup. Applications may create one between any two steps. */
@@ -163,6 +173,7 @@ final class CacheRestorer extends BackupVisitor {
         }
         Expiry expiry = isEternal ? Expiry.ETERNAL : Expiry.after(millisLeft);
         batch.add(new Command.Write(id, key, Condition.ANY, new Mutation.Put(entry.value(), expiry)));
+        evictions.restored(id, isEternal ? Long.MAX_VALUE : millisLeft);
         batchBytes += key.length() + entry.value().length();
         if (batch.size() == BATCH_ENTRIES || batchBytes >= BATCH_BYTES) {
             flush();

@@ -76,6 +76,7 @@ final class SettingsReference {
                 time-to-live: 30m
               "orders.*":
                 max-entries: unlimited
+                max-bytes: unlimited
             ```
 
             ## How values are written

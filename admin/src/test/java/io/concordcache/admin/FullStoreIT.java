@@ -1,0 +1,62 @@
+package io.concordcache.admin;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.concordcache.raft.member.Ballast;
+import io.concordcache.raft.member.MemberStore;
+import io.concordcache.raft.member.SmallStores;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** The data routes while the store has reached its budget. */
+@Timeout(120)
+class FullStoreIT {
+    private static final String ORDERS = "/v1/caches/orders";
+
+    @Test
+    void onASingleNode() throws Exception {
+        check(SmallStores.Role.SINGLE);
+    }
+
+    @Test
+    @Tag("slow")
+    @Tag("long")
+    void onAMemberOfThree() throws Exception {
+        check(SmallStores.Role.MEMBER);
+    }
+
+    private static Port.Got put(Port port, String key) throws Exception {
+        return port.call("PUT", ORDERS + "/entries/" + key, "shipped", "Content-Type", "text/plain");
+    }
+
+    private static void check(SmallStores.Role role) throws Exception {
+        try (SmallStores stores = new SmallStores(role);
+                Port port = Port.start((MemberStore) stores.store(), null)) {
+            assertThat(port.call("POST", "/v1/caches", "{\"name\":\"orders\"}").status())
+                    .isEqualTo(201);
+            assertThat(put(port, "old").status()).isEqualTo(201);
+            Ballast ballast = new Ballast(port.store()).withoutReserve();
+
+            assertThat(List.of(
+                            put(port, "new"),
+                            port.call(
+                                    "POST",
+                                    ORDERS + "/bulk/put",
+                                    "{\"entries\":[{\"key\":\"new\",\"value\":\"shipped\"}]}"),
+                            port.call("POST", "/v1/caches", "{\"name\":\"more\"}")))
+                    .allSatisfy(got -> {
+                        assertThat(got.status()).isEqualTo(507);
+                        assertThat(got.body()).contains("urn:concord:problem:store-full", "memory.max");
+                    });
+
+            assertThat(port.get(ORDERS + "/entries/new").status()).isEqualTo(404);
+            assertThat(port.get(ORDERS + "/entries/old").status()).isEqualTo(200);
+            assertThat(port.call("DELETE", ORDERS + "/entries/old", null).status())
+                    .isEqualTo(204);
+            ballast.close();
+            assertThat(put(port, "new").status()).isEqualTo(201);
+        }
+    }
+}
