@@ -254,7 +254,7 @@ function memoryCell(memory) {
   if (!memory) {
     return element('td', '–', 'number');
   }
-  const cell = element('td', bytes(memory.usedBytes) + ' of ' + bytes(memory.maxBytes), 'number memory');
+  const cell = element('td', bytes(memory.usedBytes) + ' ', 'number memory');
   const bar = element('meter');
   bar.value = Math.round(100 * memory.dataBytes / memory.dataLimitBytes) / 100;
   if (memory.dataBytes - memory.evictableBytes > 0.9 * memory.dataLimitBytes) {
@@ -263,7 +263,7 @@ function memoryCell(memory) {
   bar.title = 'Data: ' + bytes(memory.dataBytes) + ' of ' + bytes(memory.dataLimitBytes) + ', '
     + bytes(memory.evictableBytes) + ' evictable';
   bar.setAttribute('aria-label', bar.title);
-  cell.append(bar);
+  cell.append(element('small', 'of ' + bytes(memory.maxBytes)), bar);
   return cell;
 }
 
