@@ -62,7 +62,7 @@ final class SnapshotLoader {
     private static StartException tooLarge(Path file, long needed, @Nullable OutOfMemoryError error) {
         String message = "the snapshot " + file + " needs at least " + (needed >> 20) + "MB, which the heap of "
                 + (JvmHeap.maxBytes() >> 20) + "MB " + (error == null ? "cannot hold" : "does not have free")
-                + "; raise -Xmx to leave " + (2 * needed >> 20) + "MB or more for this member, and restart it";
+                + "; raise -Xmx to leave " + 2 * (needed >> 20) + "MB or more for this member, and restart it";
         return new StartException(message, new SnapshotTooLargeException(message, error));
     }
 }
