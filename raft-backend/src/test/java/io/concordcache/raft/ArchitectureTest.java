@@ -21,8 +21,11 @@ import java.util.Random;
 import java.util.Set;
 import java.util.Timer;
 import java.util.UUID;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongArray;
 
 /** The rooms of this module and what each may use. */
@@ -42,7 +45,13 @@ class ArchitectureTest {
                     Random.class,
                     Timer.class,
                     UUID.class)))
-            .or(belongToAnyOf(ConcurrentHashMap.class, ConcurrentSkipListMap.class, AtomicLongArray.class))
+            .or(belongToAnyOf(
+                    ConcurrentHashMap.class,
+                    ConcurrentLinkedQueue.class,
+                    ConcurrentSkipListMap.class,
+                    AtomicLong.class,
+                    AtomicLongArray.class,
+                    CancellationException.class))
             .as("values of java.base");
 
     @ArchTest
