@@ -2,6 +2,7 @@ package io.concordcache.jcache;
 
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.Entry;
+import io.concordcache.raft.store.RequestRejectedException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -13,7 +14,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Goes over the entries of a cache, weakly consistent; reads values a few ahead. For one thread. */
 final class EntryIterator<K, V> implements Iterator<Cache.Entry<K, V>> {
-    private static final int CHUNK = 64;
+    private static final int MAX_CHUNK_KEYS = 64;
+
+    /** A chunk is sized for this many bytes, by the largest value so far. */
+    private static final int CHUNK_BYTES = 4 << 20;
 
     private record Read(Bytes key, Entry entry) {}
 
@@ -24,6 +28,8 @@ final class EntryIterator<K, V> implements Iterator<Cache.Entry<K, V>> {
     private Cache.@Nullable Entry<K, V> next;
 
     private @Nullable K last;
+    private int chunkKeys = 1;
+    private int largestValue = 1;
 
     EntryIterator(OpenCache<K, V> cache) {
         this.cache = cache;
@@ -52,13 +58,30 @@ final class EntryIterator<K, V> implements Iterator<Cache.Entry<K, V>> {
 
     private void readAhead() {
         List<Bytes> chunk = new ArrayList<>();
-        while (keys.hasNext() && chunk.size() < CHUNK) {
+        while (keys.hasNext() && chunk.size() < chunkKeys) {
             chunk.add(keys.next());
         }
-        List<@Nullable Entry> entries = cache.client.getAll(chunk);
+        fetch(chunk);
+        chunkKeys = Math.max(1, Math.min(MAX_CHUNK_KEYS, CHUNK_BYTES / largestValue));
+    }
+
+    private void fetch(List<Bytes> chunk) {
+        List<@Nullable Entry> entries;
+        try {
+            entries = cache.client.getAll(chunk);
+        } catch (CacheRejectedException e) {
+            boolean isTooLarge = e.getCause() instanceof RequestRejectedException rejected
+                    && rejected.reason() == RequestRejectedException.Reason.BATCH_TOO_LARGE;
+            if (!isTooLarge || chunk.size() == 1) {
+                throw e;
+            }
+            chunk.forEach(key -> fetch(List.of(key)));
+            return;
+        }
         for (int i = 0; i < chunk.size(); i++) {
             Entry entry = entries.get(i);
             if (entry != null) {
+                largestValue = Math.max(largestValue, entry.value().length());
                 ahead.add(new Read(chunk.get(i), entry));
             }
         }

@@ -1,5 +1,6 @@
 package io.concordcache.jcache;
 
+import io.concordcache.jcache.event.EventBacklogs;
 import io.concordcache.jcache.event.EventDispatcher;
 import io.concordcache.jcache.event.Registration;
 import io.concordcache.jcache.management.CacheBeans;
@@ -118,7 +119,8 @@ final class OpenCache<K, V> {
         refreshByLoader = refresher == null || !reads.mayLoad() ? null : refresher.with(loaderAndWriter);
         writes = new WritePath<>(client, binding, expiry, loaderAndWriter, locks, reads);
         processors = new ProcessorPath<>(binding, expiry, loaderAndWriter, reads, writes);
-        events = new EventDispatcher<>(facade, store, cacheId, binding, manager.executor());
+        EventBacklogs backlogs = manager.node().shared(EventBacklogs.class, () -> new EventBacklogs(store.memory()));
+        events = new EventDispatcher<>(facade, store, cacheId, binding, manager.executor(), backlogs);
         registerAll(objects.listeners());
         evictions = subscribe(cacheId, new Counting());
         use = store.countUse(name, this::use);

@@ -16,6 +16,7 @@ import javax.cache.Cache;
 import javax.cache.CacheManager;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -87,6 +88,20 @@ class NearCacheMemoryTest {
         assertThat(memory.use().nearCacheBytes()).isBetween(memory.nearCacheLimit() * 3 / 4, memory.nearCacheLimit());
         caches.forEach(Cache::close);
         assertThat(memory.use().nearCacheBytes()).isZero();
+    }
+
+    @Test
+    void anIdleNearCacheShrinksAsTheDataGrows() throws IOException {
+        CacheManager manager = open(RolesFixture.Role.SINGLE, "memory.max=4MB&caches.idle.compression=lz4");
+        MemoryBudget memory = memory(manager);
+        readAll(filled(manager, "idle", 100), 100);
+        assertThat(memory.use().nearCacheBytes()).isGreaterThan(3 << 20);
+
+        var unused = filled(manager, "growing", 80);
+
+        assertThat(memory.use().nearCacheBytes())
+                .isBetween(1L, memory.nearCacheLimit())
+                .isLessThan(3 << 19);
     }
 
     private List<String> run(String heap, String... arguments) throws IOException, InterruptedException {

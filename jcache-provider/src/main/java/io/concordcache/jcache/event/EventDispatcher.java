@@ -9,6 +9,7 @@ import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.Change;
 import io.concordcache.raft.core.Entry;
 import io.concordcache.raft.log.Log;
+import io.concordcache.raft.near.HeapEstimator;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.ChangeListener;
 import io.concordcache.raft.store.StoreException;
@@ -37,7 +38,8 @@ import org.slf4j.Logger;
  * whoever holds the lock, usually the caller whose operation made the change, who waits until they are through; the
  * asynchronous ones by another thread, one event at a time.
  *
- * <p>The thread that applies the log only puts changes into the queue.
+ * <p>The thread that applies the log only puts changes into the queue, or drops them if the listeners lag by more than {@link
+ * EventBacklogs} allows.
  */
 public final class EventDispatcher<K, V> {
     private static final Logger LOG = Log.of(EventDispatcher.class);
@@ -51,6 +53,7 @@ public final class EventDispatcher<K, V> {
     private final Executor executor;
     private final Executor asynchronous;
     private final Duration patience;
+    private final EventBacklogs.Backlog backlog;
 
     private final List<Registration<K, V>> registrations = new CopyOnWriteArrayList<>();
     private final Queue<Change> queue = new ConcurrentLinkedQueue<>();
@@ -75,8 +78,22 @@ public final class EventDispatcher<K, V> {
 
     private static final int KEPT_FAILURES = 256;
 
+    /** The heap bytes of a queued change or event beside its key and values. */
+    private static final int EVENT_OVERHEAD = 160;
+
+    /** Changes that were dropped and not logged yet. Of the thread of the log, as the next. */
+    private long dropped;
+
+    private long logDropsNanos = System.nanoTime();
+
     public EventDispatcher(
-            Cache<K, V> source, CacheStore store, long cacheId, Binding<K, V> binding, Executor executor) {
+            Cache<K, V> source,
+            CacheStore store,
+            long cacheId,
+            Binding<K, V> binding,
+            Executor executor,
+            EventBacklogs backlogs) {
+        this.backlog = backlogs.open();
         this.source = source;
         this.store = store;
         this.cacheId = cacheId;
@@ -174,9 +191,35 @@ public final class EventDispatcher<K, V> {
         if (type(change) == null) {
             return;
         }
+        if (!backlog.admit(change, bytes(change))) {
+            dropped();
+            return;
+        }
         queue.add(change);
         received.incrementAndGet();
         deliverSoon();
+    }
+
+    private static long bytes(Change change) {
+        return EVENT_OVERHEAD + change.key().length() + length(change.before()) + length(change.after());
+    }
+
+    private static long length(@Nullable Entry entry) {
+        return entry == null ? 0 : entry.value().length();
+    }
+
+    private void dropped() {
+        dropped++;
+        long now = System.nanoTime();
+        if (now - logDropsNanos >= 0) {
+            LOG.warn(
+                    "the listeners of cache '{}' missed {} change(s): their backlog exceeds the memory budget; make them"
+                            + " faster, or raise memory.max",
+                    source.getName(),
+                    dropped);
+            dropped = 0;
+            logDropsNanos = now + SAY_NANOS;
+        }
     }
 
     private void deliverSoon() {
@@ -296,6 +339,7 @@ public final class EventDispatcher<K, V> {
             if (!interested.isEmpty()) {
                 deliver(change, type, interested);
             }
+            backlog.add(-bytes(change));
         }
         return fatal;
     }
@@ -317,14 +361,31 @@ public final class EventDispatcher<K, V> {
             unreadable(e); // classes that are not there, and marshallers of the user's
             return;
         }
+        Runnable release = null;
         for (Registration<K, V> each : interested) {
             ConcordEvent<K, V> event = each.wantsOldValue() ? withOld : without;
             if (each.isSynchronous()) {
                 deliverNow(each, event, change.key());
             } else {
+                release = release == null ? countDecoded(withOld, change) : release;
                 asynchronous.execute(() -> deliverLogged(each, event));
             }
         }
+        if (release != null) {
+            asynchronous.execute(release);
+        }
+    }
+
+    /** Counts an event that waits for asynchronous listeners, and returns the task that releases it. */
+    private Runnable countDecoded(ConcordEvent<K, V> event, Change change) {
+        V old = change.after() == null ? null : event.getOldValue();
+        long bytes = EVENT_OVERHEAD
+                + HeapEstimator.of(event.getKey(), change.key().length())
+                + HeapEstimator.of(
+                        event.getValue(), (int) length(change.after() == null ? change.before() : change.after()))
+                + (old == null ? 0 : HeapEstimator.of(old, (int) length(change.before())));
+        backlog.addDecoded(change, bytes);
+        return () -> backlog.add(-bytes);
     }
 
     private void unreadable(Throwable why) {
@@ -378,6 +439,7 @@ public final class EventDispatcher<K, V> {
     public synchronized List<UserObject<?>> close() {
         unsubscribe();
         queue.clear();
+        backlog.close();
         List<UserObject<?>> parts = registrations.stream()
                 .<UserObject<?>>flatMap(each -> each.parts().stream())
                 .toList();

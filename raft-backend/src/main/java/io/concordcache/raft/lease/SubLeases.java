@@ -59,6 +59,9 @@ public final class SubLeases {
     /** In leases: for how long a client has to ask in time, after others waited for one of its leases to end. */
     private static final int PROBATION = 10;
 
+    /** Above this share of the budget clients drop their oldest copies, so that there is room for new ones. */
+    private static final double TRIM_ABOVE = 0.8;
+
     /**
      * What a client gets.
      *
@@ -137,6 +140,7 @@ public final class SubLeases {
     private final LongUnaryOperator own;
     private final long longest;
     private final int mostCopies;
+    private final IndexBudget budget;
     private final Map<Long, Lease> leases = new HashMap<>();
     private final CopyIndex<Lease> holders = new CopyIndex<>();
     private final TreeSet<Note> expiring = new TreeSet<>(
@@ -156,6 +160,8 @@ public final class SubLeases {
     /** No lease ends before this. */
     private long nextEnd;
 
+    private long indexBytes;
+    private long notes;
     private long dropsTold;
     private long lastNumber;
     private long newestIndex;
@@ -172,6 +178,13 @@ public final class SubLeases {
      * @param lastIndex up to where its log goes, which is not looked at any more
      */
     public SubLeases(LongUnaryOperator own, long first, long longestNanos, int mostCopies, long lastIndex) {
+        this(own, first, longestNanos, mostCopies, lastIndex, IndexBudget.UNLIMITED);
+    }
+
+    /** The same, with a limit on the bytes that the copies of all clients cost this member. */
+    public SubLeases(
+            LongUnaryOperator own, long first, long longestNanos, int mostCopies, long lastIndex, IndexBudget budget) {
+        this.budget = budget;
         this.own = own;
         this.lastNumber = first;
         this.longest = longestNanos;
@@ -256,7 +269,7 @@ public final class SubLeases {
     }
 
     private @Nullable Drop surplus(Lease lease, long now) {
-        int many = lease.copies.size() - mostCopies;
+        long many = Math.max(lease.copies.size() - mostCopies, overBudget(lease));
         if (many <= 0 || lease.told.values().stream().anyMatch(told -> !told.surplus.isEmpty())) {
             return null;
         }
@@ -264,6 +277,16 @@ public final class SubLeases {
         List<Slot> keys = oldest.stream().map(note -> note.held.slot).toList();
         Drop drop = new Drop(lease.client, lease.number, ++lastNumber, keys, List.of(), false);
         return tell(lease, new Told(drop, now, Long.MAX_VALUE, oldest));
+    }
+
+    /** How many copies of this lease have to go for the budget; it keeps an equal share in any case. */
+    private long overBudget(Lease lease) {
+        double wanted = budget.limit().getAsLong() * TRIM_ABOVE;
+        if (indexBytes <= wanted) {
+            return 0;
+        }
+        long affordable = (long) (notes * wanted / indexBytes);
+        return Math.min(notes - affordable, lease.copies.size() - affordable / leases.size());
     }
 
     /**
@@ -335,6 +358,7 @@ public final class SubLeases {
                 || lease.calledBack
                 || now - lease.end > 0
                 || lease.copies.size() >= 2 * mostCopies
+                || indexBytes >= budget.limit().getAsLong()
                 || traces.writtenAt(key) > applied // it may be old already
                 || expiresAtMillis <= newestMillis
                 || !traces.isWorthACopy(key)) {
@@ -347,6 +371,7 @@ public final class SubLeases {
             held = holders.hold(key);
         }
         Note note = new Note(lease, held, ++lastNumber, expiresAtMillis);
+        count(note, 1);
         held.holders.add(lease);
         lease.copies.put(held, note);
         if (expiresAtMillis != Expiry.NEVER) {
@@ -355,9 +380,22 @@ public final class SubLeases {
         return true;
     }
 
+    /** Counts a note in or out, while its lease is not among the holders of the key. */
+    private void count(Note note, int sign) {
+        long bytes = budget.noteBytes()
+                + (note.expiresAtMillis == Expiry.NEVER ? 0 : budget.expiryBytes())
+                + (note.held.holders.isEmpty()
+                        ? budget.keyBytes(note.held.slot.key().length())
+                        : 0);
+        notes += sign;
+        indexBytes += sign * bytes;
+        budget.count().accept(sign * bytes);
+    }
+
     private void forget(Note note) {
         if (note.lease.copies.remove(note.held, note)) {
             holders.release(note.held, note.lease);
+            count(note, -1);
             if (note.expiresAtMillis != Expiry.NEVER) {
                 expiring.remove(note);
             }

@@ -294,6 +294,7 @@ final class MemberLife {
             if (parts.tls != null) {
                 parts.tls.close();
             }
+            parts.buffers.close();
             finishSnapshot();
             parts.replica.stateMachine().release();
             parts.directory.close();

@@ -25,9 +25,11 @@ import io.concordcache.raft.ratis.SnapshotRepair;
 import io.concordcache.raft.ratis.StartChecks;
 import io.concordcache.raft.ratis.link.LinkCompression;
 import io.concordcache.raft.ratis.link.MemberCheck;
+import io.concordcache.raft.ratis.link.ReplyBuffers;
 import io.concordcache.raft.settings.ClusterSettings;
 import io.concordcache.raft.settings.Durability;
 import io.concordcache.raft.settings.MemberSettings;
+import io.concordcache.raft.store.BufferPool;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.MemoryBudget;
 import io.concordcache.raft.store.Observers;
@@ -104,6 +106,7 @@ final class MemberParts {
     final MemberSnapshots snapshots;
     final StateCopy copy;
     final ChangeStreams feeds;
+    final BufferPool buffers;
 
     final LevelUpgrader levels;
     final LevelReconciler levelReconciler;
@@ -137,12 +140,14 @@ final class MemberParts {
         snapshotWriter = Executors.newSingleThreadExecutor(Threads.daemon("concord-snapshot"));
         linkCompression = new LinkCompression(settings.linkCompression());
         forwarding = new Forwarding(settings.clusterName(), linkCompression, tls, traces);
+        buffers = new BufferPool(users.memory());
         clients = new ClientLeases(
                 cluster == null ? Duration.ZERO : settings.readLease(),
                 this::ownLease,
                 scheduler,
                 settings.logDurability() == Durability.MEMORY ? null : directory.path(),
-                this::confirmed);
+                this::confirmed,
+                buffers);
         replica = new Replica(
                 settings, users.memory(), directory.path(), clock, clients, snapshotWriter, new Starter(), new News());
 
@@ -172,7 +177,7 @@ final class MemberParts {
                 clients);
         consistency = new ReadConsistency(settings, replica, leases::wanted, barrier, clock, writes, users);
         reads = new MemberReads(consistency, replica, evictor, cluster == null);
-        feeds = new ChangeStreams(subscriptions, replica, consistency);
+        feeds = new ChangeStreams(subscriptions, replica, consistency, buffers, settings.limits());
         snapshots = new MemberSnapshots(replica, upkeep, group());
         copy = new StateCopy(writes, replica, directory);
 
@@ -223,7 +228,8 @@ final class MemberParts {
                                 ? new Response.Memory(users.memory().use())
                                 : null,
                         new ReadRequests(replica, consistency, reads, meters, evictor, clients)),
-                admin);
+                admin,
+                new ReplyBuffers(buffers.account(), settings.limits().valueBytes()));
     }
 
     /** For how many nanoseconds clients may count on this member: as long as it may itself. */

@@ -2,6 +2,7 @@ package io.concordcache.raft.member;
 
 import io.concordcache.raft.ratis.link.Caller;
 import io.concordcache.raft.ratis.link.Replies;
+import io.concordcache.raft.ratis.link.ReplyBuffers;
 import io.concordcache.raft.ratis.link.RpcService;
 import io.concordcache.raft.store.ClusterStatus;
 import io.concordcache.raft.store.RequestRejectedException;
@@ -43,6 +44,7 @@ final class MemberService implements RpcService.Handler {
     private final StreamRequests streams;
     private final List<Answers> answers;
     private final MemberAdmin admin;
+    private final ReplyBuffers replyBuffers;
 
     MemberService(
             Traces traces,
@@ -51,7 +53,9 @@ final class MemberService implements RpcService.Handler {
             AppendRequests appends,
             StreamRequests streams,
             List<Answers> answers,
-            MemberAdmin admin) {
+            MemberAdmin admin,
+            ReplyBuffers replyBuffers) {
+        this.replyBuffers = replyBuffers;
         this.traces = traces;
         this.guard = guard;
         this.gate = gate;
@@ -68,6 +72,11 @@ final class MemberService implements RpcService.Handler {
             guard.introduced(from, envelope);
         }
         return guard.refusal(request, envelope);
+    }
+
+    @Override
+    public ReplyBuffers replyBuffers() {
+        return replyBuffers;
     }
 
     @Override

@@ -5,10 +5,13 @@ import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.LogEntry;
 import io.concordcache.raft.core.Slot;
 import io.concordcache.raft.lease.Drop;
+import io.concordcache.raft.lease.IndexBudget;
 import io.concordcache.raft.lease.SubLeases;
 import io.concordcache.raft.log.Log;
 import io.concordcache.raft.ratis.link.Caller;
 import io.concordcache.raft.ratis.log.DurableFiles;
+import io.concordcache.raft.store.BufferPool;
+import io.concordcache.raft.store.JvmHeap;
 import io.concordcache.raft.wire.Response;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -67,6 +70,7 @@ public final class ClientLeases implements RatisStateMachine.LogWatch {
     private final LongUnaryOperator own;
     private final ScheduledExecutorService scheduler;
     private final Runnable confirmed;
+    private final IndexBudget budget;
     private final @Nullable Path file;
     private final Map<String, Client> clients = new ConcurrentHashMap<>();
     private final List<Waiter> waiters = new ArrayList<>();
@@ -84,13 +88,16 @@ public final class ClientLeases implements RatisStateMachine.LogWatch {
      * @param own for how many nanoseconds this member may count on its own lease at a time
      * @param directory where a next life of this member finds that there were leases; null if it knows nothing of this one
      * @param confirmed runs when more of the log may be confirmed; must not wait
+     * @param pool of which the index of the clients' copies may take half
      */
     public ClientLeases(
             Duration longest,
             LongUnaryOperator own,
             ScheduledExecutorService scheduler,
             @Nullable Path directory,
-            Runnable confirmed) {
+            Runnable confirmed,
+            BufferPool pool) {
+        this.budget = new IndexBudget(JvmHeap.layout(), () -> pool.limit() / 2, pool.account()::add);
         this.longest = longest;
         this.own = own;
         this.scheduler = scheduler;
@@ -105,7 +112,7 @@ public final class ClientLeases implements RatisStateMachine.LogWatch {
             return;
         }
         SubLeases granting =
-                new SubLeases(own, new SecureRandom().nextLong(), longest.toNanos(), MOST_COPIES, lastIndex);
+                new SubLeases(own, new SecureRandom().nextLong(), longest.toNanos(), MOST_COPIES, lastIndex, budget);
         if (file != null && Files.exists(file)) {
             granting.forgot(Math.max(longest.toNanos(), marked(file)), System.nanoTime());
         }

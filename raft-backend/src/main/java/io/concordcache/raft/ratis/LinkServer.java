@@ -9,6 +9,7 @@ import io.concordcache.raft.ratis.link.Handshake;
 import io.concordcache.raft.ratis.link.Link;
 import io.concordcache.raft.ratis.link.LinkCompression;
 import io.concordcache.raft.ratis.link.MemberCheck;
+import io.concordcache.raft.ratis.link.ReplyBuffers;
 import io.concordcache.raft.ratis.link.RpcService;
 import io.concordcache.raft.ratis.link.SharedPort;
 import io.concordcache.raft.ratis.log.LogMemory;
@@ -264,6 +265,7 @@ public final class LinkServer implements Closeable, SharedPort.Links {
     private final class Connection implements Link.Receiver {
         private final Link link;
         private final Caller caller;
+        private final ReplyBuffers.Connection buffers;
         /** As which member the caller has been let in. Guarded by the reader thread. */
         private @Nullable ByteString member;
 
@@ -273,6 +275,7 @@ public final class LinkServer implements Closeable, SharedPort.Links {
         Connection(Link link, Caller caller) {
             this.link = link;
             this.caller = caller;
+            this.buffers = handler.replyBuffers().open(link, caller.address());
             caller.hears(this::tell);
         }
 
@@ -360,21 +363,21 @@ public final class LinkServer implements Closeable, SharedPort.Links {
         }
 
         private void call(long id, ByteBuffer body) throws IOException {
-            RpcService.Call call = new RpcService.Call(cluster, handler, caller, body);
+            RpcService.Call call = new RpcService.Call(cluster, handler, caller, buffers, body);
             if (call.isQuick()) {
                 CompletableFuture<ByteBuffer> reply = call.answer();
                 releasePermitAfter(reply);
-                answer(Link.Kind.ANSWER, id, reply);
+                answer(Link.Kind.ANSWER, id, reply, call::release);
                 return;
             }
             releasePermit();
             ByteBuffer known = call.answerAtOnce();
             if (known != null) {
-                answer(Link.Kind.ANSWER, id, CompletableFuture.completedFuture(known));
+                answer(Link.Kind.ANSWER, id, CompletableFuture.completedFuture(known), call::release);
                 return;
             }
             try {
-                executor.execute(() -> answer(Link.Kind.ANSWER, id, call.answer()));
+                executor.execute(() -> answer(Link.Kind.ANSWER, id, call.answer(), call::release));
             } catch (RejectedExecutionException e) {
                 throw new IOException("the member is closing", e);
             }
@@ -396,6 +399,10 @@ public final class LinkServer implements Closeable, SharedPort.Links {
         }
 
         private void answer(Link.Kind kind, long id, CompletableFuture<ByteBuffer> reply) {
+            answer(kind, id, reply, () -> {});
+        }
+
+        private void answer(Link.Kind kind, long id, CompletableFuture<ByteBuffer> reply, Runnable written) {
             var unused = reply.whenComplete((body, failure) -> {
                 if (isEnding(failure)) {
                     link.close(); // as if the process had ended: nothing that the others would have to be told
@@ -403,8 +410,8 @@ public final class LinkServer implements Closeable, SharedPort.Links {
                 }
                 try {
                     boolean sent = failure == null
-                            ? link.send(kind, id, body)
-                            : link.send(Link.Kind.FAILURE, id, text(failure));
+                            ? link.send(kind, id, body, written)
+                            : link.send(Link.Kind.FAILURE, id, text(failure), written);
                     if (!sent) {
                         LOG.debug("the caller is gone");
                     }
@@ -429,6 +436,7 @@ public final class LinkServer implements Closeable, SharedPort.Links {
         public void closed() {
             releasePermit();
             links.remove(link);
+            buffers.close();
         }
     }
 }

@@ -26,6 +26,7 @@ import io.concordcache.raft.settings.MemberSettings;
 import io.concordcache.raft.store.JvmHeap;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.MemoryBudget;
+import io.concordcache.raft.store.NearCachePool;
 import io.concordcache.raft.wire.CommandCodec;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -140,6 +141,7 @@ public final class RatisStateMachine extends BaseStateMachine {
     private volatile RetainedFiles retained = RetainedFiles.none();
 
     private final LogMemory logMemory;
+    private final NearCachePool nearCaches;
     private final Incoming incoming;
     /** Used in the order of the log. */
     private final Forecast forecast = new Forecast();
@@ -172,6 +174,7 @@ public final class RatisStateMachine extends BaseStateMachine {
             Executor writer,
             Runnable snapshotTaken) {
         this.logMemory = new LogMemory(memory);
+        this.nearCaches = memory.nearCaches();
         this.incoming = new Incoming(logMemory);
         this.watch = watch;
         this.clock = clock;
@@ -303,6 +306,7 @@ public final class RatisStateMachine extends BaseStateMachine {
     }
 
     private void install() throws IOException {
+        nearCaches.clear(); // their limit follows the old state, which may be much smaller than the new one
         try {
             load();
         } catch (IOException | RuntimeException | Error e) {

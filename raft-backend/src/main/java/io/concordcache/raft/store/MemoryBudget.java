@@ -134,19 +134,18 @@ public final class MemoryBudget implements AutoCloseable {
 
     /** How many bytes all near caches of the store may take together now. It falls as the data grows, or buffers exceed their share. */
     public long nearCacheLimit() {
+        return Math.max(0, spareBytes() - Math.max(0, buffers.get() - bufferLimit()));
+    }
+
+    /** What the data leaves of the budget beside the share of buffers, in bytes: the most that near caches can have. */
+    public long spareBytes() {
         long max = maxBytes();
-        long data = Math.min(this.data.get().heapBytes(), (long) (max * DATA_SHARE));
-        return Math.max(0, max - Math.max((long) (max * BUFFER_SHARE), buffers.get()) - data);
+        return max - (long) (max * BUFFER_SHARE) - Math.min(data.get().heapBytes(), (long) (max * DATA_SHARE));
     }
 
     /** The pool that counts all near caches of the store and keeps them within {@link #nearCacheLimit}. */
     public NearCachePool nearCaches() {
         return nearCaches;
-    }
-
-    /** Counts near-cache bytes; negative for those that were freed. */
-    public void addNearCacheBytes(long delta) {
-        nearCaches.add(delta);
     }
 
     /** Shrinks near caches after data or buffers have grown, also those of the stores that share the default budget. */

@@ -32,6 +32,9 @@ import org.jspecify.annotations.Nullable;
 /** Bytes of a {@link Response}. */
 public final class ResponseCodec {
     private static final int SMALL = 128;
+    private static final int ENTRY_OVERHEAD = 32;
+    private static final int CHANGE_OVERHEAD = 80;
+    private static final int MAX_PRESIZE = 64 << 20;
 
     private enum ResponseTag {
         DONE,
@@ -66,8 +69,36 @@ public final class ResponseCodec {
 
     private ResponseCodec() {}
 
+    /** An upper bound of the encoded bytes of a response that carries entries or changes; 0 for any other. */
+    public static long sizeBound(Response response) {
+        long bytes = SMALL;
+        if (response instanceof Response.Kept kept) {
+            return sizeBound(kept.entries()) + kept.kept().size() + SMALL;
+        } else if (response instanceof Response.Entries entries) {
+            for (Entry entry : entries.entries()) {
+                bytes += sizeBound(entry);
+            }
+            return bytes;
+        } else if (response instanceof Response.Changes changes) {
+            for (Change change : changes.changes()) {
+                bytes += sizeBound(change);
+            }
+            return bytes;
+        }
+        return 0;
+    }
+
+    /** An upper bound of the encoded bytes of a change, which is also about its size on the heap. */
+    public static long sizeBound(Change change) {
+        return CHANGE_OVERHEAD + change.key().length() + sizeBound(change.before()) + sizeBound(change.after());
+    }
+
+    private static long sizeBound(@Nullable Entry entry) {
+        return entry == null ? 1 : (long) ENTRY_OVERHEAD + entry.value().length();
+    }
+
     public static ByteBuffer encode(Response response) {
-        ByteWriter out = new ByteWriter(SMALL);
+        ByteWriter out = new ByteWriter((int) Math.min(MAX_PRESIZE, Math.max(SMALL, sizeBound(response))));
         if (response instanceof Response.Done) {
             Tags.write(out, ResponseTag.DONE);
         } else if (response instanceof Response.NotLeader not) {

@@ -7,10 +7,12 @@ import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Condition;
 import io.concordcache.raft.core.Expiry;
+import io.concordcache.raft.core.HeapLayout;
 import io.concordcache.raft.core.Mutation;
 import io.concordcache.raft.core.Slot;
 import java.lang.management.ManagementFactory;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
 /** What is not needed for linearizable reads, which {@link SubLeaseSimulationTest} proves, but for a good life with them. */
@@ -40,6 +42,38 @@ class SubLeasesTest {
 
     private long open(String client, long now) {
         return leases.renew(client, SubLeases.NONE, now).lease();
+    }
+
+    @Test
+    void allClientsShareTheByteLimitAndTheLargestHolderMakesRoom() {
+        AtomicLong counted = new AtomicLong();
+        SubLeases bounded = new SubLeases(
+                now -> Long.MAX_VALUE,
+                0,
+                LEASE,
+                100_000,
+                0,
+                new IndexBudget(HeapLayout.COMPRESSED, () -> 100_000, counted::addAndGet));
+        long greedy = bounded.renew("greedy", SubLeases.NONE, 0).lease();
+        long modest = bounded.renew("modest", SubLeases.NONE, 0).lease();
+        assertThat(bounded.keep(modest, new Slot(CACHE, key(0)), 0, 1, 0)).isTrue();
+        for (int key = 0; key < 1_000; key++) {
+            var unused = bounded.keep(greedy, new Slot(CACHE, key(key)), 0, Expiry.NEVER, 0);
+        }
+        assertThat(counted.get()).isBetween(100_000L, 101_000L);
+        assertThat(bounded.keep(modest, new Slot(CACHE, key(1)), 0, Expiry.NEVER, 0))
+                .isFalse();
+
+        assertThat(bounded.renew("modest", modest, 0).surplus()).isNull();
+        Drop surplus = bounded.renew("greedy", greedy, 0).surplus();
+        assertThat(surplus.keys()).startsWith(new Slot(CACHE, key(0)));
+        bounded.dropped(greedy, surplus.number(), true);
+
+        assertThat(bounded.keep(modest, new Slot(CACHE, key(1)), 0, Expiry.NEVER, 0))
+                .isTrue();
+        bounded.ended(greedy);
+        bounded.ended(modest);
+        assertThat(counted).hasValue(0);
     }
 
     @Test

@@ -14,7 +14,9 @@ import io.concordcache.raft.ratis.log.PowerLossFiles;
 import io.concordcache.raft.settings.Changed;
 import io.concordcache.raft.settings.Durability;
 import io.concordcache.raft.settings.MemberSettings;
+import io.concordcache.raft.store.BufferPool;
 import io.concordcache.raft.store.Member;
+import io.concordcache.raft.store.MemoryBudget;
 import io.concordcache.raft.tls.Peer;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -90,7 +92,13 @@ class PowerLossIT extends FilesFixture {
     void aClientLeaseIsRecordedBeforeItIsGranted() throws IOException {
         ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
         try {
-            ClientLeases leases = new ClientLeases(Duration.ofSeconds(1), now -> Long.MAX_VALUE, timer, disk, () -> {});
+            ClientLeases leases = new ClientLeases(
+                    Duration.ofSeconds(1),
+                    now -> Long.MAX_VALUE,
+                    timer,
+                    disk,
+                    () -> {},
+                    new BufferPool(MemoryBudget.unshared()));
             leases.opened(0);
             var unused = leases.grant("client", 0, new Caller("test", Peer.NOBODY, null));
         } finally {

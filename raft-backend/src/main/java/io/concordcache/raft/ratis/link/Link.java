@@ -113,7 +113,7 @@ public final class Link implements Closeable {
         void closed();
     }
 
-    private record Frame(Kind kind, Compression how, long id, ByteBuffer body) {}
+    private record Frame(Kind kind, Compression how, long id, ByteBuffer body, Runnable written) {}
 
     private final Socket socket;
     private final InputStream in;
@@ -156,9 +156,14 @@ public final class Link implements Closeable {
         watch = timer.scheduleWithFixedDelay(this::look, WATCH_MILLIS, WATCH_MILLIS, TimeUnit.MILLISECONDS);
     }
 
-    private void look() {
+    /** Whether a write has made no progress for longer than this. */
+    boolean isStalled(long nanos) {
         long since = stuckSince;
-        if (since != 0 && System.nanoTime() - since > STUCK_NANOS) {
+        return since != 0 && System.nanoTime() - since > nanos;
+    }
+
+    private void look() {
+        if (isStalled(STUCK_NANOS)) {
             LOG.debug("{} reads nothing; the connection is given up", socket.getRemoteSocketAddress());
             abandon();
         }
@@ -347,9 +352,16 @@ public final class Link implements Closeable {
      * @throws IOException if the link breaks; whether a frame arrives is unknown until it is answered
      */
     public boolean send(Kind kind, long id, ByteBuffer body) throws IOException {
+        return send(kind, id, body, () -> {});
+    }
+
+    /** As {@link #send(Kind, long, ByteBuffer)}; runs {@code written} when the body is no longer held, unless the link ends first. */
+    public boolean send(Kind kind, long id, ByteBuffer body, Runnable written) throws IOException {
         Compression now = agreement.now();
         ByteBuffer packed = compression.compress(now, body);
-        Frame frame = packed == null ? new Frame(kind, Compression.OFF, id, body) : new Frame(kind, now, id, packed);
+        Frame frame = packed == null
+                ? new Frame(kind, Compression.OFF, id, body, written)
+                : new Frame(kind, now, id, packed, written);
         synchronized (waiting) {
             if (closed) {
                 return false;
@@ -434,6 +446,7 @@ public final class Link implements Closeable {
             } else {
                 put(body.array(), body.arrayOffset() + body.position(), body.remaining());
             }
+            frame.written.run();
         }
         flush();
     }

@@ -70,6 +70,9 @@ public final class RpcService {
         @Nullable
         String refusal(Request request, @Nullable Envelope envelope, Caller caller);
 
+        /** What bounds the replies that are not sent yet. */
+        ReplyBuffers replyBuffers();
+
         /** How to tell of what is answered. */
         Traces traces();
 
@@ -215,7 +218,11 @@ public final class RpcService {
         /** The answer, if no handler is needed for it. */
         private final @Nullable Response known;
 
-        public Call(String cluster, Handler handler, Caller caller, ByteBuffer bytes) {
+        private final ReplyBuffers.Connection buffers;
+        private volatile Runnable release = () -> {};
+
+        public Call(String cluster, Handler handler, Caller caller, ReplyBuffers.Connection buffers, ByteBuffer bytes) {
+            this.buffers = buffers;
             this.handler = handler;
             this.caller = caller;
             Request read = null;
@@ -260,7 +267,17 @@ public final class RpcService {
             boolean isRead = request instanceof Request.Read || request instanceof Request.ReadToKeep;
             Response response =
                     request != null && isRead && trace == null ? handler.answerAtOnce(request, caller) : null;
-            return response == null ? null : encode(response);
+            if (response == null) {
+                return null;
+            }
+            long bytes = ResponseCodec.sizeBound(response);
+            Runnable reserved = bytes > buffers.maxReplyBytes() ? null : buffers.tryReserve(bytes);
+            return reserved == null ? null : encode(response, reserved);
+        }
+
+        /** Frees the buffer of the answer; to be called once, when it has been written to the socket. */
+        public void release() {
+            release.run();
         }
 
         public CompletableFuture<ByteBuffer> answer() {
@@ -283,16 +300,42 @@ public final class RpcService {
                     .thenApply(this::encode);
         }
 
-        /** The caller would give up the connection, and all that is under way on it, if this were too large. */
+        /** Waits for room if the response has entries; only reads have them, and those are never {@link #isQuick}. */
         private ByteBuffer encode(Response response) {
-            ByteBuffer answer = ResponseCodec.encode(isOlderCaller ? response.older() : response);
-            return answer.remaining() <= Rpc.MAX_MESSAGE_BYTES
-                    ? answer
-                    : ResponseCodec.encode(new RefusedException(
-                                    Reason.BATCH_TOO_LARGE,
-                                    "the answer has " + answer.remaining() + " bytes, and " + Rpc.MAX_MESSAGE_BYTES
-                                            + " go at once; ask for fewer keys at a time")
-                            .response());
+            long bytes = ResponseCodec.sizeBound(response);
+            if (bytes == 0) {
+                ByteBuffer answer = ResponseCodec.encode(isOlderCaller ? response.older() : response);
+                if (answer.remaining() > Rpc.MAX_MESSAGE_BYTES) {
+                    return tooLarge(answer.remaining(), Rpc.MAX_MESSAGE_BYTES);
+                }
+                release = buffers.force(answer.capacity());
+                return answer;
+            }
+            if (bytes > buffers.maxReplyBytes()) {
+                return tooLarge(bytes, buffers.maxReplyBytes());
+            }
+            Runnable reserved = buffers.reserve(bytes);
+            return reserved != null
+                    ? encode(response, reserved)
+                    : ResponseCodec.encode(new Response.Failed(
+                            Response.Failed.Kind.UNAVAILABLE,
+                            "",
+                            "not read: the member's reply buffers are full; read fewer keys at a time, or raise its"
+                                    + " memory.max"));
+        }
+
+        private ByteBuffer encode(Response response, Runnable reserved) {
+            release = reserved;
+            return ResponseCodec.encode(isOlderCaller ? response.older() : response);
+        }
+
+        /** The caller would give up the connection, and all that is under way on it, if it got too large a frame. */
+        private static ByteBuffer tooLarge(long bytes, long limit) {
+            return ResponseCodec.encode(new RefusedException(
+                            Reason.BATCH_TOO_LARGE,
+                            "the answer has " + bytes + " bytes, and " + limit
+                                    + " go at once; ask for fewer keys at a time")
+                    .response());
         }
     }
 
