@@ -340,7 +340,12 @@ final class Cluster implements AutoCloseable {
 
     @Override
     public void close() {
+        // Members are halted, and would leave their logs in shared memory.
+        List<Path> temporary = nodes.stream()
+                .flatMap(node -> Directories.ofMemoryMembers(node.pid()).stream())
+                .toList();
         all().forEach(Node::close);
+        temporary.stream().filter(Files::exists).forEach(Directories::delete);
         Directories.delete(directory);
         RUNNING.remove(this);
     }

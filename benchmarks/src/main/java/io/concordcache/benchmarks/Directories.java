@@ -1,5 +1,10 @@
 package io.concordcache.benchmarks;
 
+import org.jspecify.annotations.Nullable;
+import java.nio.file.DirectoryIteratorException;
+import java.nio.file.DirectoryStream;
+import java.util.HashSet;
+import java.util.Set;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -10,6 +15,30 @@ import java.util.stream.Stream;
 /** Directories that members of a measurement leave behind. */
 public final class Directories {
     private Directories() {}
+
+    /** The temporary directories of Concord's members with durability {@code memory} in a process, by its open files on Linux. */
+    static Set<Path> ofMemoryMembers(long process) {
+        Set<Path> found = new HashSet<>();
+        try (DirectoryStream<Path> open = Files.newDirectoryStream(Path.of("/proc/" + process + "/fd"))) {
+            for (Path descriptor : open) {
+                Path parent = parentOfTarget(descriptor);
+                if (parent != null && String.valueOf(parent.getFileName()).startsWith("concord-memory-")) {
+                    found.add(parent);
+                }
+            }
+        } catch (IOException | DirectoryIteratorException e) {
+            // the process has ended, or this is not Linux; the next such member removes what is left
+        }
+        return found;
+    }
+
+    private static @Nullable Path parentOfTarget(Path descriptor) {
+        try {
+            return Files.readSymbolicLink(descriptor).getParent();
+        } catch (IOException e) {
+            return null; // closed meanwhile
+        }
+    }
 
     /** Removes a directory and all that is in it. */
     public static void delete(Path root) {

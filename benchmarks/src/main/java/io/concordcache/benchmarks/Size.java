@@ -116,7 +116,6 @@ final class Size {
     /** One cluster, and the phases that it goes through. */
     private final class Run implements AutoCloseable {
         private final String column;
-        private final boolean usesDisk;
         private final int valueBytes;
         private final Node.Launch server;
         private final Cluster cluster;
@@ -133,7 +132,6 @@ final class Size {
         /** @param durability empty for other systems than Concord */
         Run(Candidate system, String durability, int maxEntries, int valueBytes) throws FailedException {
             this.column = system.title() + (durability.isEmpty() ? "" : ", `" + durability + "`");
-            this.usesDisk = durability.equals(DISK);
             this.valueBytes = valueBytes;
             this.server = launcher.server(system, heap(maxEntries, valueBytes))
                     .with(durability.equals(MEMORY) ? List.of("-Dbenchmarks.durability=" + MEMORY) : List.of());
@@ -185,12 +183,10 @@ final class Size {
         /** Writes every key again, so that snapshots of the full cache count. The ratio covers all phases so far. */
         void overwrite() throws FailedException, InterruptedException, IOException {
             var unused = putAll(0, entries);
-            if (usesDisk) {
                 add(
                         "bytes to disk per byte written",
                         (double) cluster.diskBytes() / SERVERS / writtenBytes,
                         Unit.TIMES);
-            }
             endPhase("overwrite");
         }
 

@@ -12,6 +12,9 @@ import java.nio.file.Path;
  * close that.
  */
 final class LogFile implements Closeable {
+    /** The JDK copies what is read or written through native memory, which is mapped anew for each larger piece. */
+    static final int PIECE_BYTES = 64 << 10;
+
     private static final byte[] ZEROS = new byte[1 << 18];
 
     private final Path path;
@@ -68,7 +71,9 @@ final class LogFile implements Closeable {
             allocated += ZEROS.length;
             file.seek(end);
         }
-        file.write(bytes, from, length);
+        for (int done = 0; done < length; done += PIECE_BYTES) {
+            file.write(bytes, from + done, Math.min(PIECE_BYTES, length - done));
+        }
         end += length;
         allocated = Math.max(allocated, end);
     }

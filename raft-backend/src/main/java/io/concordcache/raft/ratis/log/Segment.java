@@ -208,7 +208,9 @@ final class Segment {
         try (RandomAccessFile file = new RandomAccessFile(from.toFile(), "r")) {
             byte[] read = new byte[block.length];
             file.seek(block.offset);
-            file.readFully(read);
+            for (int done = 0; done < read.length; done += LogFile.PIECE_BYTES) {
+                file.readFully(read, done, Math.min(LogFile.PIECE_BYTES, read.length - done));
+            }
             return read;
         } catch (FileNotFoundException e) {
             throw Files.notExists(from) ? new NoSuchFileException(from.toString()) : e;
