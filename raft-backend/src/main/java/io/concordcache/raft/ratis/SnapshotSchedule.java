@@ -15,9 +15,6 @@ final class SnapshotSchedule {
     /** What the log file adds to an entry: term, index, Ratis' client and call ids, lengths and checksum. */
     private static final int LOG_FRAMING_BYTES = 40;
 
-    /** The log keeps 12 to 24 bytes of heap for each entry, however small that is. */
-    private static final int HEAP_BYTES_PER_ALLOWED_ENTRY = 256;
-
     /** Bounds the replay at a restart. */
     private static final long MAX_LOG_ENTRIES = 10_000_000;
 
@@ -31,7 +28,6 @@ final class SnapshotSchedule {
     record Mark(long entries, long bytes, long writes, long nanos) {}
 
     private final SnapshotTriggers triggers;
-    private final long maxLogEntries;
     private final LongSupplier nanoTime;
 
     private long entries;
@@ -45,9 +41,8 @@ final class SnapshotSchedule {
     /** What the last snapshot held beside cache entries: locks, guards, sessions and transfers. */
     private long otherBytes;
 
-    SnapshotSchedule(SnapshotTriggers triggers, long heapBytes, LongSupplier nanoTime) {
+    SnapshotSchedule(SnapshotTriggers triggers, LongSupplier nanoTime) {
         this.triggers = triggers;
-        this.maxLogEntries = Math.min(MAX_LOG_ENTRIES, heapBytes / HEAP_BYTES_PER_ALLOWED_ENTRY);
         this.nanoTime = nanoTime;
         lastAttempt = new Mark(0, 0, 0, nanoTime.getAsLong());
         lastCheck = lastAttempt;
@@ -94,7 +89,7 @@ final class SnapshotSchedule {
     private boolean isWorthwhile(long stateBytes) {
         long logEntries = entries - lastSnapshot.entries;
         long logBytes = bytes - lastSnapshot.bytes + logEntries * LOG_FRAMING_BYTES;
-        if (logEntries >= maxLogEntries) {
+        if (logEntries >= MAX_LOG_ENTRIES) {
             return true;
         }
         return (writes > lastSnapshot.writes || logBytes >= triggers.bytes())

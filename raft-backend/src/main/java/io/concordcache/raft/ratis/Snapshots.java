@@ -6,7 +6,6 @@ import io.concordcache.raft.log.Log;
 import io.concordcache.raft.ratis.log.DurableFiles;
 import io.concordcache.raft.settings.Durability;
 import io.concordcache.raft.settings.MemberSettings;
-import io.concordcache.raft.store.JvmHeap;
 import io.concordcache.raft.store.MemoryBudget;
 import io.concordcache.raft.wire.SnapshotCodec;
 import java.io.BufferedOutputStream;
@@ -79,7 +78,7 @@ final class Snapshots {
         this.taken = taken;
         this.leaseHolders = leaseHolders;
         this.throttle = new SnapshotThrottle(memory, System::nanoTime);
-        this.schedule = new SnapshotSchedule(settings.snapshots(), JvmHeap.maxBytes(), System::nanoTime);
+        this.schedule = new SnapshotSchedule(settings.snapshots(), System::nanoTime);
     }
 
     /** Where the snapshots are written. */

@@ -215,7 +215,7 @@ class AccessIT {
     @Test
     void whatComesInPartsIsJudgedToo() throws Exception {
         ClientSettings usual = client("both");
-        // Small parts: without C2, TLS takes longer than an election timeout for megabytes.
+        // Small parts: without C2, TLS takes seconds for megabytes.
         SizeLimits limits = new SizeLimits(1 << 10, 1 << 20, 64 << 10);
         ClientSettings settings = new ClientSettings(
                 usual.clusterName(),

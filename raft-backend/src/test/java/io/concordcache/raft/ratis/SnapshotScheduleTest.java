@@ -25,8 +25,8 @@ class SnapshotScheduleTest {
     private long diskBytes;
     private int snapshots;
 
-    private void start(SnapshotTriggers triggers, long heapBytes, long snapshotBytes) {
-        schedule = new SnapshotSchedule(triggers, heapBytes, () -> nanos);
+    private void start(SnapshotTriggers triggers, long snapshotBytes) {
+        schedule = new SnapshotSchedule(triggers, () -> nanos);
         stateBytes = snapshotBytes;
         schedule.completed(schedule.begin(), snapshotBytes, snapshotBytes);
     }
@@ -48,7 +48,7 @@ class SnapshotScheduleTest {
     @Test
     void smallEntriesCostAtMostFourBytesForEachByteWritten() {
         int entries = 2_000_000;
-        start(SnapshotTriggers.DEFAULT, GB, 0);
+        start(SnapshotTriggers.DEFAULT, 0);
         apply(entries, IN_LOG, true, IN_SNAPSHOT, Duration.ofNanos(250_000));
         assertThat(diskBytes).as("filling").isLessThan(4L * entries * PAYLOAD);
         diskBytes = 0;
@@ -60,7 +60,7 @@ class SnapshotScheduleTest {
 
     @Test
     void aFewWritesDoNotRewriteALargeState() {
-        start(SnapshotTriggers.DEFAULT, 5 * GB, 2 * GB);
+        start(SnapshotTriggers.DEFAULT, 2 * GB);
         apply(200_000, IN_LOG, true, 0, Duration.ofSeconds(1));
         assertThat(snapshots).isZero();
         assertThat(schedule.awaitsInterval()).isTrue();
@@ -70,7 +70,7 @@ class SnapshotScheduleTest {
 
     @Test
     void aStateThatWasClearedFreesTheDiskAtTheNextInterval() {
-        start(SnapshotTriggers.DEFAULT, 5 * GB, 2 * GB);
+        start(SnapshotTriggers.DEFAULT, 2 * GB);
         stateBytes = 0;
         apply(1, IN_LOG, true, 0, Duration.ofMinutes(10));
         assertThat(snapshots).isOne();
@@ -78,7 +78,7 @@ class SnapshotScheduleTest {
 
     @Test
     void leaseRenewalsCauseNoSnapshotUntilTheyFillTheLog() {
-        start(SnapshotTriggers.DEFAULT, 5 * GB, 1_000);
+        start(SnapshotTriggers.DEFAULT, 1_000);
         apply(700_000, RENEWAL, false, 0, Duration.ofMillis(100));
         assertThat(snapshots).isZero();
         apply(100_000, RENEWAL, false, 0, Duration.ofMillis(100));
@@ -86,22 +86,22 @@ class SnapshotScheduleTest {
     }
 
     @Test
-    void theNumberOfLogEntriesIsBoundedByTheHeap() {
-        start(SnapshotTriggers.DEFAULT, GB / 4, GB / 8);
-        apply(1_100_000, RENEWAL, false, 0, Duration.ofMillis(100));
+    void theNumberOfLogEntriesIsBounded() {
+        start(SnapshotTriggers.DEFAULT, 2 * GB);
+        apply(10_100_000, RENEWAL, false, 0, Duration.ofMillis(100));
         assertThat(snapshots).isOne();
     }
 
     @Test
     void explicitTriggersFireWhateverTheStateCosts() {
         SnapshotTriggers usual = SnapshotTriggers.DEFAULT;
-        start(new SnapshotTriggers(usual.entries(), usual.bytes(), usual.interval(), Set.of(Trigger.ENTRIES)), GB, GB);
+        start(new SnapshotTriggers(usual.entries(), usual.bytes(), usual.interval(), Set.of(Trigger.ENTRIES)), GB);
         apply(200_000, RENEWAL, false, 0, Duration.ofSeconds(1));
         assertThat(snapshots).isEqualTo(2);
-        start(new SnapshotTriggers(usual.entries(), usual.bytes(), Duration.ofMinutes(1)), GB, GB);
+        start(new SnapshotTriggers(usual.entries(), usual.bytes(), Duration.ofMinutes(1)), GB);
         apply(60, RENEWAL, false, 0, Duration.ofSeconds(1));
         assertThat(snapshots).isEqualTo(3);
-        start(new SnapshotTriggers(usual.entries(), 1 << 20, usual.interval()), GB, 2 << 20);
+        start(new SnapshotTriggers(usual.entries(), 1 << 20, usual.interval()), 2 << 20);
         apply(2, 1 << 20, true, 1 << 20, Duration.ZERO);
         assertThat(snapshots).isEqualTo(4);
     }
