@@ -16,7 +16,11 @@ rem Short commands exit before the optimizing JIT compiler pays off.
 set "_jit=-XX:TieredStopAtLevel=1"
 for %%c in (server bench backup restore export import) do if "%~1"=="%%c" set "_jit="
 
-"%_java%" %_jit% %CONCORD_JAVA_OPTS% -cp "%_lib%\*" io.concordcache.server.Main %*
+rem A GC pause as long as an election timeout costs the leadership.
+set "_gc="
+if "%~1"=="server" set "_gc=-XX:MaxGCPauseMillis=50 -XX:+UnlockExperimentalVMOptions -XX:G1NewSizePercent=1"
+
+"%_java%" %_jit% %_gc% %CONCORD_JAVA_OPTS% -cp "%_lib%\*" io.concordcache.server.Main %*
 exit /b %ERRORLEVEL%
 
 :noJars

@@ -18,6 +18,10 @@ import java.util.stream.Stream;
 record Launcher(Path peers, Cores cores) {
     private static final String HEAP = "1g";
 
+    /** What {@code bin/concord} gives a server. */
+    private static final List<String> SERVER_OPTIONS =
+            List.of("-XX:MaxGCPauseMillis=50", "-XX:+UnlockExperimentalVMOptions", "-XX:G1NewSizePercent=1");
+
     /** A member in an application, with more arguments for its JVM. */
     Node.Launch member(Candidate candidate, String heap, List<String> more) throws FailedException {
         List<String> arguments =
@@ -38,7 +42,7 @@ record Launcher(Path peers, Cores cores) {
         String classPath = peers.resolveSibling("target").resolve("classes")
                 + File.pathSeparator
                 + built("Concord's server", peers.resolve("../../server"));
-        return new Node.Launch(candidate.server(), classPath, List.of(), heap, cores);
+        return new Node.Launch(candidate.server(), classPath, SERVER_OPTIONS, heap, cores);
     }
 
     /** An application that is a client of members. */

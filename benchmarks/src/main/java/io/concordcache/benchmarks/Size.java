@@ -1,5 +1,7 @@
 package io.concordcache.benchmarks;
 
+import org.jspecify.annotations.Nullable;
+import java.util.Objects;
 import io.concordcache.benchmarks.Sheet.Figure;
 import io.concordcache.benchmarks.Sheet.Unit;
 import io.concordcache.benchmarks.member.Done;
@@ -35,6 +37,7 @@ final class Size {
     private static final Duration PATIENCE = Duration.ofMinutes(10);
     private static final long CATCH_UP_STEP_MILLIS = 1000;
 
+    private static final String UNBOUNDED = "-Dbenchmarks.settings=&caches.default.max-entries=unlimited";
     private static final String MEMORY = "memory";
     private static final String DISK = "disk";
 
@@ -120,6 +123,7 @@ final class Size {
         private final Node.Launch server;
         private final Cluster cluster;
 
+        private @Nullable Node client;
         private int entries;
         private long fillNanos;
         private long fillCpuNanos;
@@ -140,7 +144,13 @@ final class Size {
 
         void start() throws FailedException, InterruptedException {
             cluster.await();
+            client = cluster.client("client", launcher.client(cluster.candidate()).with(List.of(UNBOUNDED)));
+            client().ask("open " + ValueType.BYTES, PATIENCE);
             term = cluster.candidate().hasLeader() ? status().term() : 0;
+        }
+
+        private Node client() {
+            return Objects.requireNonNull(client, "not started");
         }
 
         /** Adds the keys up to this size. The figures count from the empty cache. */
@@ -155,9 +165,8 @@ final class Size {
         }
 
         private long putAll(int from, int to) throws FailedException, InterruptedException {
-            Node client = cluster.client();
             long began = System.nanoTime();
-            client.ask("fill %s %d %d %d".formatted(ValueType.BYTES, valueBytes, to, from), PATIENCE);
+            client().ask("fill %s %d %d %d".formatted(ValueType.BYTES, valueBytes, to, from), PATIENCE);
             writtenBytes += (long) (to - from) * (KEY_BYTES + valueBytes);
             return System.nanoTime() - began;
         }
@@ -175,7 +184,7 @@ final class Size {
         private Done put(long millis) throws FailedException, InterruptedException {
             Task task =
                     new Task(Work.PUT, ValueType.BYTES, valueBytes, Math.min(entries, MAX_PUT_KEYS), THREADS, millis);
-            Done done = Done.of(cluster.client().ask("run " + task.toLine(), PATIENCE));
+            Done done = Done.of(client().ask("run " + task.toLine(), PATIENCE));
             writtenBytes += done.operations() * (KEY_BYTES + valueBytes);
             return done;
         }
@@ -217,14 +226,17 @@ final class Size {
         private void endPhase(String phase) throws FailedException, InterruptedException {
             add(phase + ", longest GC pause", cluster.pauses().longestMillis() * 1e6, Unit.NANOSECONDS);
             if (cluster.candidate().hasLeader()) {
-                long now = status().term();
-                add(phase + ", elections", (double) (now - term), Unit.COUNT);
-                term = now;
+                RaftStatus now = status();
+                if (now.entries() != entries) {
+                    throw new FailedException(column + " holds " + now.entries() + " entries, not " + entries);
+                }
+                add(phase + ", elections", (double) (now.term() - term), Unit.COUNT);
+                term = now.term();
             }
         }
 
         private RaftStatus status() throws FailedException, InterruptedException {
-            return RaftStatus.of(cluster.client().ask("status", PATIENCE));
+            return RaftStatus.of(client().ask("status", PATIENCE));
         }
 
         private void add(String what, double value, Unit unit) {

@@ -279,6 +279,13 @@ class StartScriptTest {
                 .contains("arenas=8 ");
     }
 
+    @Test
+    void aServerAsksForShortGcPausesUnlessTheUserHasChosen() throws Exception {
+        assertThat(said(start("-XX:MaxGCPauseMillis=200", List.of(), "server")))
+                .containsSubsequence("-XX:MaxGCPauseMillis=50", "-XX:G1NewSizePercent=1", "-XX:MaxGCPauseMillis=200");
+        assertThat(run()).doesNotContain("-XX:MaxGCPauseMillis");
+    }
+
     /** Makes the distribution read-only, also for root, who is somebody else then. */
     private List<String> asSomebodyElse() throws IOException {
         allow(home, "r-xr-xr-x");

@@ -59,6 +59,10 @@ public final class ConcordClientSubject implements Subject {
         return new RaftStatus(
                 status.term(),
                 leader == null ? -1 : names.indexOf(leader),
+                status.members().stream()
+                        .mapToLong(ClusterStatus.MemberStatus::entries)
+                        .max()
+                        .orElse(0),
                 names.stream().map(name -> appliedIndex(status, name)).toList());
     }
 

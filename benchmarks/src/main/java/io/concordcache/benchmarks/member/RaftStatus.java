@@ -9,9 +9,10 @@ import java.util.stream.Collectors;
  * What a client sees of a Raft cluster.
  *
  * @param leader number of the leader, from 0; -1 during an election
+ * @param entries in all caches of the member that has most
  * @param applied the applied index of each member; -1 for one that does not answer
  */
-public record RaftStatus(long term, int leader, List<Long> applied) {
+public record RaftStatus(long term, int leader, long entries, List<Long> applied) {
     public RaftStatus {
         applied = List.copyOf(applied);
     }
@@ -22,13 +23,13 @@ public record RaftStatus(long term, int leader, List<Long> applied) {
     }
 
     String toLine() {
-        return term + " " + leader + " " + applied.stream().map(String::valueOf).collect(Collectors.joining(" "));
+        return term + " " + leader + " " + entries + " " + applied.stream().map(String::valueOf).collect(Collectors.joining(" "));
     }
 
     /** Reads a client's answer to the command {@code status}. */
     public static RaftStatus of(String line) {
         List<Long> numbers =
                 Arrays.stream(line.split(" ", -1)).map(Long::valueOf).toList();
-        return new RaftStatus(numbers.get(0), numbers.get(1).intValue(), numbers.subList(2, numbers.size()));
+        return new RaftStatus(numbers.get(0), numbers.get(1).intValue(), numbers.get(2), numbers.subList(3, numbers.size()));
     }
 }
