@@ -37,7 +37,7 @@ final class Size {
     private static final Duration PATIENCE = Duration.ofMinutes(10);
     private static final long CATCH_UP_STEP_MILLIS = 1000;
 
-    private static final String UNBOUNDED = "-Dbenchmarks.settings=&caches.default.max-entries=unlimited";
+    private static final String UNBOUNDED = "-Dbenchmarks.settings=&caches.default.max-entries=unlimited&caches.default.max-bytes=unlimited";
     private static final String MEMORY = "memory";
     private static final String DISK = "disk";
 
