@@ -19,8 +19,8 @@ public final class LogMemory {
 
     private static final long MIN_CACHE_BYTES = 1L << 20;
 
-    /** More would only give the GC more to copy: the page cache has the files. */
-    private static final long MAX_CACHE_BYTES = 8L << 20;
+    /** Cached entries survive young collections, which copy and promote them. The page cache has the files anyway. */
+    private static final long MAX_CACHE_BYTES = 2L << 20;
 
     private static final double SHARE_OF_BUFFERS = 0.3;
 
