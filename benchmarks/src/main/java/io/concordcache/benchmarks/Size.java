@@ -1,7 +1,5 @@
 package io.concordcache.benchmarks;
 
-import org.jspecify.annotations.Nullable;
-import java.util.Objects;
 import io.concordcache.benchmarks.Sheet.Figure;
 import io.concordcache.benchmarks.Sheet.Unit;
 import io.concordcache.benchmarks.member.Done;
@@ -14,7 +12,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What large caches cost: a client fills three servers, and puts at each size. The systems run one after the other, because the
@@ -37,7 +37,8 @@ final class Size {
     private static final Duration PATIENCE = Duration.ofMinutes(10);
     private static final long CATCH_UP_STEP_MILLIS = 1000;
 
-    private static final String UNBOUNDED = "-Dbenchmarks.settings=&caches.default.max-entries=unlimited&caches.default.max-bytes=unlimited";
+    private static final String UNBOUNDED =
+            "-Dbenchmarks.settings=&caches.default.max-entries=unlimited&caches.default.max-bytes=unlimited";
     private static final String MEMORY = "memory";
     private static final String DISK = "disk";
 
@@ -144,7 +145,8 @@ final class Size {
 
         void start() throws FailedException, InterruptedException {
             cluster.await();
-            client = cluster.client("client", launcher.client(cluster.candidate()).with(List.of(UNBOUNDED)));
+            client = cluster.client(
+                    "client", launcher.client(cluster.candidate()).with(List.of(UNBOUNDED)));
             client().ask("open " + ValueType.BYTES, PATIENCE);
             term = cluster.candidate().hasLeader() ? status().term() : 0;
         }
@@ -192,10 +194,7 @@ final class Size {
         /** Writes every key again, so that snapshots of the full cache count. The ratio covers all phases so far. */
         void overwrite() throws FailedException, InterruptedException, IOException {
             var unused = putAll(0, entries);
-                add(
-                        "bytes to disk per byte written",
-                        (double) cluster.diskBytes() / SERVERS / writtenBytes,
-                        Unit.TIMES);
+            add("bytes to disk per byte written", (double) cluster.diskBytes() / SERVERS / writtenBytes, Unit.TIMES);
             endPhase("overwrite");
         }
 

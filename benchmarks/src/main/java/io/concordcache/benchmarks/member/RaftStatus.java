@@ -23,13 +23,15 @@ public record RaftStatus(long term, int leader, long entries, List<Long> applied
     }
 
     String toLine() {
-        return term + " " + leader + " " + entries + " " + applied.stream().map(String::valueOf).collect(Collectors.joining(" "));
+        return term + " " + leader + " " + entries + " "
+                + applied.stream().map(String::valueOf).collect(Collectors.joining(" "));
     }
 
     /** Reads a client's answer to the command {@code status}. */
     public static RaftStatus of(String line) {
         List<Long> numbers =
                 Arrays.stream(line.split(" ", -1)).map(Long::valueOf).toList();
-        return new RaftStatus(numbers.get(0), numbers.get(1).intValue(), numbers.get(2), numbers.subList(3, numbers.size()));
+        return new RaftStatus(
+                numbers.get(0), numbers.get(1).intValue(), numbers.get(2), numbers.subList(3, numbers.size()));
     }
 }
