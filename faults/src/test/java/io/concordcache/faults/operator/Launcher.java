@@ -13,12 +13,19 @@ final class Launcher {
 
     private final Path home;
     private final Path work;
+    private final String options;
 
     /**
      * @param home the server distribution
      * @param work for the class data archive and the temporary files of the processes
      */
     Launcher(Path home, Path work) throws IOException {
+        this(home, work, TUNING + " -XX:SharedArchiveFile=classes.jsa");
+    }
+
+    /** The same with other JVM options. */
+    Launcher(Path home, Path work, String options) throws IOException {
+        this.options = options;
         this.home = home.toAbsolutePath();
         this.work = Files.createDirectories(work).toAbsolutePath();
         if (!Files.isExecutable(this.home.resolve("bin/concord"))) {
@@ -50,7 +57,7 @@ final class Launcher {
         builder.environment()
                 .put(
                         "CONCORD_JAVA_OPTS",
-                        TUNING + " -XX:SharedArchiveFile=classes.jsa -Djava.io.tmpdir=" + work + moreOptions);
+                        options + " -Djava.io.tmpdir=" + work + moreOptions);
         return builder.start();
     }
 }
