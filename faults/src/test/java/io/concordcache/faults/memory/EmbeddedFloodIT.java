@@ -102,7 +102,7 @@ class EmbeddedFloodIT {
                 measure(manager, "bounded", 100_000, 8, Duration.ETERNAL);
                 measure(manager, "bounded", 30_000, 1_000, Duration.ONE_HOUR);
                 measure(manager, "bounded", 2_000, 20_000, Duration.ETERNAL);
-                measure(manager, "bounded", 100, 360_000, Duration.ETERNAL);
+                measure(manager, "bounded", 150, 250_000, Duration.ETERNAL);
                 measure(manager, "bounded", 50, 600_000, Duration.ETERNAL);
             }
         }
