@@ -1,11 +1,11 @@
 package io.concordcache.faults.memory;
 
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Random;
 import java.util.concurrent.atomic.AtomicLong;
 import javax.cache.Cache;
 import javax.cache.CacheManager;
@@ -38,12 +38,10 @@ final class Flood {
     void writeBatch() {
         long batch = batches.getAndIncrement();
         int size = SIZES[(int) (batch % SIZES.length)];
-        Random random = new Random(batch);
         Map<Long, byte[]> entries = new HashMap<>();
         for (int i = 0; i < Math.min(500, Math.max(1, BATCH_BYTES / size)); i++) {
-            byte[] value = new byte[size];
-            random.nextBytes(value);
-            entries.put(batch << 16 | i, value);
+            long key = batch << 16 | i;
+            entries.put(key, ByteBuffer.allocate(size).putLong(key).array());
         }
         Cache<Long, byte[]> cache = caches.get((int) (batch % CACHES));
         cache.putAll(entries);
