@@ -37,14 +37,8 @@ public final class Evictions {
     /** So many times the coldest cache is chosen anew in one call of {@link #reclaim}, at least. */
     private static final int RECLAIM_STEPS = 4;
 
-    /** Hears why caches evict. Must not block. */
-    public interface Listener {
-        /** So many entries of this cache were chosen. */
-        void evicting(CacheDefinition cache, Bound bound, int entries);
-    }
-
     private final Runnable manyReads;
-    private final Listener listener;
+    private final EvictionListener listener;
     /** The stamp of the last change that was applied, which is the time of the reads that are reported after it. */
     private volatile long lastStamp;
 
@@ -64,7 +58,7 @@ public final class Evictions {
     private volatile long policiesAmended;
 
     /** Calls {@code manyReads}, on a reader's thread, when so many were collected that soon some will be lost. */
-    public Evictions(Runnable manyReads, Listener listener) {
+    public Evictions(Runnable manyReads, EvictionListener listener) {
         this.listener = listener;
         this.manyReads = manyReads;
     }

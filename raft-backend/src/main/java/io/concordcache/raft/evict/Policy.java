@@ -49,7 +49,7 @@ final class Policy {
     /** Heap of an entry beside its key and value, roughly: it only sizes the steps of {@link #shrink}. */
     private static final int ENTRY_OVERHEAD = 256;
 
-    private final Evictions.Listener listener;
+    private final EvictionListener listener;
     private final long cacheId;
     private final List<Command.Write> victims = new ArrayList<>();
 
@@ -78,7 +78,7 @@ final class Policy {
         }
     }
 
-    Policy(CacheInfo info, Evictions.Listener listener) {
+    Policy(CacheInfo info, EvictionListener listener) {
         this.listener = listener;
         cacheId = info.id();
         definition = info.definition();
