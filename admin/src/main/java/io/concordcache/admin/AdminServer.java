@@ -51,6 +51,7 @@ public final class AdminServer implements AutoCloseable {
     private static final Logger LOG = Log.of(AdminServer.class);
     private static final int THREADS = 32;
     private static final int CONNECTIONS = 200;
+private static final int SLICE_BYTES = 16 << 10;
     private static final int REQUEST_SECONDS = 30;
     /** Longer than it takes to add a member. */
     private static final int ANSWER_SECONDS = 120;
@@ -86,6 +87,7 @@ public final class AdminServer implements AutoCloseable {
     private final @Nullable ScheduledExecutorService accessTimer;
     private final SeldomLog refusals = new SeldomLog(Log.of(AuditLog.NAME), REFUSALS, Duration.ofSeconds(1));
     private final int maxBody;
+private final PayloadLimiter payloads;
     private final MetricsRoutes metrics;
     private final List<Route> routes = new ArrayList<>();
 
@@ -117,6 +119,7 @@ public final class AdminServer implements AutoCloseable {
         this.tls = tls;
         this.access = access;
         this.maxBody = settings.maxBody();
+this.payloads = new PayloadLimiter(store.memory().bufferLimit(), store.operationTimeout());
         server = tls == null ? HttpServer.create(settings.address(), 0) : secured(settings.address(), tls);
         AtomicInteger number = new AtomicInteger();
         executor = new ThreadPoolExecutor(THREADS, THREADS, 1, TimeUnit.MINUTES, new LinkedBlockingQueue<>(), task -> {
@@ -176,17 +179,17 @@ public final class AdminServer implements AutoCloseable {
     }
 
     private void handle(HttpExchange exchange) {
-        try (exchange) {
-            send(exchange, answer(exchange));
+        try (exchange; PayloadLimiter.Reservation memory = payloads.open()) {
+            send(exchange, answer(exchange, memory));
         } catch (IOException e) {
             LOG.debug("a caller went away", e);
         }
     }
 
-    private Answer answer(HttpExchange exchange) {
+    private Answer answer(HttpExchange exchange, PayloadLimiter.Reservation memory) {
         String path = exchange.getRequestURI().getRawPath();
         try {
-            return found(exchange, path);
+            return found(exchange, path, memory);
         } catch (Problem e) {
             return e.answer(path);
         } catch (StoreException e) {
@@ -202,7 +205,7 @@ public final class AdminServer implements AutoCloseable {
         }
     }
 
-    private Answer found(HttpExchange exchange, String path) throws IOException {
+    private Answer found(HttpExchange exchange, String path, PayloadLimiter.Reservation memory) throws IOException {
         checkOrigin(exchange);
         List<String> segments = HttpRequest.segments(path);
         String method = exchange.getRequestMethod().equals("HEAD") ? "GET" : exchange.getRequestMethod();
@@ -210,7 +213,7 @@ public final class AdminServer implements AutoCloseable {
         for (Route route : routes) {
             Map<String, String> parts = route.match(segments);
             if (parts != null && route.method().equals(method)) {
-                return called(exchange, route, parts);
+                return called(exchange, route, parts, memory);
             }
             if (parts != null) {
                 allowed.add(route.method());
@@ -222,13 +225,13 @@ public final class AdminServer implements AutoCloseable {
                 : Problem.wrongMethod(String.join(", ", allowed));
     }
 
-    private Answer called(HttpExchange exchange, Route route, Map<String, String> parts) throws IOException {
+    private Answer called(HttpExchange exchange, Route route, Map<String, String> parts, PayloadLimiter.Reservation memory) throws IOException {
         HttpCaller caller = caller(exchange);
         require(exchange, caller, needs -> route.need().tell(needs, parts.get("cache")));
         HttpRequest request = null;
         String result = "failed";
         try {
-            request = new HttpRequest(exchange, maxBody, caller, parts, query(exchange, route));
+            request = new HttpRequest(exchange, maxBody, memory, caller, parts, query(exchange, route));
             Answer answer = route.handler().answer(request);
             result = "done";
             return answer;
@@ -347,7 +350,10 @@ public final class AdminServer implements AutoCloseable {
             return;
         }
         exchange.sendResponseHeaders(answer.status(), answer.body().length);
-        exchange.getResponseBody().write(answer.body());
+        // In slices: the JDK's server keeps a buffer of twice the largest write for each connection.
+        for (int from = 0; from < answer.body().length; from += SLICE_BYTES) {
+            exchange.getResponseBody().write(answer.body(), from, Math.min(SLICE_BYTES, answer.body().length - from));
+        }
         exchange.getResponseBody().close();
     }
 

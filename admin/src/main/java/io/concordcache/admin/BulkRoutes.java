@@ -1,5 +1,6 @@
 package io.concordcache.admin;
 
+import io.concordcache.raft.store.JvmHeap;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import io.concordcache.raft.core.Bytes;
@@ -22,6 +23,9 @@ import org.jspecify.annotations.Nullable;
 /** Several entries of one cache in one call, which is seen whole or not at all. */
 final class BulkRoutes {
     private static final int MAX_KEYS = 10_000;
+    /** With its copies, a quarter of the heap. */
+private static final long MAX_RESPONSE_BYTES = JvmHeap.maxBytes() / 4 / PayloadLimiter.COPIES;
+
     private static final String KEYS = "keys";
     private static final String ENTRIES = "entries";
     private static final String KEY_TYPE = "keyType";
@@ -57,6 +61,12 @@ final class BulkRoutes {
         ReadLevel level = EntryRoutes.level(request.query("level"));
         long cache = CacheRoutes.existing(store, request.path("cache"), level).id();
         List<@Nullable Entry> entries = store.getAll(cache, keys, level);
+        long bytes = entries.stream().mapToLong(entry -> entry == null ? 0 : entry.value().length()).sum();
+        if (bytes > MAX_RESPONSE_BYTES && keys.size() > 1) {
+            throw Problem.of(413, "body-too-large", "these values have " + bytes + " bytes, and this server's heap allows "
+                    + MAX_RESPONSE_BYTES + " in one response; ask for fewer keys at a time");
+        }
+        request.willRespondWith(bytes);
         List<@Nullable Map<String, @Nullable Object>> shown = new ArrayList<>();
         for (int i = 0; i < keys.size(); i++) {
             Entry entry = entries.get(i);

@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 final class HttpRequest {
     private final HttpExchange exchange;
     private final int maxBody;
+private final PayloadLimiter.Reservation memory;
     private final HttpCaller caller;
     private final Map<String, String> path;
     private final Map<String, String> query;
@@ -24,15 +25,20 @@ final class HttpRequest {
 
     HttpRequest(
             HttpExchange exchange,
-            int maxBody,
+            int maxBody, PayloadLimiter.Reservation memory,
             HttpCaller caller,
             Map<String, String> path,
             Map<String, String> query) {
         this.exchange = exchange;
-        this.maxBody = maxBody;
+this.maxBody = maxBody; this.memory = memory;
         this.caller = caller;
         this.path = path;
         this.query = query;
+    }
+
+    /** Waits until the heap has room for a response with this many bytes of values. */
+    void willRespondWith(long bytes) {
+        memory.require(bytes);
     }
 
     HttpCaller caller() {
@@ -88,6 +94,9 @@ final class HttpRequest {
 
     /** The whole body; waits for it. */
     byte[] body() throws IOException {
+        if (declared() <= maxBody) {
+            memory.require(header("Transfer-Encoding") == null ? declared() : maxBody);
+        }
         InputStream in = exchange.getRequestBody();
         byte[] body = declared() > maxBody ? new byte[0] : in.readNBytes(maxBody);
         if (declared() > maxBody || in.read() >= 0) {
