@@ -45,7 +45,9 @@ record DataLimit(long bytes, String member) {
         if (cost.growth() > 0) {
             room = bytes - used - cost.growth() - cost.smallGrowth();
         } else if (cost.smallGrowth() > 0) {
-            room = share(WITH_RESERVE) - used - cost.smallGrowth();
+            // Removals add to the history, and must not use up the reserve.
+            long history = Math.min(state.footprint().historyBytes(), share(BOOKKEEPING));
+            room = share(WITH_RESERVE) - (used - history) - cost.smallGrowth();
         }
         if (cost.peak() > 0) {
             long others = (WriteCost.TRANSFER_COPIES - 1) * state.transferBytes();

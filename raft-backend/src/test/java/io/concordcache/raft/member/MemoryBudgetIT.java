@@ -197,6 +197,16 @@ class MemoryBudgetIT {
     }
 
     @Test
+    void theHistoryOfRemovalsDoesNotUseUpTheReserve() {
+        try (MemberStore store = MemberStore.start(with(MemberSettings.memory(), BUDGET))) {
+            long cache = create(store, "pinned", CacheDefinition.UNBOUNDED);
+            fill(store, cache);
+            store.execute(new Command.Write(cache, key(-1), Condition.ANY, Mutation.REMOVE));
+            assertThat(store.execute(put(cache, 0, VALUE + 500)).held()).isTrue();
+        }
+    }
+
+    @Test
     void concurrentWritersCannotOvershoot() {
         try (MemberStore store = MemberStore.start(with(MemberSettings.memory(), BUDGET))) {
             long cache = create(store, "pinned", CacheDefinition.UNBOUNDED);
