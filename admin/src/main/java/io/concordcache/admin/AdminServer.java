@@ -51,7 +51,7 @@ public final class AdminServer implements AutoCloseable {
     private static final Logger LOG = Log.of(AdminServer.class);
     private static final int THREADS = 32;
     private static final int CONNECTIONS = 200;
-private static final int SLICE_BYTES = 16 << 10;
+    private static final int SLICE_BYTES = 16 << 10;
     private static final int REQUEST_SECONDS = 30;
     /** Longer than it takes to add a member. */
     private static final int ANSWER_SECONDS = 120;
@@ -87,7 +87,7 @@ private static final int SLICE_BYTES = 16 << 10;
     private final @Nullable ScheduledExecutorService accessTimer;
     private final SeldomLog refusals = new SeldomLog(Log.of(AuditLog.NAME), REFUSALS, Duration.ofSeconds(1));
     private final int maxBody;
-private final PayloadLimiter payloads;
+    private final PayloadLimiter payloads;
     private final MetricsRoutes metrics;
     private final List<Route> routes = new ArrayList<>();
 
@@ -119,7 +119,7 @@ private final PayloadLimiter payloads;
         this.tls = tls;
         this.access = access;
         this.maxBody = settings.maxBody();
-this.payloads = new PayloadLimiter(store.memory().bufferLimit(), store.operationTimeout());
+        this.payloads = new PayloadLimiter(store.memory().bufferLimit(), store.operationTimeout());
         server = tls == null ? HttpServer.create(settings.address(), 0) : secured(settings.address(), tls);
         AtomicInteger number = new AtomicInteger();
         executor = new ThreadPoolExecutor(THREADS, THREADS, 1, TimeUnit.MINUTES, new LinkedBlockingQueue<>(), task -> {
@@ -179,7 +179,8 @@ this.payloads = new PayloadLimiter(store.memory().bufferLimit(), store.operation
     }
 
     private void handle(HttpExchange exchange) {
-        try (exchange; PayloadLimiter.Reservation memory = payloads.open()) {
+        try (exchange;
+                PayloadLimiter.Reservation memory = payloads.open()) {
             send(exchange, answer(exchange, memory));
         } catch (IOException e) {
             LOG.debug("a caller went away", e);
@@ -225,7 +226,9 @@ this.payloads = new PayloadLimiter(store.memory().bufferLimit(), store.operation
                 : Problem.wrongMethod(String.join(", ", allowed));
     }
 
-    private Answer called(HttpExchange exchange, Route route, Map<String, String> parts, PayloadLimiter.Reservation memory) throws IOException {
+    private Answer called(
+            HttpExchange exchange, Route route, Map<String, String> parts, PayloadLimiter.Reservation memory)
+            throws IOException {
         HttpCaller caller = caller(exchange);
         require(exchange, caller, needs -> route.need().tell(needs, parts.get("cache")));
         HttpRequest request = null;

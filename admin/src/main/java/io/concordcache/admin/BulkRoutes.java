@@ -1,6 +1,5 @@
 package io.concordcache.admin;
 
-import io.concordcache.raft.store.JvmHeap;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import io.concordcache.raft.core.Bytes;
@@ -12,6 +11,7 @@ import io.concordcache.raft.core.Mutation;
 import io.concordcache.raft.core.Outcome;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.Definitions;
+import io.concordcache.raft.store.JvmHeap;
 import io.concordcache.raft.store.ReadLevel;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 final class BulkRoutes {
     private static final int MAX_KEYS = 10_000;
     /** With its copies, a quarter of the heap. */
-private static final long MAX_RESPONSE_BYTES = JvmHeap.maxBytes() / 4 / PayloadLimiter.COPIES;
+    private static final long MAX_RESPONSE_BYTES = JvmHeap.maxBytes() / 4 / PayloadLimiter.COPIES;
 
     private static final String KEYS = "keys";
     private static final String ENTRIES = "entries";
@@ -61,10 +61,15 @@ private static final long MAX_RESPONSE_BYTES = JvmHeap.maxBytes() / 4 / PayloadL
         ReadLevel level = EntryRoutes.level(request.query("level"));
         long cache = CacheRoutes.existing(store, request.path("cache"), level).id();
         List<@Nullable Entry> entries = store.getAll(cache, keys, level);
-        long bytes = entries.stream().mapToLong(entry -> entry == null ? 0 : entry.value().length()).sum();
+        long bytes = entries.stream()
+                .mapToLong(entry -> entry == null ? 0 : entry.value().length())
+                .sum();
         if (bytes > MAX_RESPONSE_BYTES && keys.size() > 1) {
-            throw Problem.of(413, "body-too-large", "these values have " + bytes + " bytes, and this server's heap allows "
-                    + MAX_RESPONSE_BYTES + " in one response; ask for fewer keys at a time");
+            throw Problem.of(
+                    413,
+                    "body-too-large",
+                    "these values have " + bytes + " bytes, and this server's heap allows " + MAX_RESPONSE_BYTES
+                            + " in one response; ask for fewer keys at a time");
         }
         request.willRespondWith(bytes);
         List<@Nullable Map<String, @Nullable Object>> shown = new ArrayList<>();

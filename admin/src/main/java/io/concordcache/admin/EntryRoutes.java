@@ -177,7 +177,7 @@ final class EntryRoutes {
         if (accept.startsWith(Answer.BINARY)) {
             return new Answer(200, Answer.BINARY, entry.value().unwrap(), Map.of());
         }
-request.willRespondWith(entry.value().length());
+        request.willRespondWith(entry.value().length());
         if (accept.startsWith("text/plain")) {
             return Answer.text(Answer.TEXT, EntryText.shown(entry.value()));
         }

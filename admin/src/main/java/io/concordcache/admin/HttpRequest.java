@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 final class HttpRequest {
     private final HttpExchange exchange;
     private final int maxBody;
-private final PayloadLimiter.Reservation memory;
+    private final PayloadLimiter.Reservation memory;
     private final HttpCaller caller;
     private final Map<String, String> path;
     private final Map<String, String> query;
@@ -25,12 +25,14 @@ private final PayloadLimiter.Reservation memory;
 
     HttpRequest(
             HttpExchange exchange,
-            int maxBody, PayloadLimiter.Reservation memory,
+            int maxBody,
+            PayloadLimiter.Reservation memory,
             HttpCaller caller,
             Map<String, String> path,
             Map<String, String> query) {
         this.exchange = exchange;
-this.maxBody = maxBody; this.memory = memory;
+        this.maxBody = maxBody;
+        this.memory = memory;
         this.caller = caller;
         this.path = path;
         this.query = query;

@@ -42,7 +42,10 @@ class EmbeddedFloodIT {
                 System.getProperty("java.class.path"),
                 main.getName()));
         File log = directory.resolve("log").toFile();
-        Process process = new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log).start();
+        Process process = new ProcessBuilder(command)
+                .redirectErrorStream(true)
+                .redirectOutput(log)
+                .start();
         try {
             assertThat(process.waitFor(5, TimeUnit.MINUTES)).isTrue();
         } finally {
@@ -78,9 +81,11 @@ class EmbeddedFloodIT {
                 .filter(line -> line.startsWith("counted"))
                 .toList();
         ratios.forEach(System.out::println);
-        assertThat(ratios).hasSize(7).allSatisfy(line -> assertThat(Double.parseDouble(line.split(" ")[1]))
-                .as(line)
-                .isBetween(0.85, 1.15));
+        assertThat(ratios)
+                .hasSize(7)
+                .allSatisfy(line -> assertThat(Double.parseDouble(line.split(" ")[1]))
+                        .as(line)
+                        .isBetween(0.85, 1.15));
     }
 
     static final class Flooding {
@@ -113,7 +118,8 @@ class EmbeddedFloodIT {
         }
 
         private static void measure(CacheManager manager, String name, int entries, int size, Duration ttl) {
-            MemoryBudget budget = manager.unwrap(ConcordCacheManager.class).store().memory();
+            MemoryBudget budget =
+                    manager.unwrap(ConcordCacheManager.class).store().memory();
             Cache<String, byte[]> cache = manager.createCache(
                     name,
                     new MutableConfiguration<String, byte[]>()
@@ -134,7 +140,8 @@ class EmbeddedFloodIT {
                 cache.get("customer:" + i);
             }
             double ratio = (double) (budget.use().usedBytes() - countedBefore) / (heap() - heapBefore);
-            System.out.println("counted " + ratio + " of " + entries + " x " + size + " bytes, " + name + ", TTL " + !ttl.isEternal());
+            System.out.println("counted " + ratio + " of " + entries + " x " + size + " bytes, " + name + ", TTL "
+                    + !ttl.isEternal());
             manager.destroyCache(name);
         }
 

@@ -46,14 +46,15 @@ class ServerFloodIT {
     @Test
     void noServerRunsOutOfMemoryAndNoSessionIsLost() throws Exception {
         Path home = Path.of(System.getProperty("faults.server", "../server/target/concord"));
-        try (DefaultCluster servers = new DefaultCluster(home, Path.of("target", "faults", "flood"), (HEAP >> 20) + "m")) {
+        try (DefaultCluster servers =
+                new DefaultCluster(home, Path.of("target", "faults", "flood"), (HEAP >> 20) + "m")) {
             for (Member member : servers.members()) {
                 servers.start(member);
             }
             await().until(() -> servers.members().stream().allMatch(servers::isReady));
             String addresses = servers.members().stream().map(Member::address).collect(Collectors.joining(","));
-            try (CacheManager manager = Caching.getCachingProvider()
-                    .getCacheManager(URI.create("concord:?servers=" + addresses), null)) {
+            try (CacheManager manager =
+                    Caching.getCachingProvider().getCacheManager(URI.create("concord:?servers=" + addresses), null)) {
                 flood(servers, manager);
             } finally {
                 for (Member member : servers.members()) {
@@ -70,7 +71,8 @@ class ServerFloodIT {
             Flood flood = new Flood(manager);
             createSessions(sessions);
             CompletableFuture<Void> writers = CompletableFuture.allOf(IntStream.range(0, WRITERS)
-                    .mapToObj(i -> CompletableFuture.runAsync(() -> write(flood, store), task -> new Thread(task).start()))
+                    .mapToObj(i ->
+                            CompletableFuture.runAsync(() -> write(flood, store), task -> new Thread(task).start()))
                     .toArray(CompletableFuture[]::new));
             try {
                 await().until(() -> flood.written() > 3 * HEAP || ended.get());
@@ -142,6 +144,9 @@ class ServerFloodIT {
     }
 
     private static ConditionFactory await() {
-        return Awaitility.await().atMost(Duration.ofMinutes(10)).pollInSameThread().dontCatchUncaughtExceptions();
+        return Awaitility.await()
+                .atMost(Duration.ofMinutes(10))
+                .pollInSameThread()
+                .dontCatchUncaughtExceptions();
     }
 }

@@ -1,7 +1,7 @@
 package io.concordcache.faults.operator;
 
-import io.concordcache.raft.store.Member;
 import io.concordcache.raft.cluster.Disks;
+import io.concordcache.raft.store.Member;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -70,7 +70,11 @@ public final class DefaultCluster implements AutoCloseable {
     @Override
     public void close() throws IOException {
         processes.values().forEach(Process::destroy); // so that they delete their temporary files
-        processes.values().forEach(process -> process.onExit().completeOnTimeout(process, 30, TimeUnit.SECONDS).join());
+        processes
+                .values()
+                .forEach(process -> process.onExit()
+                        .completeOnTimeout(process, 30, TimeUnit.SECONDS)
+                        .join());
         List.copyOf(processes.keySet()).forEach(this::kill);
         ports.close();
     }

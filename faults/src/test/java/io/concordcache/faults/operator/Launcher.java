@@ -54,10 +54,7 @@ final class Launcher {
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
         builder.environment().keySet().removeIf(name -> name.startsWith("CONCORD_"));
         builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
-        builder.environment()
-                .put(
-                        "CONCORD_JAVA_OPTS",
-                        options + " -Djava.io.tmpdir=" + work + moreOptions);
+        builder.environment().put("CONCORD_JAVA_OPTS", options + " -Djava.io.tmpdir=" + work + moreOptions);
         return builder.start();
     }
 }
