@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Timeout;
 @Tag("slow")
 class LinkAppenderIT {
     /** Where a thread is that sends a body which is larger than the buffer of a link, the last call first. */
-    private static final List<String> SENDS_LARGE = List.of("write", "write", "send");
+    private static final List<String> SENDS_LARGE = List.of("write", "put", "send");
 
     /**
      * Ratis notifies appenders under the lock of the server, which all that a leader does waits for. So there only what the
