@@ -18,6 +18,7 @@ final class CacheFootprint {
     private long charged;
 
     private long chargedSlots;
+private long surplus;
 
     CacheFootprint(Footprint total, CacheDefinition definition) {
         this.total = total;
@@ -79,7 +80,8 @@ final class CacheFootprint {
     /** The entries are dropped all at once. */
     void release() {
         total.add(counter, -charged);
-        total.add(Counter.PINNED, -chargedSlots);
+total.add(Counter.PINNED, -chargedSlots);
+total.add(Counter.SURPLUS, -surplus);
         total.add(Counter.PAYLOAD, -payloadBytes);
         total.add(Counter.ENTRIES, -entries);
     }
@@ -91,5 +93,11 @@ final class CacheFootprint {
         total.add(Counter.PINNED, slots - chargedSlots);
         charged = now;
         chargedSlots = slots;
+        if (counter == Counter.PINNED || surplus != 0) {
+            long nominal = payloadBytes + (long) entries * Footprint.NOMINAL_ENTRY_BYTES;
+            long over = counter == Counter.PINNED ? now + slots - nominal : 0;
+            total.add(Counter.SURPLUS, over - surplus);
+            surplus = over;
+        }
     }
 }

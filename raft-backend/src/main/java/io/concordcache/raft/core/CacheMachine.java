@@ -66,7 +66,7 @@ public final class CacheMachine {
         session.used(entry.acknowledged(), now);
         List<List<Outcome>> outcomes = run(entry, changes);
         session.remember(entry.sequence(), outcomes);
-        state.footprint().add(Footprint.Counter.OTHER, session.heapBytes() - sessionBytes);
+        state.footprint().add(Footprint.Counter.SESSIONS, session.heapBytes() - sessionBytes);
         return new Applied(Applied.Result.APPLIED, outcomes, changes);
     }
 
@@ -93,7 +93,7 @@ public final class CacheMachine {
             if (oldest.usedAtMillis() > now - SESSION_IDLE_MILLIS) {
                 return;
             }
-            state.footprint().add(Footprint.Counter.OTHER, -oldest.heapBytes());
+            state.footprint().add(Footprint.Counter.SESSIONS, -oldest.heapBytes());
             oldestFirst.remove();
         }
     }
@@ -157,7 +157,7 @@ public final class CacheMachine {
             }
             long before = session.heapBytes();
             session.remember(sequence, outcomes);
-            state.footprint().add(Footprint.Counter.OTHER, session.heapBytes() - before);
+            state.footprint().add(Footprint.Counter.SESSIONS, session.heapBytes() - before);
         }
 
         @Override

@@ -315,7 +315,7 @@ public final class CacheState {
         CacheData data = empty(info, revisions);
         caches.put(info.id(), new CacheReader(this, data, revisions));
         names.put(info.definition().name(), info);
-        footprint.add(Footprint.Counter.OTHER, Footprint.CACHE_BYTES);
+        footprint.add(Footprint.Counter.CACHES, Footprint.CACHE_BYTES);
         if (Amendment.of(info.definition()) != null) {
             long amended = Amendment.cacheId(info.definition());
             List<CacheInfo> own = new ArrayList<>(amendments.getOrDefault(amended, List.of()));
@@ -342,7 +342,7 @@ public final class CacheState {
         }
         data.footprint().release();
         footprint.add(Footprint.Counter.GUARDS, -guardBytes(cacheId));
-        footprint.add(Footprint.Counter.OTHER, -Footprint.CACHE_BYTES);
+        footprint.add(Footprint.Counter.CACHES, -Footprint.CACHE_BYTES);
         names.remove(data.info().definition().name());
         caches.remove(cacheId);
         cache.replace(null);
@@ -476,7 +476,7 @@ public final class CacheState {
 
     void open(ClientId client, Session session) {
         sessions.put(client, session);
-        footprint.add(Footprint.Counter.OTHER, session.heapBytes());
+        footprint.add(Footprint.Counter.SESSIONS, session.heapBytes());
     }
 
     Outcome register(long stamp) {
@@ -536,12 +536,6 @@ public final class CacheState {
         return transfers.isEmpty()
                 ? 0
                 : transfers.values().stream().mapToLong(Transfer::expectedBytes).sum();
-    }
-
-    /** The share of one transfer in {@link #transferBytes()}; 0 for an unknown one. */
-    public long transferBytes(long id) {
-        Transfer transfer = transfers.get(id);
-        return transfer == null ? 0 : transfer.expectedBytes();
     }
 
     List<Outcome> receive(Command.Part part, long stamp, List<Change> changes) {

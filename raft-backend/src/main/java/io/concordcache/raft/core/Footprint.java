@@ -12,6 +12,9 @@ public final class Footprint {
     /** The definition, reader and revisions of an empty cache. */
     public static final int CACHE_BYTES = 2048;
 
+    /** The sizing rule counts this for an entry, beside its key and value. */
+static final int NOMINAL_ENTRY_BYTES = 140;
+
     /** What the bytes are used for. */
     enum Counter {
         /** Entries that may not be evicted for the budget, and the hash tables of all caches. */
@@ -21,8 +24,11 @@ public final class Footprint {
         /** The keys that {@link Guard}s remember or hold. */
         GUARDS,
         HISTORY,
-        /** Caches and sessions. */
-        OTHER,
+        /** The sessions of clients, with the outcomes that they remember. */
+SESSIONS,
+CACHES,
+/** See {@link #surplusBytes}. */
+SURPLUS,
         /** Keys and values alone; part of the first two. */
         PAYLOAD,
         /** Not bytes: the number of entries. */
@@ -45,7 +51,7 @@ public final class Footprint {
 
     /** Everything but commands in parts, for which see {@link CacheState#transferBytes}. */
     public long totalBytes() {
-        return get(Counter.PINNED) + evictableBytes() + guardBytes() + historyBytes() + get(Counter.OTHER);
+        return get(Counter.PINNED) + evictableBytes() + guardBytes() + historyBytes() + sessionBytes() + get(Counter.CACHES);
     }
 
     /** What evicting all entries of the {@link CacheDefinition#isEvictableForBudget evictable} caches would free. */
@@ -61,6 +67,16 @@ public final class Footprint {
     /** Of the history of removed keys, which has a fixed upper bound. */
     public long historyBytes() {
         return get(Counter.HISTORY);
+    }
+
+    /** Of the sessions of clients; their outcomes stay until the client's next write. */
+    public long sessionBytes() {
+        return get(Counter.SESSIONS);
+    }
+
+    /** By how much the entries that cannot be evicted cost more than the sizing rule assumes; negative if they cost less. */
+    public long surplusBytes() {
+        return get(Counter.SURPLUS);
     }
 
     /** Of keys and values alone. */

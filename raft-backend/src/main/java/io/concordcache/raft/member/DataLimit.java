@@ -9,9 +9,10 @@ import java.util.Locale;
  * How much heap the replicated data of a cluster may take, and the thresholds that follow from it. All sizes are in bytes.
  *
  * @param bytes the lowest data limit of all members
+ * @param peakBytes what the smallest heap allows the data and the copies of commands in parts
  * @param member the name of the member that has it; empty on a single node
  */
-record DataLimit(long bytes, String member) {
+record DataLimit(long bytes, long peakBytes, String member) {
     /** Eviction starts here, so that writes rarely have to wait for it. */
     private static final double EVICTION_START = 0.95;
 
@@ -24,18 +25,24 @@ record DataLimit(long bytes, String member) {
     /** How far small overwrites may go. */
     private static final double WITH_RESERVE = 1.02;
 
-    /** How far the short-lived copies of a command in parts may go: with the default budget, to 83 % of the heap. */
+    /** How far the short-lived copies of a command in parts may go, if the heap allows it. */
     private static final double WITH_PEAK = 1.5;
+
+    /** How much of the remembered outcomes is free of charge. */
+private static final double UNCHARGED_OUTCOMES = 0.15;
 
     /** What the records of recent writes may displace of the entries. */
     private static final double BOOKKEEPING = 0.1;
 
-    /** What counts against the limit. The history is bounded and cannot be trimmed, so it must not fill a small budget. */
+    /**
+     * What counts against the limit. The history is bounded and cannot be trimmed, so it must not fill a small budget. Remembered outcomes
+     * leave with a client's next write, so a value that it has just removed must not block that write.
+     */
     long used(CacheState state) {
         Footprint footprint = state.footprint();
         return footprint.totalBytes()
                 - Math.max(0, footprint.historyBytes() - share(BOOKKEEPING))
-                + state.transferBytes();
+                - Math.min(footprint.sessionBytes(), share(UNCHARGED_OUTCOMES));
     }
 
     /** What is left after a write; negative if it does not fit, and {@link Long#MAX_VALUE} if it needs no room. */
@@ -50,10 +57,17 @@ record DataLimit(long bytes, String member) {
             room = share(WITH_RESERVE) - (used - history) - cost.smallGrowth();
         }
         if (cost.peak() > 0) {
-            long others = (WriteCost.TRANSFER_COPIES - 1) * state.transferBytes();
-            room = Math.min(room, share(WITH_PEAK) - used - others - cost.peak());
+            room = Math.min(room, belowPeak(state) - used - cost.peak());
+        } else if (cost.growth() > 0 && !cost.completesTransfer()) {
+            room = Math.min(room, belowPeak(state) - used - cost.growth());
         }
         return room;
+    }
+
+    /** What the commands that are arriving in parts leave for the data. */
+    private long belowPeak(CacheState state) {
+        long peak = Math.max(bytes, Math.min(peakBytes, share(WITH_PEAK)));
+        return peak - WriteCost.TRANSFER_COPIES * state.transferBytes();
     }
 
     /** What the leader can free by itself. */
@@ -63,7 +77,7 @@ record DataLimit(long bytes, String member) {
 
     /** How much to evict now, if a write waits for {@code demand} bytes below the limit; 0 for nothing. */
     long excess(CacheState state, long demand) {
-        long over = used(state) + demand - share(EVICTION_START);
+        long over = used(state) + demand - Math.min(share(EVICTION_START), belowPeak(state));
         return over <= 0 ? 0 : over + share(EVICTION_STEP);
     }
 

@@ -1,5 +1,6 @@
 package io.concordcache.raft.member;
 
+import io.concordcache.raft.store.DataBounds;
 import io.concordcache.raft.ratis.link.Channels;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.MemoryBudget;
@@ -18,7 +19,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The data limits of the other members. The leader asks all of them each second. Other voters ask each member once, so that they know
+ * The data limits of the other members. The leader asks all of them each second. Other voters ask every ten seconds, so that they know
  * the limit of one that is down when they are elected. Thread-safe; does not block.
  */
 final class MemberBudgets {
@@ -26,11 +27,11 @@ final class MemberBudgets {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
-    /** A member of release 0.2.0 has no budget, and may have been upgraded after this time. */
-    private static final long OLD_RELEASE_NANOS = TimeUnit.SECONDS.toNanos(10);
+    /** For followers, and for a member of release 0.2.0, which has no budget until it is upgraded. */
+    private static final long SLOW_POLL_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-    /** @param limit null if the member has none */
-    private record Report(@Nullable DataLimit limit, long nanos) {}
+    /** @param bounds null if the member has no budget */
+    private record Report(String member, @Nullable DataBounds bounds, long nanos) {}
 
     private final @Nullable Member self;
     private final MemoryBudget budget;
@@ -40,7 +41,8 @@ final class MemberBudgets {
     /** Ids of the members whose answer is awaited. Guarded by this. */
     private final Set<String> asked = new HashSet<>();
 
-    private volatile @Nullable DataLimit lowestOfOthers;
+    /** A copy of the reports, for readers without a lock. */
+private volatile List<Report> known = List.of();
 
     /** @param self null on a single node */
     MemberBudgets(@Nullable Member self, MemoryBudget budget, Channels channels) {
@@ -49,11 +51,23 @@ final class MemberBudgets {
         this.channels = channels;
     }
 
-    /** The lowest limit that is known, this member's included. */
-    DataLimit lowest() {
-        DataLimit others = lowestOfOthers;
-        long own = budget.dataLimit();
-        return others != null && others.bytes() < own ? others : new DataLimit(own, self == null ? "" : self.name());
+    /** The lowest limit that is known, this member's included, for entries with this surplus. */
+    DataLimit lowest(long surplusBytes) {
+        DataBounds own = budget.dataBounds();
+        long limit = own.limit(surplusBytes);
+        long peak = own.peakBytes();
+        String member = self == null ? "" : self.name();
+        for (Report report : known) {
+            DataBounds bounds = report.bounds();
+            if (bounds != null) {
+                peak = Math.min(peak, bounds.peakBytes());
+                if (bounds.limit(surplusBytes) < limit) {
+                    limit = bounds.limit(surplusBytes);
+                    member = report.member();
+                }
+            }
+        }
+        return new DataLimit(limit, peak, member);
     }
 
     MemoryUse own() {
@@ -72,9 +86,9 @@ final class MemberBudgets {
         due(members, 0).forEach(this::ask);
     }
 
-    /** As a follower: asks those of these members that have never answered, and forgets all others. */
+    /** As a follower: asks those of these members that have not answered lately, and forgets all others. */
     void complete(List<Member> members) {
-        due(members, Long.MAX_VALUE).forEach(this::ask);
+        due(members, SLOW_POLL_NANOS).forEach(this::ask);
     }
 
     private synchronized List<Member> due(List<Member> members, long maxAgeNanos) {
@@ -86,10 +100,9 @@ final class MemberBudgets {
         List<Member> due = members.stream()
                 .filter(member -> !member.equals(self) && !asked.contains(member.id()))
                 .filter(member -> {
-                    Report known = reports.get(member.id());
-                    return known == null
-                            || now - known.nanos() >= (known.limit() == null ? OLD_RELEASE_NANOS : maxAgeNanos);
-                })
+                    Report last = reports.get(member.id());
+return last == null || now - last.nanos() >= (last.bounds() == null ? SLOW_POLL_NANOS : maxAgeNanos);
+})
                 .toList();
         due.forEach(member -> asked.add(member.id()));
         return due;
@@ -103,22 +116,14 @@ final class MemberBudgets {
     private synchronized void answered(Member member, @Nullable Response response) {
         asked.remove(member.id());
         if (response instanceof Response.Memory memory) {
-            DataLimit limit = new DataLimit(memory.use().dataLimitBytes(), member.name());
-            reports.put(member.id(), new Report(limit, System.nanoTime()));
+reports.put(member.id(), new Report(member.name(), memory.bounds(), System.nanoTime()));
         } else if (Channels.isNotUnderstood(response)) {
-            reports.put(member.id(), new Report(null, System.nanoTime()));
+            reports.put(member.id(), new Report(member.name(), null, System.nanoTime()));
         }
         update();
     }
 
     private void update() {
-        DataLimit lowest = null;
-        for (Report report : reports.values()) {
-            DataLimit limit = report.limit();
-            if (limit != null && (lowest == null || limit.bytes() < lowest.bytes())) {
-                lowest = limit;
-            }
-        }
-        lowestOfOthers = lowest;
-    }
+        known = List.copyOf(reports.values());
+}
 }

@@ -152,9 +152,9 @@ final class MemberParts {
                 settings, users.memory(), directory.path(), clock, clients, snapshotWriter, new Starter(), new News());
 
         budgets = new MemberBudgets(cluster == null ? null : cluster.self(), users.memory(), forwarding.channels());
-        pressure = new MemoryPressure(budgets::lowest, users.memory());
+        pressure = new MemoryPressure(this::dataLimit, users.memory());
         WriteAdmission admission = new WriteAdmission(
-                () -> replica.isLeading() ? replica.state() : null, budgets::lowest, this::growing, users.memory());
+                () -> replica.isLeading() ? replica.state() : null, this::dataLimit, this::growing, users.memory());
         writer = new LogWriter(
                 cluster, replica::stateMachine, replica::memberOrNull, forwarding, observers, traces, admission);
         commit = groupCommit(users.breaker());
@@ -225,7 +225,7 @@ final class MemberParts {
                                 snapshots,
                                 () -> Files.isDirectory(group())),
                         (request, caller) -> request instanceof Request.Memory
-                                ? new Response.Memory(users.memory().use())
+                                ? new Response.Memory(users.memory().use(), users.memory().dataBounds())
                                 : null,
                         new ReadRequests(replica, consistency, reads, meters, evictor, clients)),
                 admin,
@@ -257,10 +257,13 @@ final class MemberParts {
         Footprint footprint = state.footprint();
         return new MemoryBudget.DataSize(
                 footprint.totalBytes() + state.transferBytes(),
-                footprint.payloadBytes(),
-                footprint.entries(),
+                footprint.surplusBytes(),
                 footprint.evictableBytes());
     }
+
+    DataLimit dataLimit() {
+return budgets.lowest(replica.state().footprint().surplusBytes());
+}
 
     private void growing(long demand) {
         pressure.growing(demand);

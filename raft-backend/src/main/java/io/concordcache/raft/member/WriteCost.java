@@ -1,5 +1,6 @@
 package io.concordcache.raft.member;
 
+import io.concordcache.raft.core.Slot;
 import io.concordcache.raft.core.Amendment;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.CacheReader;
@@ -29,6 +30,7 @@ final class WriteCost {
     private long smallGrowth;
     private long fills;
     private long peak;
+private boolean completesTransfer;
 
     WriteCost(List<Command> commands, CacheState state) {
         this.state = state;
@@ -54,6 +56,11 @@ final class WriteCost {
     long peak() {
         return peak;
     }
+
+    /** Whether the entry has the last part of a command, whose room was reserved with the first. */
+boolean completesTransfer() {
+return completesTransfer;
+}
 
     private void add(Command command) {
         if (command instanceof Command.Write write) {
@@ -116,7 +123,12 @@ final class WriteCost {
             long size = (long) part.count() * part.content().length();
             CommandCodec.Head head = CommandCodec.head(part.content());
             peak += TRANSFER_COPIES * size + (long) head.writes() * DECODED_WRITE_BYTES;
-            growth += head.stores() ? size - part.content().length() : 0; // the last part may be tiny
+            Slot first = head.firstStored();
+            // The last part is checked exactly. This refuses early what is likely to add data and cannot fit.
+            if (first != null && state.get(first.cacheId(), first.key()) == null) {
+                long overhead = state.footprint().entryBytes(Bytes.EMPTY, 0, false, false);
+                growth += size - part.content().length() + head.writes() * overhead; // the last part may be tiny
+            }
         } else if (part.isLast()) {
             addCompleted(part);
         }
@@ -131,7 +143,7 @@ final class WriteCost {
         }
         if (whole != null) {
             add(whole);
-            growth -= state.transferBytes(last.transfer()); // these are counted already
+completesTransfer = true;
         }
     }
 }

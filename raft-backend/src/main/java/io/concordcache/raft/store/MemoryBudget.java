@@ -21,11 +21,11 @@ public final class MemoryBudget implements AutoCloseable {
     private static final double DATA_SHARE = 0.85;
     private static final double BUFFER_SHARE = 0.10;
 
-    /** The sizing rule counts this for an entry, beside its key and value. */
-    private static final int NOMINAL_ENTRY_OVERHEAD = 140;
-
     /** Of the heap: how far the default lets data go that follows the sizing rule but costs more than the rule assumes. */
     private static final double DATA_CEILING = 0.75;
+
+    /** Of the heap: how far the copies of a large command may go for a moment. */
+    private static final double PEAK_CEILING = 0.85;
 
     private static final Set<MemoryBudget> SHARING_THE_DEFAULT = new CopyOnWriteArraySet<>();
 
@@ -33,12 +33,12 @@ public final class MemoryBudget implements AutoCloseable {
      * The size of a member's replicated data.
      *
      * @param heapBytes estimated cost
-     * @param payloadBytes of keys and values alone
+     * @param surplusBytes as {@link io.concordcache.raft.core.Footprint#surplusBytes}
      * @param evictableBytes the part of the cost that eviction can free
      */
-    public record DataSize(long heapBytes, long payloadBytes, long entries, long evictableBytes) {
+    public record DataSize(long heapBytes, long surplusBytes, long evictableBytes) {
         /** No data. */
-        public static final DataSize EMPTY = new DataSize(0, 0, 0, 0);
+        public static final DataSize EMPTY = new DataSize(0, 0, 0);
     }
 
     private final boolean isMember;
@@ -94,7 +94,7 @@ public final class MemoryBudget implements AutoCloseable {
         return budget;
     }
 
-    /** The budget in bytes. The default shrinks by what other stores of this JVM use of it, down to an equal share. */
+    /** The budget in bytes. The default shrinks by the data and buffers of other stores in this JVM, down to an equal share. */
     public long maxBytes() {
         if (!isDefault || SHARING_THE_DEFAULT.size() < 2) {
             return configuredBytes;
@@ -103,7 +103,7 @@ public final class MemoryBudget implements AutoCloseable {
         int peers = 1;
         for (MemoryBudget other : SHARING_THE_DEFAULT) {
             if (other != this && (isMember || !other.isMember)) {
-                usedByOthers += other.data.get().heapBytes() + other.nearCaches.bytes() + other.buffers.get();
+                usedByOthers += other.data.get().heapBytes() + other.buffers.get();
                 peers++;
             }
         }
@@ -117,19 +117,15 @@ public final class MemoryBudget implements AutoCloseable {
 
     /** How many bytes the replicated data may take; 0 on a client. */
     public long dataLimit() {
-        if (!isMember) {
-            return 0;
-        }
+        return isMember ? dataBounds().limit(data.get().surplusBytes()) : 0;
+    }
+
+    /** What a member allows the replicated data. */
+    public DataBounds dataBounds() {
         long max = maxBytes();
-        long limit = (long) (max * DATA_SHARE);
-        DataSize size = data.get();
-        if (!isDefault || size.entries() == 0) {
-            return limit;
-        }
+        long base = (long) (max * DATA_SHARE);
         double heap = (double) heapBytes * max / configuredBytes;
-        double costOverNominal =
-                (double) size.heapBytes() / (size.payloadBytes() + size.entries() * NOMINAL_ENTRY_OVERHEAD);
-        return Math.max(limit, (long) (heap * Math.min(DATA_CEILING, costOverNominal / 2)));
+        return new DataBounds(base, isDefault ? (long) (heap * DATA_CEILING) : base, (long) (heap * PEAK_CEILING));
     }
 
     /** How many bytes all near caches of the store may take together now. It falls as the data grows, or buffers exceed their share. */
@@ -140,7 +136,21 @@ public final class MemoryBudget implements AutoCloseable {
     /** What the data leaves of the budget beside the share of buffers, in bytes: the most that near caches can have. */
     public long spareBytes() {
         long max = maxBytes();
-        return max - (long) (max * BUFFER_SHARE) - Math.min(data.get().heapBytes(), (long) (max * DATA_SHARE));
+        long spare = max - (long) (max * BUFFER_SHARE) - Math.min(data.get().heapBytes(), (long) (max * DATA_SHARE));
+        return isDefault && SHARING_THE_DEFAULT.size() > 1 ? shareOf(spare) : spare;
+    }
+
+    /** What the near caches of other stores leave of these bytes, and at least an equal share. */
+    private long shareOf(long spare) {
+        long usedByOthers = 0;
+        int peers = 1;
+        for (MemoryBudget other : SHARING_THE_DEFAULT) {
+            if (other != this && (isMember || !other.isMember)) {
+                usedByOthers += other.nearCaches.bytes();
+                peers++;
+            }
+        }
+        return Math.max(spare / peers, spare - usedByOthers);
     }
 
     /** The pool that counts all near caches of the store and keeps them within {@link #nearCacheLimit}. */

@@ -1,5 +1,6 @@
 package io.concordcache.raft.wire;
 
+import org.jspecify.annotations.Nullable;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.ClientId;
@@ -170,9 +171,9 @@ public final class CommandCodec {
      * What the first bytes of a command tell.
      *
      * @param writes how many keys a batch has; 1 for other commands
-     * @param stores whether its first write stores a value
+     * @param firstStored where its first write stores a value; null if it stores none
      */
-    public record Head(int writes, boolean stores) {}
+    public record Head(int writes, @Nullable Slot firstStored) {}
 
     /** Looks at the first part of a command. Never throws: bytes that are no command are refused with the last part. */
     public static Head head(Bytes firstPart) {
@@ -180,17 +181,17 @@ public final class CommandCodec {
         try {
             CommandTag tag = Tags.read(in, CommandTag.values(), "command");
             if (tag != CommandTag.WRITE && tag != CommandTag.BATCH) {
-                return new Head(1, tag == CommandTag.PUT_FROM_LOAD);
+                return new Head(1, tag == CommandTag.PUT_FROM_LOAD ? readSlot(in) : null);
             }
-            in.readLong();
+long cacheId = in.readLong();
             long writes = tag == CommandTag.BATCH ? in.readVarLong() : 1;
-            in.readBytes();
+Slot first = new Slot(cacheId, in.readBytes());
             readCondition(in);
             return new Head(
                     (int) Math.max(1, Math.min(writes, Integer.MAX_VALUE)),
-                    Tags.read(in, MUTATIONS, "mutation") == MutationTag.PUT);
+                    Tags.read(in, MUTATIONS, "mutation") == MutationTag.PUT ? first : null);
         } catch (CorruptDataException | IllegalArgumentException e) {
-            return new Head(1, false);
+            return new Head(1, null);
         }
     }
 

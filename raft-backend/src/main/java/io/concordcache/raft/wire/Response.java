@@ -1,5 +1,6 @@
 package io.concordcache.raft.wire;
 
+import io.concordcache.raft.store.DataBounds;
 import io.concordcache.raft.core.Applied;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.CacheInfo;
@@ -266,7 +267,7 @@ public sealed interface Response {
     }
 
     /** The memory budget of the member that was asked. */
-    record Memory(MemoryUse use) implements Response {}
+    record Memory(MemoryUse use, DataBounds bounds) implements Response {}
 
     /** Bytes of a {@link SnapshotCodec snapshot} in their order. */
     record Chunk(Bytes bytes) implements Response {}

@@ -42,6 +42,9 @@ import org.junit.jupiter.api.io.TempDir;
 class MemoryBudgetIT {
     private static final long BUDGET = 4 << 20;
     private static final long DATA_LIMIT = BUDGET * 85 / 100;
+    /** What sessions remember is not charged. */
+    private static final long OUTCOMES = 50_000;
+
     private static final int VALUE = 10_000;
     private static final Duration PATIENCE = Duration.ofSeconds(30);
 
@@ -103,7 +106,7 @@ class MemoryBudgetIT {
 
         for (int from = 0; from < 10 * BUDGET / VALUE; from += 20) {
             store.executeAll(putAll(bounded, from, 20));
-            assertThat(member.memory().use().dataBytes()).isLessThanOrEqualTo(DATA_LIMIT);
+            assertThat(member.memory().use().dataBytes()).isLessThan(DATA_LIMIT + OUTCOMES);
         }
         assertThat(store.size(bounded) * VALUE).isGreaterThan(DATA_LIMIT * 2 / 3);
 
@@ -179,9 +182,7 @@ class MemoryBudgetIT {
             for (String id : List.of("m1", "m2")) {
                 await().atMost(PATIENCE)
                         .until(() -> cluster.store(id)
-                                .parts()
-                                .budgets
-                                .lowest()
+                                .parts().dataLimit()
                                 .member()
                                 .equals("m3"));
             }
@@ -207,6 +208,36 @@ class MemoryBudgetIT {
     }
 
     @Test
+    void aValueThatWasReturnedByItsRemovalLeavesItsRoomAndOneInPartsCanBeOverwritten() {
+        try (MemberStore store = MemberStore.start(with(MemberSettings.memory(), BUDGET))) {
+            long cache = create(store, "pinned", CacheDefinition.UNBOUNDED);
+            long other = create(store, "other", CacheDefinition.UNBOUNDED);
+            store.execute(new Command.Write(other, key(0), Condition.ANY, Mutation.REMOVE)); // the history is there
+            store.execute(put(other, 1, 300_000));
+            fill(store, cache);
+
+            assertThat(store.execute(put(other, 1, 300_000)).held()).isTrue();
+            store.execute(new Command.Write(other, key(1), Condition.ANY, Mutation.REMOVE, Command.Returning.VALUE_BEFORE, 0));
+            assertThat(store.execute(put(other, 2, 290_000)).held()).isTrue();
+        }
+    }
+
+    @Test
+    void aCommandThatIsRefusedAtItsLastPartLeavesItsRoomToOthers() {
+        try (MemberStore store = MemberStore.start(with(MemberSettings.memory(), BUDGET))) {
+            long cache = create(store, "pinned", CacheDefinition.UNBOUNDED);
+            long other = create(store, "other", CacheDefinition.UNBOUNDED);
+            store.execute(put(other, 1, 300_000));
+            fill(store, cache);
+            store.execute(new Command.DestroyCache(other));
+
+            assertRefused(() -> store.executeAll(putAll(cache, 10_000, 40)));
+            assertThat(store.parts().replica.state().transferBytes()).isPositive();
+            assertThat(store.executeAll(putAll(cache, 10_000, 20))).hasSize(20);
+        }
+    }
+
+    @Test
     void concurrentWritersCannotOvershoot() {
         try (MemberStore store = MemberStore.start(with(MemberSettings.memory(), BUDGET))) {
             long cache = create(store, "pinned", CacheDefinition.UNBOUNDED);
@@ -214,7 +245,7 @@ class MemoryBudgetIT {
                             .mapToObj(i -> store.submit(put(cache, i, VALUE)).exceptionally(refused -> List.of()))
                             .toArray(CompletableFuture[]::new))
                     .join();
-            assertThat(store.memory().use().dataBytes()).isBetween(DATA_LIMIT - 2 * VALUE, DATA_LIMIT);
+            assertThat(store.memory().use().dataBytes()).isBetween(DATA_LIMIT - 2 * VALUE, DATA_LIMIT + OUTCOMES);
         }
     }
 
@@ -280,7 +311,7 @@ class MemoryBudgetIT {
             assertThat(store.size(cache)).isEqualTo(800);
 
             assertThat(store.execute(put(cache, 800, VALUE)).held()).isTrue();
-            assertThat(store.memory().use().dataBytes()).isLessThanOrEqualTo(DATA_LIMIT);
+            assertThat(store.memory().use().dataBytes()).isLessThan(DATA_LIMIT + OUTCOMES);
         }
     }
 }

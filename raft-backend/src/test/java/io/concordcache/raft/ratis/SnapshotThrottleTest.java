@@ -59,7 +59,7 @@ class SnapshotThrottleTest {
 
     private StateView snapshotOf(int keys) {
         budget.trackData(
-                () -> new MemoryBudget.DataSize(machine.state().footprint().totalBytes(), 0, 0, 0));
+                () -> new MemoryBudget.DataSize(machine.state().footprint().totalBytes(), 0, 0));
         write(keys);
         StateView view = machine.view();
         throttle.begin(view);

@@ -3,6 +3,7 @@ package io.concordcache.raft.wire;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.concordcache.raft.store.DataBounds;
 import io.concordcache.raft.core.Applied;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.CacheDefinition;
@@ -101,7 +102,7 @@ class RpcCodecTest {
                         new Response.Details(new ClusterId(-7, 1), 3)),
                 new Response.Status(new ClusterStatus("x", null, 2, List.of(STATUS), "0123456789abcdef")),
                 new Response.Position(-1, 8),
-                new Response.Memory(MEMORY),
+                new Response.Memory(MEMORY, new DataBounds(8, 9, 10)),
                 new Response.Status(new ClusterStatus("x", null, 2, List.of(STATUS.withMemory(MEMORY), STATUS))),
                 new Response.Appended(
                         new Applied(
