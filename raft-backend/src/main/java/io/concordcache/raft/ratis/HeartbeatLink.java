@@ -33,6 +33,9 @@ final class HeartbeatLink {
     private static final long PERIOD_MILLIS = 100;
     private static final long ANSWER_NANOS = TimeUnit.MILLISECONDS.toNanos(1500);
 
+    /** A first connection that has had no reply for so long is stuck, not busy: another member may be able to lead. */
+    private static final long STUCK_NANOS = TimeUnit.SECONDS.toNanos(10);
+
     private final LogAppender appender;
     private final SnapshotSender.Dialer dialer;
     private final ScheduledExecutorService timer;
@@ -44,6 +47,7 @@ final class HeartbeatLink {
 
     private volatile @Nullable Link link;
     private volatile boolean closed;
+    private volatile long progressNanos = System.nanoTime();
 
     HeartbeatLink(
             LogAppender appender,
@@ -61,6 +65,11 @@ final class HeartbeatLink {
         checkAfter(SILENT_MILLIS);
     }
 
+    /** The follower has answered entries, a heartbeat on the first connection, or a piece of a snapshot. */
+    void progressed() {
+        progressNanos = System.nanoTime();
+    }
+
     private void checkAfter(long millis) {
         try {
             var unused = timer.schedule(this::check, millis, TimeUnit.MILLISECONDS);
@@ -75,7 +84,7 @@ final class HeartbeatLink {
         }
         long untilLate =
                 SILENT_MILLIS - appender.getFollower().getLastRpcResponseTime().elapsedTimeMs();
-        if (untilLate <= 0 && isFirstConnected.getAsBoolean()) {
+        if (untilLate <= 0 && isFirstConnected.getAsBoolean() && System.nanoTime() - progressNanos < STUCK_NANOS) {
             Link to = link;
             if (to != null && to.isOpen()) {
                 send(to);

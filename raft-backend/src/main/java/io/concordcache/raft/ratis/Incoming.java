@@ -39,14 +39,15 @@ final class Incoming {
     /**
      * The leader has sent this entry. One that was applied before was sent again, and nobody would take it out.
      *
-     * @return false if there is no room for it, so that nobody else should keep it either
+     * @return false if there is no room for it or a copy is here already, so that nobody else should keep it either
      */
     synchronized boolean sent(TermIndex at, LogEntry entry, long encodedBytes, long applied) {
         if (at.getIndex() <= applied) {
             return true;
         }
         long size = encodedBytes + ENTRY_OVERHEAD;
-        if (bytes + size > memory.inFlightLimit()) {
+        Placed held = entries.get(at.getIndex());
+        if (bytes + size > memory.inFlightLimit() || (held != null && held.term == at.getTerm())) {
             return false;
         }
         count(size);

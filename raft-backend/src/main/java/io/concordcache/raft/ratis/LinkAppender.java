@@ -359,7 +359,7 @@ final class LinkAppender extends LogAppenderBase {
             giveUpIfSilent(to);
             SnapshotInfo snapshot = shouldInstallSnapshot();
             if (snapshot != null) {
-                new SnapshotSender(this, this::connect, snapshot).send(clusterId.get());
+                new SnapshotSender(this, this::connect, snapshot, heartbeats::progressed).send(clusterId.get());
             }
             lock.lock();
             try {
@@ -502,6 +502,7 @@ final class LinkAppender extends LogAppenderBase {
             getFollower().updateLastRespondedAppendEntriesSendTime(sent.at);
         }
         getFollower().updateLastRpcResponseTime();
+        heartbeats.progressed();
         switch (reply.getResult()) {
             case SUCCESS -> {
                 succeeded();

@@ -366,7 +366,7 @@ public final class LinkServer implements Closeable, SharedPort.Links {
             RpcService.Call call = new RpcService.Call(cluster, handler, caller, buffers, body);
             if (call.isQuick()) {
                 CompletableFuture<ByteBuffer> reply = call.answer();
-                releasePermitAfter(reply);
+                releasePermit(); // not after the reply, which may wait for a message behind the next large call
                 answer(Link.Kind.ANSWER, id, reply, call::release);
                 return;
             }
@@ -380,14 +380,6 @@ public final class LinkServer implements Closeable, SharedPort.Links {
                 executor.execute(() -> answer(Link.Kind.ANSWER, id, call.answer(), call::release));
             } catch (RejectedExecutionException e) {
                 throw new IOException("the member is closing", e);
-            }
-        }
-
-        private void releasePermitAfter(CompletableFuture<?> reply) {
-            LargeCallLimiter.Permit held = permit;
-            if (held != null) {
-                permit = null;
-                var unused = reply.whenComplete((body, failure) -> held.release());
             }
         }
 

@@ -202,13 +202,12 @@ final class Snapshots {
             }
         } catch (CancellationException e) {
             LOG.warn("The snapshot {} was abandoned: {}. The log grows until the next one", target, e.getMessage());
-            delete(temporary);
             return;
         } catch (IOException | RuntimeException e) {
-            delete(temporary);
             LOG.error("no snapshot could be written to {}; the log grows until one can", target, e);
             return;
         } finally {
+            delete(temporary); // unless it was moved
             writing = false; // after the view is closed: a machine has one at a time
         }
         taken.run();

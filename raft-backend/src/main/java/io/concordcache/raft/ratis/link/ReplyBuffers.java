@@ -21,7 +21,7 @@ public final class ReplyBuffers {
     /** Each connection may hold so much outside the pool, so that small replies never wait for other clients. */
     private static final long ALLOWANCE_BYTES = 64 << 10;
 
-    private static final long STALLED_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+    private static final long STALLED_NANOS = TimeUnit.SECONDS.toNanos(2);
     private static final long WAIT_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long POLL_MILLIS = 50;
 
