@@ -18,7 +18,7 @@ final class CacheFootprint {
     private long charged;
 
     private long chargedSlots;
-private long surplus;
+    private long surplus;
 
     CacheFootprint(Footprint total, CacheDefinition definition) {
         this.total = total;
@@ -80,8 +80,8 @@ private long surplus;
     /** The entries are dropped all at once. */
     void release() {
         total.add(counter, -charged);
-total.add(Counter.PINNED, -chargedSlots);
-total.add(Counter.SURPLUS, -surplus);
+        total.add(Counter.PINNED, -chargedSlots);
+        total.add(Counter.SURPLUS, -surplus);
         total.add(Counter.PAYLOAD, -payloadBytes);
         total.add(Counter.ENTRIES, -entries);
     }

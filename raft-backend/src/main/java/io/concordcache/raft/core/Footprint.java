@@ -13,7 +13,7 @@ public final class Footprint {
     public static final int CACHE_BYTES = 2048;
 
     /** The sizing rule counts this for an entry, beside its key and value. */
-static final int NOMINAL_ENTRY_BYTES = 140;
+    static final int NOMINAL_ENTRY_BYTES = 140;
 
     /** What the bytes are used for. */
     enum Counter {
@@ -25,10 +25,10 @@ static final int NOMINAL_ENTRY_BYTES = 140;
         GUARDS,
         HISTORY,
         /** The sessions of clients, with the outcomes that they remember. */
-SESSIONS,
-CACHES,
-/** See {@link #surplusBytes}. */
-SURPLUS,
+        SESSIONS,
+        CACHES,
+        /** See {@link #surplusBytes}. */
+        SURPLUS,
         /** Keys and values alone; part of the first two. */
         PAYLOAD,
         /** Not bytes: the number of entries. */
@@ -51,7 +51,12 @@ SURPLUS,
 
     /** Everything but commands in parts, for which see {@link CacheState#transferBytes}. */
     public long totalBytes() {
-        return get(Counter.PINNED) + evictableBytes() + guardBytes() + historyBytes() + sessionBytes() + get(Counter.CACHES);
+        return get(Counter.PINNED)
+                + evictableBytes()
+                + guardBytes()
+                + historyBytes()
+                + sessionBytes()
+                + get(Counter.CACHES);
     }
 
     /** What evicting all entries of the {@link CacheDefinition#isEvictableForBudget evictable} caches would free. */

@@ -29,7 +29,7 @@ record DataLimit(long bytes, long peakBytes, String member) {
     private static final double WITH_PEAK = 1.5;
 
     /** How much of the remembered outcomes is free of charge. */
-private static final double UNCHARGED_OUTCOMES = 0.15;
+    private static final double UNCHARGED_OUTCOMES = 0.15;
 
     /** What the records of recent writes may displace of the entries. */
     private static final double BOOKKEEPING = 0.1;

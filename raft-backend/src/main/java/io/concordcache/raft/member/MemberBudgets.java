@@ -1,7 +1,7 @@
 package io.concordcache.raft.member;
 
-import io.concordcache.raft.store.DataBounds;
 import io.concordcache.raft.ratis.link.Channels;
+import io.concordcache.raft.store.DataBounds;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.MemoryBudget;
 import io.concordcache.raft.store.MemoryUse;
@@ -42,7 +42,7 @@ final class MemberBudgets {
     private final Set<String> asked = new HashSet<>();
 
     /** A copy of the reports, for readers without a lock. */
-private volatile List<Report> known = List.of();
+    private volatile List<Report> known = List.of();
 
     /** @param self null on a single node */
     MemberBudgets(@Nullable Member self, MemoryBudget budget, Channels channels) {
@@ -101,8 +101,9 @@ private volatile List<Report> known = List.of();
                 .filter(member -> !member.equals(self) && !asked.contains(member.id()))
                 .filter(member -> {
                     Report last = reports.get(member.id());
-return last == null || now - last.nanos() >= (last.bounds() == null ? SLOW_POLL_NANOS : maxAgeNanos);
-})
+                    return last == null
+                            || now - last.nanos() >= (last.bounds() == null ? SLOW_POLL_NANOS : maxAgeNanos);
+                })
                 .toList();
         due.forEach(member -> asked.add(member.id()));
         return due;
@@ -116,7 +117,7 @@ return last == null || now - last.nanos() >= (last.bounds() == null ? SLOW_POLL_
     private synchronized void answered(Member member, @Nullable Response response) {
         asked.remove(member.id());
         if (response instanceof Response.Memory memory) {
-reports.put(member.id(), new Report(member.name(), memory.bounds(), System.nanoTime()));
+            reports.put(member.id(), new Report(member.name(), memory.bounds(), System.nanoTime()));
         } else if (Channels.isNotUnderstood(response)) {
             reports.put(member.id(), new Report(member.name(), null, System.nanoTime()));
         }
@@ -125,5 +126,5 @@ reports.put(member.id(), new Report(member.name(), memory.bounds(), System.nanoT
 
     private void update() {
         known = List.copyOf(reports.values());
-}
+    }
 }

@@ -225,7 +225,8 @@ final class MemberParts {
                                 snapshots,
                                 () -> Files.isDirectory(group())),
                         (request, caller) -> request instanceof Request.Memory
-                                ? new Response.Memory(users.memory().use(), users.memory().dataBounds())
+                                ? new Response.Memory(
+                                        users.memory().use(), users.memory().dataBounds())
                                 : null,
                         new ReadRequests(replica, consistency, reads, meters, evictor, clients)),
                 admin,
@@ -256,14 +257,12 @@ final class MemberParts {
         CacheState state = replica.state();
         Footprint footprint = state.footprint();
         return new MemoryBudget.DataSize(
-                footprint.totalBytes() + state.transferBytes(),
-                footprint.surplusBytes(),
-                footprint.evictableBytes());
+                footprint.totalBytes() + state.transferBytes(), footprint.surplusBytes(), footprint.evictableBytes());
     }
 
     DataLimit dataLimit() {
-return budgets.lowest(replica.state().footprint().surplusBytes());
-}
+        return budgets.lowest(replica.state().footprint().surplusBytes());
+    }
 
     private void growing(long demand) {
         pressure.growing(demand);

@@ -88,7 +88,8 @@ final class WriteAdmission implements LogWriter.Admission {
     }
 
     private RuntimeException notAdmitted(LogEntry entry, CacheState state, DataLimit now, long room, WriteCost cost) {
-        // A command in parts can also wait for others to finish; a small write is not held up by one that was abandoned.
+        // A command in parts can also wait for others to finish; a small write is not held up by one that was
+        // abandoned.
         long transfers = cost.peak() > 0 ? WriteCost.TRANSFER_COPIES * state.transferBytes() : 0;
         if (-room <= now.reclaimable(state) + transfers) {
             growing.accept(-room <= transfers ? 0 : Math.max(0, now.bytes() - now.used(state) - room));
@@ -96,7 +97,9 @@ final class WriteAdmission implements LogWriter.Admission {
                     "the leader is evicting entries to make room within memory.max", null);
         }
         growing.accept(0);
-        String message = "the store is full: this write needs " + DataLimit.print(Math.max(cost.peak(), cost.growth() + cost.smallGrowth())) + ", " + now.describe(state)
+        String message = "the store is full: this write needs "
+                + DataLimit.print(Math.max(cost.peak(), cost.growth() + cost.smallGrowth())) + ", "
+                + now.describe(state)
                 + ", and eviction cannot make room. Remove entries, give caches max-entries or a time-to-live, or raise"
                 + " memory.max and the heap";
         if (entry.commands().size() == 1) { // else each command comes again by itself

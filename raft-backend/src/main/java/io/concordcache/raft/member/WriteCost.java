@@ -1,6 +1,5 @@
 package io.concordcache.raft.member;
 
-import io.concordcache.raft.core.Slot;
 import io.concordcache.raft.core.Amendment;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.CacheReader;
@@ -11,6 +10,7 @@ import io.concordcache.raft.core.Entry;
 import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.core.Footprint;
 import io.concordcache.raft.core.Mutation;
+import io.concordcache.raft.core.Slot;
 import io.concordcache.raft.wire.CommandCodec;
 import java.util.List;
 
@@ -30,7 +30,7 @@ final class WriteCost {
     private long smallGrowth;
     private long fills;
     private long peak;
-private boolean completesTransfer;
+    private boolean completesTransfer;
 
     WriteCost(List<Command> commands, CacheState state) {
         this.state = state;
@@ -58,9 +58,9 @@ private boolean completesTransfer;
     }
 
     /** Whether the entry has the last part of a command, whose room was reserved with the first. */
-boolean completesTransfer() {
-return completesTransfer;
-}
+    boolean completesTransfer() {
+        return completesTransfer;
+    }
 
     private void add(Command command) {
         if (command instanceof Command.Write write) {
@@ -143,7 +143,7 @@ return completesTransfer;
         }
         if (whole != null) {
             add(whole);
-completesTransfer = true;
+            completesTransfer = true;
         }
     }
 }

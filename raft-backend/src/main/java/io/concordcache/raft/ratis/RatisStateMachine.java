@@ -374,7 +374,8 @@ public final class RatisStateMachine extends BaseStateMachine {
     public void notifyTermIndexUpdated(long term, long index) {
         engine().applier.exclusively(() -> {
             super.notifyTermIndexUpdated(term, index);
-            var unused = incoming.take(TermIndex.valueOf(term, index)); // an entry of a former leader may have been here
+            var unused =
+                    incoming.take(TermIndex.valueOf(term, index)); // an entry of a former leader may have been here
             leases.applied(index, List.of(), System.nanoTime());
             applied.reached(index);
             listener.advanced();

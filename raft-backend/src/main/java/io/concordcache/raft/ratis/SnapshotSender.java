@@ -37,11 +37,11 @@ final class SnapshotSender implements Link.Receiver {
     private final LogAppenderBase appender;
     private final Dialer dialer;
     private final SnapshotInfo snapshot;
-private final Runnable progressed;
+    private final Runnable progressed;
     private volatile CompletableFuture<InstallSnapshotReplyProto> next = new CompletableFuture<>();
 
     SnapshotSender(LogAppenderBase appender, Dialer dialer, SnapshotInfo snapshot, Runnable progressed) {
-this.progressed = progressed;
+        this.progressed = progressed;
         this.appender = appender;
         this.dialer = dialer;
         this.snapshot = snapshot;
@@ -85,7 +85,7 @@ this.progressed = progressed;
             try {
                 InstallSnapshotReplyProto reply = next.get(LOOK_MILLIS, TimeUnit.MILLISECONDS);
                 appender.getFollower().updateLastRpcResponseTime();
-progressed.run();
+                progressed.run();
                 return reply;
             } catch (TimeoutException e) {
                 if (!link.isOpen() || System.nanoTime() - deadline >= 0) {

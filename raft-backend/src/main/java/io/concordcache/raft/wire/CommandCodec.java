@@ -1,6 +1,5 @@
 package io.concordcache.raft.wire;
 
-import org.jspecify.annotations.Nullable;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.ClientId;
@@ -18,6 +17,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Bytes of a {@link LogEntry}: 8 bytes leader time, then the client's part: 1 byte version, 16 bytes client, sequence,
@@ -183,9 +183,9 @@ public final class CommandCodec {
             if (tag != CommandTag.WRITE && tag != CommandTag.BATCH) {
                 return new Head(1, tag == CommandTag.PUT_FROM_LOAD ? readSlot(in) : null);
             }
-long cacheId = in.readLong();
+            long cacheId = in.readLong();
             long writes = tag == CommandTag.BATCH ? in.readVarLong() : 1;
-Slot first = new Slot(cacheId, in.readBytes());
+            Slot first = new Slot(cacheId, in.readBytes());
             readCondition(in);
             return new Head(
                     (int) Math.max(1, Math.min(writes, Integer.MAX_VALUE)),

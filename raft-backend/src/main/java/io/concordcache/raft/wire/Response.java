@@ -1,6 +1,5 @@
 package io.concordcache.raft.wire;
 
-import io.concordcache.raft.store.DataBounds;
 import io.concordcache.raft.core.Applied;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.CacheInfo;
@@ -10,6 +9,7 @@ import io.concordcache.raft.core.FeatureLevel;
 import io.concordcache.raft.core.Slot;
 import io.concordcache.raft.core.Stamp;
 import io.concordcache.raft.store.ClusterStatus;
+import io.concordcache.raft.store.DataBounds;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.MemoryUse;
 import java.util.ArrayList;

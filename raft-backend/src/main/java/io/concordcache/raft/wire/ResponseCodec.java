@@ -9,7 +9,6 @@ import static io.concordcache.raft.wire.FieldCodec.writeList;
 import static io.concordcache.raft.wire.FieldCodec.writeMember;
 import static io.concordcache.raft.wire.FieldCodec.writeOptional;
 
-import io.concordcache.raft.store.DataBounds;
 import io.concordcache.raft.core.Applied;
 import io.concordcache.raft.core.CacheInfo;
 import io.concordcache.raft.core.Change;
@@ -20,6 +19,7 @@ import io.concordcache.raft.core.Stamp;
 import io.concordcache.raft.store.ClusterStatus;
 import io.concordcache.raft.store.ClusterStatus.MemberStatus;
 import io.concordcache.raft.store.ClusterStatus.Role;
+import io.concordcache.raft.store.DataBounds;
 import io.concordcache.raft.store.MemoryUse;
 import io.concordcache.raft.store.StoreMetrics.LeasedClients;
 import java.nio.ByteBuffer;
@@ -194,9 +194,9 @@ public final class ResponseCodec {
         } else if (response instanceof Response.Memory memory) {
             Tags.write(out, ResponseTag.MEMORY);
             writeMemory(out, memory.use());
-out.writeVarLong(memory.bounds().baseBytes());
-out.writeVarLong(memory.bounds().ceilingBytes());
-out.writeVarLong(memory.bounds().peakBytes());
+            out.writeVarLong(memory.bounds().baseBytes());
+            out.writeVarLong(memory.bounds().ceilingBytes());
+            out.writeVarLong(memory.bounds().peakBytes());
         } else if (response instanceof Response.Chunk chunk) {
             Tags.write(out, ResponseTag.CHUNK);
             out.writeBytes(chunk.bytes());
@@ -271,7 +271,9 @@ out.writeVarLong(memory.bounds().peakBytes());
                         in.readVarLong(), in.readVarLong(), in.readVarLong(), in.readBytes(), in.readBytes());
             case STATUS, STATUS_WITH_CLIENTS, STATUS_WITH_ID, STATUS_WITH_LEVEL -> readCluster(in, tag);
             case STATUS_WITH_MEMORY -> readClusterWithMemory(in);
-            case MEMORY -> new Response.Memory(readMemory(in), new DataBounds(in.readVarLong(), in.readVarLong(), in.readVarLong()));
+            case MEMORY ->
+                new Response.Memory(
+                        readMemory(in), new DataBounds(in.readVarLong(), in.readVarLong(), in.readVarLong()));
             case CHUNK -> new Response.Chunk(in.readBytes());
         };
     }

@@ -181,10 +181,8 @@ class MemoryBudgetIT {
             client.admin().transferLeadership("m1");
             for (String id : List.of("m1", "m2")) {
                 await().atMost(PATIENCE)
-                        .until(() -> cluster.store(id)
-                                .parts().dataLimit()
-                                .member()
-                                .equals("m3"));
+                        .until(() ->
+                                cluster.store(id).parts().dataLimit().member().equals("m3"));
             }
             evictsThenRefusesThenRecovers(client, cluster.store("m1"));
             evictsThenRefusesThenRecovers(cluster.store("m2"), cluster.store("m1"));
@@ -217,7 +215,8 @@ class MemoryBudgetIT {
             fill(store, cache);
 
             assertThat(store.execute(put(other, 1, 300_000)).held()).isTrue();
-            store.execute(new Command.Write(other, key(1), Condition.ANY, Mutation.REMOVE, Command.Returning.VALUE_BEFORE, 0));
+            store.execute(new Command.Write(
+                    other, key(1), Condition.ANY, Mutation.REMOVE, Command.Returning.VALUE_BEFORE, 0));
             assertThat(store.execute(put(other, 2, 290_000)).held()).isTrue();
         }
     }

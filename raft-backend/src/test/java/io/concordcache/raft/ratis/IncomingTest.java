@@ -18,7 +18,9 @@ class IncomingTest {
     @Test
     void aFollowerThatLagsKeepsOnlyWhatFitsItsBudget() {
         assertThat(incoming.sent(TermIndex.valueOf(3, 7), ENTRY, 3 << 20, 6)).isTrue();
-        assertThat(incoming.sent(TermIndex.valueOf(3, 7), ENTRY, 3 << 20, 6)).as("a second copy").isFalse();
+        assertThat(incoming.sent(TermIndex.valueOf(3, 7), ENTRY, 3 << 20, 6))
+                .as("a second copy")
+                .isFalse();
         assertThat(incoming.sent(TermIndex.valueOf(3, 8), ENTRY, 3 << 20, 6)).isTrue();
         assertThat(incoming.sent(TermIndex.valueOf(3, 9), ENTRY, 3 << 20, 6)).isFalse();
         assertThat(budget.use().bufferBytes()).isBetween(12L << 20, 13L << 20);
