@@ -98,7 +98,7 @@ final class MemberParts {
     final MemberReads reads;
     final LeaseKeeper leases;
     private final ClientLeases clients;
-    final MemberBudgets budgets;
+    private final MemberBudgets budgets;
     private final MemoryPressure pressure;
     final Evictor evictor;
     final Standing standing;

@@ -97,8 +97,7 @@ class MemoryStatusIT {
             await().atMost(PATIENCE)
                     .until(() -> cluster.store(cluster.leader())
                             .parts()
-                            .budgets
-                            .lowest()
+                            .dataLimit()
                             .member()
                             .equals("m2"));
 
