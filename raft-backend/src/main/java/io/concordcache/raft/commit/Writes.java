@@ -14,7 +14,6 @@ import io.concordcache.raft.store.Succession;
 import io.concordcache.raft.wire.CommandCodec;
 import java.nio.ByteBuffer;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
@@ -80,7 +79,9 @@ public final class Writes {
 
     /** Copied when its turn comes, so that there are not two copies of all parts. */
     private static Bytes part(ByteBuffer all, int index, int size) {
-        return Bytes.wrap(Arrays.copyOfRange(all.array(), index * size, Math.min(all.limit(), (index + 1) * size)));
+        byte[] part = new byte[Math.min(size, all.limit() - index * size)];
+        all.get(index * size, part);
+        return Bytes.wrap(part);
     }
 
     private CompletableFuture<List<Outcome>> submitPart(int index, int count, Bytes content, List<Outcome> before) {

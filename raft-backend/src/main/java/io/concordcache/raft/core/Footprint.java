@@ -8,6 +8,7 @@ import java.util.concurrent.atomic.AtomicLongArray;
  *
  * <p>The eviction policy of a bounded cache exists on the leader only. It is counted on every member, since any may become the leader.
  */
+@SuppressWarnings("EnumOrdinal") // an index of an array in memory only
 public final class Footprint {
     /** The definition, reader and revisions of an empty cache. */
     public static final int CACHE_BYTES = 2048;

@@ -1,5 +1,6 @@
 package io.concordcache.raft.core;
 
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.ListIterator;
@@ -166,7 +167,8 @@ public final class StateView implements AutoCloseable {
                 visitor.transferPart(of.getKey(), transfer.count(), transfer.deadlineMillis(), part);
             }
         }
-        for (CacheView cache : caches) {
+        for (Iterator<CacheView> each = caches.iterator(); each.hasNext(); ) {
+            CacheView cache = each.next();
             CacheInfo info = cache.data().info();
             visitor.cache(info);
             for (Map.Entry<Bytes, CacheData.Lock> lock : cache.locks().entrySet()) {
@@ -185,7 +187,7 @@ public final class StateView implements AutoCloseable {
             }
             visitEntries(visitor, cache, isLast);
             if (isLast) {
-                caches.remove(cache);
+                each.remove();
                 cache.close();
             }
         }
@@ -201,7 +203,7 @@ public final class StateView implements AutoCloseable {
         while (keys.hasNext()) {
             Bytes key = keys.next();
             keys.set(Bytes.EMPTY); // the cache may have dropped it
-            if (key.equals(previous)) {
+            if (previous != null && key.equals(previous)) {
                 continue;
             }
             previous = key;

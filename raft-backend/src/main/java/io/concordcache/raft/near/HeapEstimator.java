@@ -191,11 +191,11 @@ public final class HeapEstimator {
             boolean isCompact = number.precision() <= MAX_COMPACT_DECIMAL_DIGITS;
             return shallow(type) + (isCompact ? 0 : simpleBytes(number.unscaledValue()));
         } else if (object instanceof LocalDateTime) {
-            return shallow(type) + shallow(LocalDate.class) + shallow(LocalTime.class);
+            return (long) shallow(type) + shallow(LocalDate.class) + shallow(LocalTime.class);
         } else if (object instanceof OffsetDateTime || object instanceof ZonedDateTime) {
             return shallow(type) + simpleBytes(LocalDateTime.MIN);
         } else if (object instanceof OffsetTime) {
-            return shallow(type) + shallow(LocalTime.class);
+            return (long) shallow(type) + shallow(LocalTime.class);
         } else if (object instanceof URI uri) {
             return shallow(type) + 3 * simpleBytes(uri.toString()); // the text and its parts
         }

@@ -13,7 +13,6 @@ import io.concordcache.raft.core.Mutation;
 import io.concordcache.raft.core.Slot;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -157,7 +156,9 @@ public final class CommandCodec {
     /** The bytes of a command alone, as they are cut into {@link Command.Part}s. */
     public static Bytes encodeCommand(Command command) {
         ByteBuffer bytes = encodeLargeCommand(command);
-        return Bytes.wrap(Arrays.copyOf(bytes.array(), bytes.limit()));
+        byte[] exact = new byte[bytes.remaining()];
+        bytes.get(exact);
+        return Bytes.wrap(exact);
     }
 
     /** As {@link #encodeCommand}, without copying the bytes to an array of their exact size. */

@@ -107,7 +107,7 @@ final class Segment {
             at = block.length;
             room = before.withRoom(at + size, block.count + 1);
             room.ends()[block.count] = at + size;
-            if (room != before) {
+            if (!room.equals(before)) {
                 cache.pin(block, room);
             }
             written = size <= MAX_REMEMBERED_BYTES ? entry : null;
