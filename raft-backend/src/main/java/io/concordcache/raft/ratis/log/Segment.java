@@ -98,6 +98,7 @@ final class Segment {
     }
 
     /** Writes the next entry behind the others, also to the file if there is one. Nobody reads it until it is {@link #added}. */
+    @SuppressWarnings("ReferenceEquality") // the same instance if it had room
     void write(LogEntryProto entry, int size, @Nullable LogFile file) throws IOException {
         Block.Content room;
         int at;
@@ -107,7 +108,7 @@ final class Segment {
             at = block.length;
             room = before.withRoom(at + size, block.count + 1);
             room.ends()[block.count] = at + size;
-            if (!room.equals(before)) {
+            if (room != before) {
                 cache.pin(block, room);
             }
             written = size <= MAX_REMEMBERED_BYTES ? entry : null;
