@@ -54,7 +54,7 @@ class ServerFloodIT {
             await().until(() -> servers.members().stream().allMatch(servers::isReady));
             String addresses = servers.members().stream().map(Member::address).collect(Collectors.joining(","));
             try (CacheManager manager =
-                    Caching.getCachingProvider().getCacheManager(URI.create("concord:?servers=" + addresses), null)) {
+                    Caching.getCachingProvider().getCacheManager(URI.create("concord://" + addresses), null)) {
                 flood(servers, manager);
             } finally {
                 for (Member member : servers.members()) {
