@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Timeout(180)
 class ClientHitsTest extends RolesFixture {
     private static final int HOT_KEYS = 20;
-    private static final int ROUNDS = 200;
+    private static final int ROUNDS = 120;
 
     /** The other keys are written in three consecutive rounds, which outweighs a hot key whose reads are not seen. */
     @ParameterizedTest

@@ -100,11 +100,10 @@ final class NearCacheApplication {
     }
 
     private void measure(String shape, int entries, IntFunction<Object> value) {
-        Cache<String, Object> cache = filled(shape, entries, value);
-        readAll(cache, entries);
+        readAll(filled(shape, entries, value), entries);
         long counted = memory.use().nearCacheBytes();
         long before = liveBytes();
-        cache.close();
+        manager.getCache(shape, String.class, Object.class).close(); // no variable keeps its empty tables
         long freed = before - liveBytes();
         System.out.println("shape " + shape + " " + counted + " " + freed + " "
                 + memory.use().nearCacheBytes());

@@ -18,6 +18,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.slf4j.Logger;
 
 /**
@@ -33,6 +34,9 @@ final class HitReporter {
 
     /** Of keys in one report; more hits are sampled. */
     private static final int MAX_BYTES = 32 << 10;
+
+    /** Of the blocks of hits that {@link ReadKeys} announces: as many as fill its ring. */
+    private static final int MAX_BLOCKS = 4;
 
     private static final int KEY_OVERHEAD = 8;
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
@@ -64,16 +68,19 @@ final class HitReporter {
     /** The unreported hits of one reader. */
     final class Recorder {
         private final long cacheId;
-        private final ReadKeys keys = new ReadKeys(() -> {});
+        private final AtomicInteger blocks = new AtomicInteger();
+        private final ReadKeys keys = new ReadKeys(blocks::incrementAndGet);
 
         private Recorder(long cacheId) {
             this.cacheId = cacheId;
         }
 
-        /** Records a hit, without a lock or an atomic operation. */
+        /** Records a hit, unless there are enough for the next report; a busy cache then pays only a read. */
         void hit(Bytes key) {
-            keys.add(key);
-            schedule(scheduled, DELAY_MILLIS);
+            if (blocks.get() < MAX_BLOCKS) {
+                keys.add(key);
+                schedule(scheduled, DELAY_MILLIS);
+            }
         }
 
         /** Notes that a read found no entry in the cluster. */
@@ -126,6 +133,7 @@ final class HitReporter {
         for (Recorder recorder : recorders) {
             var unused = recorder.keys.drain(
                     Integer.MAX_VALUE, keys.computeIfAbsent(recorder.cacheId, id -> new ArrayList<>())::add);
+            recorder.blocks.set(0);
         }
         long bytes = keys.values().stream()
                 .flatMap(List::stream)

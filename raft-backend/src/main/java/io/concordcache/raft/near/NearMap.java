@@ -37,6 +37,7 @@ public final class NearMap<K, V> extends AbstractMap<K, V> implements Concurrent
     private final NearCachePool pool;
     private final ToLongBiFunction<K, V> weigher;
     private final Cache<K, V> cache;
+    private final ConcurrentMap<K, V> map;
     private final Policy<K, V> policy;
     private final AtomicLong bytes = new AtomicLong();
     private final Evictable evictable = new Evictable();
@@ -57,6 +58,7 @@ public final class NearMap<K, V> extends AbstractMap<K, V> implements Concurrent
                 .executor(Runnable::run)
                 .<K, V>removalListener(this::removed)
                 .build();
+        this.map = cache.asMap();
         this.policy = cache.policy();
     }
 
@@ -89,7 +91,7 @@ public final class NearMap<K, V> extends AbstractMap<K, V> implements Concurrent
     @Override
     public @Nullable V get(Object key) {
         used();
-        return cache.asMap().get(key);
+        return map.get(key);
     }
 
     /** As {@link #get}, but much faster, because it does not count as a use. */
@@ -111,7 +113,7 @@ public final class NearMap<K, V> extends AbstractMap<K, V> implements Concurrent
         if (!registered) {
             register();
         }
-        V result = cache.asMap().compute(key, (same, present) -> {
+        V result = map.compute(key, (same, present) -> {
             V next = function.apply(same, present);
             return next == null || next == present ? next : admitted(same, next);
         });
@@ -141,12 +143,12 @@ public final class NearMap<K, V> extends AbstractMap<K, V> implements Concurrent
 
     @Override
     public @Nullable V remove(Object key) {
-        return cache.asMap().remove(key);
+        return map.remove(key);
     }
 
     @Override
     public boolean remove(Object key, Object value) {
-        return cache.asMap().remove(key, value);
+        return map.remove(key, value);
     }
 
     @Override
@@ -166,14 +168,14 @@ public final class NearMap<K, V> extends AbstractMap<K, V> implements Concurrent
 
     @Override
     public Set<Map.Entry<K, V>> entrySet() {
-        return Collections.unmodifiableMap(cache.asMap()).entrySet();
+        return Collections.unmodifiableMap(map).entrySet();
     }
 
     /** Evicts first what is over the entry bound. */
     @Override
     public int size() {
         cache.cleanUp();
-        return cache.asMap().size();
+        return map.size();
     }
 
     @Override
