@@ -8,6 +8,7 @@ import io.concordcache.raft.marshal.Compression;
 import io.concordcache.raft.settings.ClientSettings;
 import io.concordcache.raft.settings.MemberSettings;
 import io.concordcache.raft.store.Member;
+import io.concordcache.raft.store.MemoryLimit;
 import io.concordcache.raft.store.ReadLevel;
 import java.io.IOException;
 import java.io.ObjectInputStream;
@@ -186,7 +187,7 @@ class SettingsLoaderTest extends LoaderFixture {
                 "caches.default.near-cache-max-staleness", "14s"));
         values.putAll(Map.of(
                 "limits.key", "1KB",
-                "memory.max", "40%",
+                "memory.max", "64MB",
                 "limits.value", "2KB",
                 "limits.log-entry", "128KB",
                 "serialization.allow", "com.acme.*,com.acme.Order",
@@ -238,6 +239,13 @@ class SettingsLoaderTest extends LoaderFixture {
         values.forEach(
                 (key, value) -> query.append(key).append('=').append(value).append('&'));
         assertSame(expected, load(query.substring(0, query.length() - 1)));
+    }
+
+    @Test
+    void theMemoryBudgetCanBeAShareOfTheHeap() {
+        properties.setProperty("memory.max", "40 %");
+        assertThat(((MemberSettings) load("concord:local").node()).limits().memory())
+                .isEqualTo(MemoryLimit.ofPercent(40));
     }
 
     private static void assertSame(ConcordSettings expected, ConcordSettings actual) {
@@ -435,6 +443,7 @@ class SettingsLoaderTest extends LoaderFixture {
                 arguments(
                         "limits.log-entry=4MB", "limits.log-entry = '4MB' (URI) is too large; allowed: 64KB to 4095KB"),
                 arguments("limits.value=2GB", "is too large"),
+                arguments("memory.max=91%25", "is too large; allowed: 4MB to 90% of the heap, or auto"),
                 arguments("operation-timeout=99ms", "is too small; allowed: 100ms to 1d"),
                 arguments("caches.default.max-entries=0", "is too small"),
                 arguments("caches.a%0Ab.max-entries=1", "holds the character \\n at position 1"),

@@ -46,7 +46,7 @@ class EvictorTest {
     private volatile int peak;
 
     private final GroupCommit commit =
-            new GroupCommit(this::append, scheduler, Duration.ofMillis(300), 1 << 20, Traces.none());
+            new GroupCommit(this::append, scheduler, Duration.ofSeconds(2), 1 << 20, Traces.none());
     private final Evictor evictor = new Evictor(
             commit,
             channels,

@@ -5,9 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.concordcache.raft.ratis.link.Link;
 import io.concordcache.raft.ratis.link.LinkCompression;
 import io.concordcache.raft.ratis.link.MemberCheck;
+import io.concordcache.raft.ratis.link.ReplyBuffers;
+import io.concordcache.raft.ratis.link.RpcService;
 import io.concordcache.raft.ratis.log.LogMemory;
+import io.concordcache.raft.store.BufferPool;
 import io.concordcache.raft.store.MemoryBudget;
 import java.io.IOException;
+import java.lang.reflect.Proxy;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
@@ -61,11 +65,23 @@ class LinkServerTest {
         }
     }
 
+    /** A connection needs its buffers, but no call comes. */
+    private static RpcService.Handler noCalls() {
+        ReplyBuffers buffers = new ReplyBuffers(new BufferPool(MemoryBudget.unshared()).account(), 1 << 20);
+        return (RpcService.Handler) Proxy.newProxyInstance(
+                LinkServerTest.class.getClassLoader(),
+                new Class<?>[] {RpcService.Handler.class},
+                (proxy, method, arguments) -> {
+                    assertThat(method.getName()).isEqualTo("replyBuffers");
+                    return buffers;
+                });
+    }
+
     private static String hears(Link.Kind kind, boolean ending) throws IOException, InterruptedException {
         Leader leader = new Leader();
         try (LinkServer server = new LinkServer(
                         "c",
-                        null,
+                        noCalls(),
                         LinkCompression.OFF,
                         null,
                         MemberCheck.none(),
