@@ -273,10 +273,13 @@ class StartScriptTest {
 
     @Test
     void aServerLimitsTheArenasOfGlibcUnlessTheUserHasChosen() throws Exception {
-        assertThat(said(start("", List.of("env", "MALLOC_ARENA_MAX=", "MALLOC_MMAP_THRESHOLD_="), "server")))
+        assertThat(said(start("", exporting("MALLOC_ARENA_MAX= MALLOC_MMAP_THRESHOLD_="), "server")))
                 .contains("arenas=2 threshold=131072");
-        assertThat(said(start("", List.of("env", "MALLOC_ARENA_MAX=8"), "server")))
-                .contains("arenas=8 ");
+        assertThat(said(start("", exporting("MALLOC_ARENA_MAX=8"), "server"))).contains("arenas=8 ");
+    }
+
+    private static List<String> exporting(String variables) {
+        return List.of("sh", "-c", "export " + variables + "; exec \"$@\"", "sh");
     }
 
     @Test
