@@ -463,7 +463,16 @@ public final class ResponseCodec {
         writeOptional(out, status.problem(), ByteWriter::writeString);
     }
 
+    /** The form for peers that know no replicas. */
     private static MemberStatus readStatus(ByteReader in) {
+        MemberStatus status = readAnyStatus(in);
+        if (status.role() == Role.REPLICA) {
+            throw new CorruptDataException("a replica in a form of status that has none");
+        }
+        return status;
+    }
+
+    private static MemberStatus readAnyStatus(ByteReader in) {
         return new MemberStatus(
                 readMember(in),
                 Tags.read(in, Role.values(), "role"),
@@ -487,7 +496,7 @@ public final class ResponseCodec {
     }
 
     private static MemberStatus readStatusWithClients(ByteReader in) {
-        return readStatus(in)
+        return readAnyStatus(in)
                 .withClients(readOptional(
                         in,
                         from -> new LeasedClients(
