@@ -34,7 +34,7 @@ public final class Evictions {
     /** Bounds the time and memory of one call of {@link #reclaim}. */
     private static final int MAX_VICTIMS = 16_384;
 
-    /** So many times the coldest cache is chosen anew in one call of {@link #reclaim}, at least. */
+    /** One call of {@link #reclaim} frees its bytes in at least this many steps, each from the coldest cache. */
     private static final int RECLAIM_STEPS = 4;
 
     private final Runnable manyReads;

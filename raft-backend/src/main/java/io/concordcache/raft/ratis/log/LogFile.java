@@ -12,7 +12,7 @@ import java.nio.file.Path;
  * close that.
  */
 final class LogFile implements Closeable {
-    /** The JDK copies what is read or written through native memory, which is mapped anew for each larger piece. */
+    /** The JDK copies what is read or written through native memory, which it reallocates for each larger piece. */
     static final int PIECE_BYTES = 64 << 10;
 
     private static final byte[] ZEROS = new byte[1 << 18];
