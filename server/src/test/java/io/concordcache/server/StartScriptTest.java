@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -75,6 +76,16 @@ class StartScriptTest {
         allow(jdk.resolve("calls"), "rw-rw-rw-");
         allow(Files.writeString(jdk.resolve("bin/java"), JAVA), "rwxr-xr-x");
         own = allow(Files.createDirectory(temporary.resolve("own")), "rwxrwxrwx");
+    }
+
+    /** The script builds its archive in a detached subshell, which must not write while the folder is deleted. */
+    @AfterEach
+    void awaitBackgroundJobs() {
+        String folder = String.valueOf(temporary.getFileName());
+        await().pollDelay(Duration.ZERO)
+                .until(() -> ProcessHandle.allProcesses()
+                        .noneMatch(process ->
+                                process.info().commandLine().orElse("").contains(folder)));
     }
 
     private static Path allow(Path path, String permissions) throws IOException {
