@@ -37,6 +37,9 @@ final class Size {
     private static final Duration PATIENCE = Duration.ofMinutes(10);
     private static final long CATCH_UP_STEP_MILLIS = 1000;
 
+    /** Four JVMs compile for a minute on two cores; without this the first size would measure the JIT compiler. */
+    private static final int FIRST_WARM_UP_FACTOR = 8;
+
     private static final String UNBOUNDED =
             "-Dbenchmarks.settings=&caches.default.max-entries=unlimited&caches.default.max-bytes=unlimited";
     private static final String MEMORY = "memory";
@@ -133,6 +136,7 @@ final class Size {
         private long writtenBytes;
 
         private long term;
+        private boolean warm;
 
         /** @param durability empty for other systems than Concord */
         Run(Candidate system, String durability, int maxEntries, int valueBytes) throws FailedException {
@@ -173,10 +177,11 @@ final class Size {
             return System.nanoTime() - began;
         }
 
-        /** Measures puts, after as long a warm-up. */
+        /** Measures puts, after a warm-up. */
         void put() throws FailedException, InterruptedException {
             long millis = (long) (options.seconds() * 1000);
-            var unused = put(millis);
+            var unused = put(warm ? millis : FIRST_WARM_UP_FACTOR * millis);
+            warm = true;
             Done done = put(millis);
             add("puts", done.perSecond(), Unit.PER_SECOND);
             add("puts, p99.9", done.at(99.9), Unit.NANOSECONDS);

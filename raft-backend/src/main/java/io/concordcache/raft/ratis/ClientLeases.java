@@ -88,7 +88,7 @@ public final class ClientLeases implements RatisStateMachine.LogWatch {
      * @param own for how many nanoseconds this member may count on its own lease at a time
      * @param directory where a next life of this member finds that there were leases; null if it knows nothing of this one
      * @param confirmed runs when more of the log may be confirmed; must not wait
-     * @param pool of which the index of the clients' copies may take half
+     * @param pool counts the index of the clients' copies
      */
     public ClientLeases(
             Duration longest,
@@ -97,7 +97,8 @@ public final class ClientLeases implements RatisStateMachine.LogWatch {
             @Nullable Path directory,
             Runnable confirmed,
             BufferPool pool) {
-        this.budget = new IndexBudget(JvmHeap.layout(), () -> pool.limit() / 2, pool.account()::add);
+        BufferPool.BorrowingAccount index = pool.borrowingAccount();
+        this.budget = new IndexBudget(JvmHeap.layout(), index::limit, index::add);
         this.longest = longest;
         this.own = own;
         this.scheduler = scheduler;

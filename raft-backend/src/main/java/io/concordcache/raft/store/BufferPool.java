@@ -13,9 +13,10 @@ public final class BufferPool implements AutoCloseable {
 
     private final MemoryBudget memory;
 
-    /** Guarded by this, as the next. */
+    /** Guarded by this, as the next two. */
     private long total;
 
+    private long borrowed;
     private boolean closed;
 
     /** Creates a pool that counts against this budget; to be closed. */
@@ -76,12 +77,47 @@ public final class BufferPool implements AutoCloseable {
         }
     }
 
+    /** Opens an empty account that can grow beyond the pool. */
+    public BorrowingAccount borrowingAccount() {
+        return new BorrowingAccount();
+    }
+
+    /**
+     * The bytes of a user that can shrink on demand. It may take half of the pool, and half of what the data leaves of its share. What
+     * it borrows is taken from the near caches, not from the other accounts.
+     */
+    public final class BorrowingAccount {
+        private final Account pooled = new Account();
+        private long bytes;
+
+        private BorrowingAccount() {}
+
+        /** Counts bytes; negative for those that were freed. */
+        public void add(long delta) {
+            long share = BufferPool.this.limit() / 2;
+            synchronized (BufferPool.this) {
+                bytes += delta;
+                long pooledDelta = Math.min(bytes, share) - pooled.bytes;
+                pooled.add(pooledDelta);
+                borrowed += delta - pooledDelta;
+                if (!closed) {
+                    memory.addBufferBytes(delta - pooledDelta);
+                }
+            }
+        }
+
+        /** How many bytes this account may hold now. It falls as the data grows. */
+        public long limit() {
+            return (BufferPool.this.limit() + memory.unusedDataBytes()) / 2;
+        }
+    }
+
     /** Returns all counted bytes to the budget, which may outlive the pool. */
     @Override
     public synchronized void close() {
         if (!closed) {
             closed = true;
-            memory.addBufferBytes(-total);
+            memory.addBufferBytes(-total - borrowed);
         }
     }
 }

@@ -140,6 +140,12 @@ public final class MemoryBudget implements AutoCloseable {
         return isDefault && SHARING_THE_DEFAULT.size() > 1 ? shareOf(spare) : spare;
     }
 
+    /** What the data leaves of its own share, in bytes. */
+    long unusedDataBytes() {
+        long max = maxBytes();
+        return Math.max(0, spareBytes() - (long) (max * (1 - DATA_SHARE - BUFFER_SHARE)));
+    }
+
     /** What the near caches of other stores leave of these bytes, and at least an equal share. */
     private long shareOf(long spare) {
         long usedByOthers = 0;
