@@ -23,15 +23,16 @@ final class Block {
     record Content(byte[] bytes, int[] ends) {
         static final Content EMPTY = new Content(new byte[0], new int[0]);
 
-        /** Finds so many entries in the bytes of a block. */
+        /** Finds so many entries in the bytes of a block, and verifies their checksums. */
         static Content of(byte[] bytes, int count) throws IOException {
             int[] ends = new int[count];
             for (int i = 0, at = 0; i < count; i++) {
-                at = LogFormat.end(bytes, at);
-                if (at < 0) {
-                    throw new IOException("the file has changed since it was written");
+                int end = LogFormat.end(bytes, at);
+                if (end < 0 || !LogFormat.isWhole(bytes, at, end)) {
+                    throw new IOException("a log file is corrupted: an entry does not match its checksum");
                 }
-                ends[i] = at;
+                ends[i] = end;
+                at = end;
             }
             return new Content(bytes, ends);
         }

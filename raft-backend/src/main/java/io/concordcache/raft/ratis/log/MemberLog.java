@@ -88,6 +88,9 @@ public final class MemberLog implements RaftLog {
     /** Old files go in their order, so that a crash leaves no gap. Taken under {@link #writing}. */
     private final ReentrantLock deleting = new ReentrantLock();
 
+    /** Purged, and not deleted yet; oldest first, since a gap between files would fail the next start. Guarded by deleting. */
+    private final Queue<Segment> undeleted = new ArrayDeque<>();
+
     private final SegmentFiles files;
     private final Commits commits = new Commits(this::getTermIndex);
 
@@ -581,8 +584,10 @@ public final class MemberLog implements RaftLog {
             writing.unlock();
         }
         try {
-            for (Segment old : dropped) {
-                old.delete(retained);
+            undeleted.addAll(dropped);
+            while (!undeleted.isEmpty()) {
+                undeleted.element().delete(retained);
+                undeleted.remove();
             }
             return CompletableFuture.completedFuture(index);
         } catch (IOException e) {

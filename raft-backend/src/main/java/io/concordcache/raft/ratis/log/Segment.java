@@ -223,8 +223,8 @@ final class Segment {
         return path;
     }
 
-    /** Frees the cached entries, and deletes the file if there is one. */
-    void delete(RetainedFiles retained) throws IOException {
+    /** Frees the cached entries, and deletes the file if there is one. Waits for a reader, whose open file Windows would not delete. */
+    synchronized void delete(RetainedFiles retained) throws IOException {
         for (Block block : blocks) {
             cache.drop(block);
         }

@@ -1,5 +1,7 @@
 package io.concordcache.raft.ratis.log;
 
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import java.io.RandomAccessFile;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -599,6 +601,51 @@ class MemberLogTest {
 
             log.onSnapshotInstalled(3).join();
             assertThat(budget.use().bufferBytes()).isZero();
+        }
+    }
+
+    @Test
+    void anEntryThatIsCorruptedInItsFileIsNotServed() throws Exception {
+        LogMemory memory = new LogMemory(MemoryBudget.ofMember(MemoryLimit.ofBytes(100 << 20)));
+        try (MemberLog log = new MemberLog(MEMBER, storage(), Durability.DISK, RetainedFiles.none(), memory, heard)) {
+            log.open(-1, configuration -> {});
+            appendLarge(log, 0, 29);
+            try (RandomAccessFile file = new RandomAccessFile(oldestFile().toFile(), "rw")) {
+                file.seek(LARGE / 2);
+                file.write(1);
+            }
+            assertThatThrownBy(() -> log.get(0)).hasStackTraceContaining("checksum");
+        }
+    }
+
+    /** A gap between the files would fail the next start. */
+    @Test
+    void aFileThatCouldNotBeDeletedGoesFirstInTheNextPurge() throws Exception {
+        try (MemberLog log = open(Durability.DISK, -1)) {
+            appendLarge(log, 0, 59);
+            Path oldest = oldestFile();
+            Files.delete(oldest);
+            Path obstacle = Files.createDirectories(oldest.resolve("obstacle"));
+            assertThat(log.purge(25)).isCompletedExceptionally();
+
+            Files.delete(obstacle);
+            log.purge(40).join();
+            assertThat(oldest).doesNotExist();
+        }
+        assertThat(LogFiles.check(current(), 40)).isEqualTo(59);
+    }
+
+    private static void appendLarge(MemberLog log, long first, long last) {
+        join(log.append(LongStream.rangeClosed(first, last)
+                .mapToObj(index -> entry(1, index, LARGE))
+                .toList()));
+    }
+
+    private Path oldestFile() throws IOException {
+        try (Stream<Path> files = Files.list(current())) {
+            return files.filter(file -> String.valueOf(file.getFileName()).matches("log_(0-.*|inprogress_0)"))
+                    .findFirst()
+                    .orElseThrow();
         }
     }
 
