@@ -44,7 +44,7 @@ final class SessionIndexes {
     }
 
     /**
-     * Follows a write of a session.
+     * Follows a write of a session. Adds before it removes, so that the write can be undone if an addition is refused.
      *
      * @param before what the write has replaced; null for a new session
      * @param unconfirmed names of indexes to write even if their values are unchanged, since an earlier save may have failed halfway
@@ -52,17 +52,17 @@ final class SessionIndexes {
     void update(@Nullable Found before, Found now, Set<String> unconfirmed) {
         Map<String, String> old = before == null ? Map.of() : before.state().indexes();
         String oldId = before == null ? now.id() : before.id();
-        old.forEach((name, value) -> {
-            if (!value.equals(now.state().indexes().get(name))) {
-                remove(name, value, oldId);
-            }
-        });
         now.state().indexes().forEach((name, value) -> {
             if (!oldId.equals(now.id()) || !value.equals(old.get(name)) || unconfirmed.contains(name)) {
                 var unused = entries.updateSet(key(name, value), ids -> {
                     ids.remove(oldId);
                     ids.add(now.id());
                 });
+            }
+        });
+        old.forEach((name, value) -> {
+            if (!value.equals(now.state().indexes().get(name))) {
+                remove(name, value, oldId);
             }
         });
     }

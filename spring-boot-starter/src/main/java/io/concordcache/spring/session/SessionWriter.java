@@ -1,5 +1,6 @@
 package io.concordcache.spring.session;
 
+import io.concordcache.raft.store.RequestRejectedException;
 import static org.springframework.session.FindByIndexNameSessionRepository.PRINCIPAL_NAME_INDEX_NAME;
 
 import io.concordcache.raft.core.Condition;
@@ -67,7 +68,12 @@ final class SessionWriter implements ConcordSession.Listener {
         for (Found at = read; at != null; at = current(at.id())) {
             Found now = replace(session, at, change.applyTo(at.state()));
             if (now != null) {
-                indexes.update(at, now, change.indexes().keySet());
+                try {
+                    indexes.update(at, now, change.indexes().keySet());
+                } catch (RequestRejectedException e) {
+                    undo(at, now);
+                    throw e;
+                }
                 session.saved(
                         now.id().equals(read.id())
                                 ? now
@@ -75,6 +81,20 @@ final class SessionWriter implements ConcordSession.Listener {
                 return;
             }
             entries.checkDeadline(deadline);
+        }
+    }
+
+    /** A browser must not keep a session that its index lacks. If the write cannot be undone, the session ends. */
+    private void undo(Found before, Found written) {
+        Mutation put = put(before.state(), Math.max(0, entries.store().nowMillis() - written.usedMillis()));
+        boolean undone = false;
+        try {
+            undone = entries.write(new Write(written.id(), new Condition.VersionIs(written.version()), put))
+                    .held();
+        } finally {
+            if (!undone) {
+                delete(written.id());
+            }
         }
     }
 

@@ -59,11 +59,22 @@ class FullStoreSessionsTest {
         sessions.save(session);
         assertThat(sessions.findByPrincipalName("ada").get(id).<String>getAttribute("theme"))
                 .isEqualTo("dark");
+        aRefusedIndexEntryLeavesTheSessionAsItWas(sessions, id);
         sessions.deleteById(id);
         assertThat(sessions.findById(id)).isNull();
 
         ballast.close();
         assertThat(sessions.findById(logIn(sessions))).isNotNull();
+    }
+
+    /** Otherwise the session would belong to a user under whom nobody finds it, and a logout everywhere would miss it. */
+    private static void aRefusedIndexEntryLeavesTheSessionAsItWas(ConcordSessionRepository sessions, String id) {
+        ConcordSession session = sessions.findById(id);
+        session.setAttribute(PRINCIPAL_NAME_INDEX_NAME, "grace".repeat(80));
+        assertThatThrownBy(() -> sessions.save(session)).hasMessageContaining("memory.max");
+        assertThat(sessions.findById(id).<String>getAttribute(PRINCIPAL_NAME_INDEX_NAME))
+                .isEqualTo("ada");
+        assertThat(sessions.findByPrincipalName("ada")).containsOnlyKeys(id);
     }
 
     private static String logIn(ConcordSessionRepository sessions) {
