@@ -1,5 +1,6 @@
 package io.concordcache.spring.cache;
 
+import java.util.concurrent.TimeUnit;
 import io.concordcache.jcache.CacheRejectedException;
 import io.concordcache.jcache.ConcordCacheManager;
 import io.concordcache.jcache.DeferredInvalidations;
@@ -33,6 +34,12 @@ public final class CacheSetup {
     /** Causes may form a cycle. */
     private static final int MAX_CAUSES = 32;
 
+    /** Between attempts in a full store. Each reopens the caches that the last one has created. */
+    private static final long FULL_RETRY_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+    /** The last attempt failed because the store was full. */
+    private record Refusal(RuntimeException cause, long nanos) {}
+
     private final List<String> names;
     private final ObjectProvider<Configuration<?, ?>> configuration;
     private final Set<JCacheCacheManager> ofBoot =
@@ -40,6 +47,9 @@ public final class CacheSetup {
 
     /** The set-up that is still to be done; null for none. */
     private volatile @Nullable Runnable pending;
+
+    /** Guarded by this. */
+    private @Nullable Refusal refusal;
 
     /** @param configuration a bean of the application for new caches, as Spring Boot's own support of JCache takes it */
     public CacheSetup(Environment environment, ObjectProvider<Configuration<?, ?>> configuration) {
@@ -89,7 +99,7 @@ public final class CacheSetup {
 
     /**
      * As {@link #run}; in an outage it returns, and the set-up is done when the store is available. If the store is too full for a
-     * customizer, each use of a cache tries again.
+     * customizer, a later use of a cache tries again.
      */
     public void runWhenAvailable(ConcordCacheManager manager, Consumer<CacheManager> customizers) {
         try {
@@ -130,16 +140,49 @@ public final class CacheSetup {
         }
     }
 
+    /** As {@link #complete()}, before a use of this cache. One that is open already is served while a full store delays the rest. */
+    void complete(CacheManager manager, String name) {
+        try {
+            complete();
+        } catch (CacheRejectedException e) {
+            if (!CacheRejectedException.isStoreFull(e) || !isOpen(manager, name)) {
+                throw e;
+            }
+        }
+    }
+
+    static boolean isOpen(CacheManager manager, String name) {
+        for (String open : manager.getCacheNames()) {
+            if (open.equals(name)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     /** Does the set-up if it is still pending, so that no cache is opened with another configuration first. */
     void complete() {
         if (pending != null && !Thread.holdsLock(this)) { // a customizer may use Spring's caches
             synchronized (this) {
                 Runnable due = pending;
                 if (due != null) {
-                    due.run();
+                    attempt(due);
                     pending = null;
                 }
             }
+        }
+    }
+
+    private void attempt(Runnable due) {
+        Refusal last = refusal;
+        if (last != null && System.nanoTime() - last.nanos < FULL_RETRY_NANOS) {
+            throw last.cause;
+        }
+        try {
+            due.run();
+        } catch (CacheRejectedException e) {
+            refusal = CacheRejectedException.isStoreFull(e) ? new Refusal(e, System.nanoTime()) : null;
+            throw e;
         }
     }
 
@@ -169,11 +212,9 @@ public final class CacheSetup {
     private static CacheManager reopening(ConcordCacheManager manager) {
         ProxyFactory factory = new ProxyFactory(CacheManager.class, (MethodInterceptor) call -> {
             if (call.getMethod().getName().equals("createCache") && call.getArguments()[0] instanceof String name) {
-                for (String open : manager.getCacheNames()) {
-                    Cache<?, ?> cache = open.equals(name) ? manager.getCache(name) : null;
-                    if (cache != null) {
-                        cache.close();
-                    }
+                Cache<?, ?> cache = isOpen(manager, name) ? manager.getCache(name) : null;
+                if (cache != null) {
+                    cache.close();
                 }
             }
             return call.proceed();

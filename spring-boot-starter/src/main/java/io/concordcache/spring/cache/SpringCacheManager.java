@@ -79,13 +79,11 @@ final class SpringCacheManager extends JCacheCacheManager {
 
     /** Another manager may have the name, so in an outage only a set-up that is still to come counts. */
     private boolean mayExist(String name) {
-        for (String open : manager.getCacheNames()) {
-            if (open.equals(name)) {
-                return true;
-            }
+        if (CacheSetup.isOpen(manager, name)) {
+            return true;
         }
         try {
-            completeSetup();
+            completeSetup(name);
             return manager.getCache(name) != null;
         } catch (CacheException e) {
             if (DeferredInvalidations.isTransient(e) || CacheRejectedException.isStoreFull(e)) {
@@ -95,14 +93,14 @@ final class SpringCacheManager extends JCacheCacheManager {
         }
     }
 
-    private void completeSetup() {
+    private void completeSetup(String name) {
         if (setup != null) {
-            setup.complete();
+            setup.complete(manager, name);
         }
     }
 
     private SpringCache cache(String name) {
-        ReopeningCache jcache = new ReopeningCache(manager, name, () -> configuration(name), this::completeSetup);
+        ReopeningCache jcache = new ReopeningCache(manager, name, () -> configuration(name), () -> completeSetup(name));
         SpringCache made = new SpringCache(jcache, isAllowNullValues(), transactions, pool);
         SpringCache known = caches.putIfAbsent(name, made);
         if (known != null) {

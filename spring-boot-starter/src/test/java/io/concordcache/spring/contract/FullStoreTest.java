@@ -1,5 +1,9 @@
 package io.concordcache.spring.contract;
 
+import io.concordcache.spring.Boot;
+import static io.concordcache.spring.contract.Waits.eventually;
+import io.concordcache.raft.store.CacheStore;
+import java.util.stream.Stream;
 import static io.concordcache.raft.member.Ballast.LARGE;
 import static io.concordcache.spring.contract.Waits.inBackground;
 import static io.concordcache.spring.contract.Waits.result;
@@ -63,6 +67,33 @@ class FullStoreTest {
                 assertThat(application.read(Style.VALUE, "k", "loaded")).isEqualTo("loaded");
                 ballast.close();
                 application.awaitHit(Style.VALUE);
+            }
+        }
+    }
+
+    @Test
+    void existingCachesAreServedWhileACustomizerIsRefused() throws IOException {
+        String address = LocalCluster.freeMembers("one").get(0).address();
+        List<String> client = List.of("concord.servers=" + address, "concord.start-without-servers=true", "spring.cache.cache-names=values");
+        try (ConcordCachingProvider provider = new ConcordCachingProvider()) {
+            URI server = URI.create("concord:local?memory.max=4MB&members=" + address);
+            CacheStore store = provider.getCacheManager(server, null)
+                    .unwrap(StoreHolder.class)
+                    .store();
+            try (Application first = new Application(Stream.concat(client.stream(), Stream.of(PROPERTIES)).toList())) {
+                first.read(Style.VALUE, "k", "cached");
+            }
+            Ballast ballast = new Ballast(store).withoutReserve();
+            try (Application application = new Application(
+                    client, Boot.is4() ? RecoveryTest.Customized4.class : RecoveryTest.Customized3.class)) {
+                assertThat(application.read(Style.VALUE, "k", "loaded")).isEqualTo("cached");
+                assertThat(store.cache("customized")).isNull();
+
+                ballast.close();
+                eventually(() -> {
+                    assertThat(application.read(Style.VALUE, "k", "loaded")).isEqualTo("cached");
+                    assertThat(store.cache("customized")).isNotNull();
+                });
             }
         }
     }
