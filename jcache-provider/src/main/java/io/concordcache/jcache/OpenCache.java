@@ -172,7 +172,12 @@ final class OpenCache<K, V> {
             }
         }
 
-        /** No write waits for its own count. */
+        @Override
+    public boolean needsValues() {
+        return false;
+    }
+
+    /** No write waits for its own count. */
         @Override
         public boolean isAwaited() {
             return false;

@@ -359,10 +359,17 @@ final class StoreView implements CacheStore {
     private static final class Weak implements ChangeListener {
         private final WeakReference<HeldListener> listener;
         private final boolean isAwaited;
+        private final boolean needsValues;
 
         Weak(HeldListener listener) {
             this.listener = new WeakReference<>(listener);
             this.isAwaited = listener.listener.isAwaited();
+            this.needsValues = listener.listener.needsValues();
+        }
+
+        @Override
+        public boolean needsValues() {
+            return needsValues;
         }
 
         @Override

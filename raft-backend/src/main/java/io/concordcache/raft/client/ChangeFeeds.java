@@ -143,6 +143,7 @@ final class ChangeFeeds {
         private final ChangeListener listener;
         private final @Nullable NearCopies near;
         private final boolean isAwaited;
+        private final boolean needsValues;
         private final AppliedIndex told = new AppliedIndex();
         private final CompletableFuture<Void> opened = new CompletableFuture<>();
         private volatile Channels.@Nullable Stream stream;
@@ -166,6 +167,7 @@ final class ChangeFeeds {
             this.listener = listener;
             this.near = near;
             this.isAwaited = listener.isAwaited();
+            this.needsValues = listener.needsValues();
         }
 
         /** Completes with the first that is heard; fails if the subscription is refused. */
@@ -179,8 +181,7 @@ final class ChangeFeeds {
             }
             Member asked = servers.current();
             unansweredSince = System.nanoTime();
-            stream = channels.stream(
-                    asked, new Request.Subscribe(cacheId), this::received, failure -> lost(asked, failure));
+            stream = channels.subscribe(asked, cacheId, needsValues, this::received, failure -> lost(asked, failure));
             stream.more(2);
         }
 

@@ -145,8 +145,11 @@ final class ChangeStream implements ChangeListener {
 
     @Override
     public synchronized void changed(Change change) {
-        coming.add(change);
-        comingBytes += ResponseCodec.sizeBound(change);
+        Change sent = sink.needsValues()
+                ? change
+                : new Change(change.kind(), change.cacheId(), change.key(), null, null, change.stamp());
+        coming.add(sent);
+        comingBytes += ResponseCodec.sizeBound(sent);
     }
 
     @Override

@@ -133,6 +133,11 @@ public final class NearCopies implements ChangeListener {
     }
 
     @Override
+    public boolean needsValues() {
+        return false;
+    }
+
+    @Override
     public void changed(Change change) {
         switch (change.kind()) {
             case CLEARED, DESTROYED -> clear();

@@ -21,4 +21,12 @@ public interface ChangeListener {
     default boolean isAwaited() {
         return true;
     }
+
+    /**
+     * Whether the listener reads {@link Change#before} and {@link Change#after}; asked once, when it subscribes. If not, both may be
+     * null, and a client does not receive every value that is written.
+     */
+    default boolean needsValues() {
+        return true;
+    }
 }

@@ -1,5 +1,6 @@
 package io.concordcache.raft.client;
 
+import java.util.concurrent.CopyOnWriteArrayList;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -114,6 +115,37 @@ class NearReaderIT {
             goOn.countDown();
         } finally {
             goOn.countDown();
+        }
+    }
+
+    @Test
+    void onlyAListenerThatNeedsValuesReceivesThem() throws Exception {
+        long cache = cluster.follower()
+                .execute(new Command.CreateCache(CacheDefinition.named("keys")))
+                .afterVersion();
+        List<Change> withValues = new CopyOnWriteArrayList<>();
+        List<Change> keysOnly = new CopyOnWriteArrayList<>();
+        try (ClientStore client = ClientStore.connect(ClientSettings.of("concord", cluster.members()))) {
+            var unused = client.subscribe(cache, withValues::add);
+            unused = client.subscribe(cache, new ChangeListener() {
+                @Override
+                public void changed(Change change) {
+                    keysOnly.add(change);
+                }
+
+                @Override
+                public boolean needsValues() {
+                    return false;
+                }
+            });
+            Texts.put(client, cache, "k", "v");
+            Texts.put(client, cache, "k", "w");
+
+            assertThat(withValues).hasSize(2).allMatch(change -> change.after() != null);
+            assertThat(keysOnly)
+                    .containsExactlyElementsOf(withValues.stream()
+                            .map(change -> new Change(change.kind(), cache, change.key(), null, null, change.stamp()))
+                            .toList());
         }
     }
 

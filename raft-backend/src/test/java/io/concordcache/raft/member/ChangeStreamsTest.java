@@ -34,7 +34,7 @@ class ChangeStreamsTest {
     private final ChangeStream feed = open(1, connection);
 
     private ChangeStream open(long cacheId, Connection over) {
-        ChangeStream stream = new ChangeStream(cacheId, new RpcService.Sink(over), () -> {}, limits);
+        ChangeStream stream = new ChangeStream(cacheId, new RpcService.Sink(over, true), () -> {}, limits);
         stream.onClose(() -> backlog.remove(stream));
         backlog.add(stream);
         return stream;

@@ -148,7 +148,21 @@ public final class Channels implements AutoCloseable {
      * @param ended runs once, with null for a good end
      */
     public Stream stream(Member member, Request request, Consumer<Response> next, Consumer<@Nullable Throwable> ended) {
-        return new Stream(start(member, request, next, ended), channel(member));
+        return new Stream(start(member, request, headers(), next, ended), channel(member));
+    }
+
+    /** As {@link #stream}, for the changes of a cache. Unless values are needed, the member may omit the entries. */
+    public Stream subscribe(
+            Member member,
+            long cacheId,
+            boolean needsValues,
+            Consumer<Response> next,
+            Consumer<@Nullable Throwable> ended) {
+        Metadata headers = headers();
+        if (!needsValues) {
+            headers.put(RpcService.KEYS_ONLY, "true");
+        }
+        return new Stream(start(member, new Request.Subscribe(cacheId), headers, next, ended), channel(member));
     }
 
     /** A stream of answers, one for each that is asked for. */
@@ -181,12 +195,12 @@ public final class Channels implements AutoCloseable {
     }
 
     private ClientCall<ByteBuffer, ByteBuffer> start(
-            Member member, Request request, Consumer<Response> next, Consumer<@Nullable Throwable> ended) {
+            Member member, Request request, Metadata headers, Consumer<Response> next, Consumer<@Nullable Throwable> ended) {
         // Else a stream that is opened while one from outside is served would be cancelled with that.
         Context outer = Context.ROOT.attach();
         try {
             ClientCall<ByteBuffer, ByteBuffer> call = channel(member).newCall(Rpc.STREAM, CallOptions.DEFAULT);
-            start(call, request, next, ended);
+            start(call, request, headers, next, ended);
             return call;
         } finally {
             Context.ROOT.detach(outer);
@@ -196,6 +210,7 @@ public final class Channels implements AutoCloseable {
     private void start(
             ClientCall<ByteBuffer, ByteBuffer> call,
             Request request,
+            Metadata headers,
             Consumer<Response> next,
             Consumer<@Nullable Throwable> ended) {
         call.start(
@@ -218,7 +233,7 @@ public final class Channels implements AutoCloseable {
                                 unreadable != null ? unreadable : status.isOk() ? null : status.asRuntimeException());
                     }
                 },
-                headers());
+                headers);
         call.sendMessage(RequestCodec.encode(cluster, request));
         call.halfClose();
     }

@@ -83,9 +83,16 @@ public final class RpcService {
     /** Where a stream goes. */
     public static final class Sink {
         private final ServerCallStreamObserver<ByteBuffer> observer;
+        private final boolean needsValues;
 
-        public Sink(ServerCallStreamObserver<ByteBuffer> observer) {
+        public Sink(ServerCallStreamObserver<ByteBuffer> observer, boolean needsValues) {
             this.observer = observer;
+            this.needsValues = needsValues;
+        }
+
+        /** Whether the caller reads the entries of changes, and not only their keys. */
+        public boolean needsValues() {
+            return needsValues;
         }
 
         /** Whether the next message would be sent at once. */
@@ -127,7 +134,11 @@ public final class RpcService {
     /** The caller's cluster id, in place of an {@link Envelope}: older releases ignore a header. */
     static final Metadata.Key<String> CLUSTER_ID = Metadata.Key.of("concord-cluster", Metadata.ASCII_STRING_MARSHALLER);
 
+    /** Present if a change stream may omit entries. Older releases ignore it, and send them. */
+    static final Metadata.Key<String> KEYS_ONLY = Metadata.Key.of("concord-keys-only", Metadata.ASCII_STRING_MARSHALLER);
+
     private static final Context.Key<Envelope> ENVELOPE = Context.key("concord-envelope");
+    private static final Context.Key<Boolean> NEEDS_VALUES = Context.keyWithDefault("concord-needs-values", true);
 
     private static final SeldomLog FAILED = new SeldomLog(LOG);
     /** Where gRPC tells, with a stack, of each connection that ends badly; whoever connects can cause that. */
@@ -193,7 +204,7 @@ public final class RpcService {
                     call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR),
                     peer,
                     token == null ? null : Token.of(token));
-            Context context = Context.current().withValue(CALLER, caller);
+            Context context = Context.current().withValues(CALLER, caller, NEEDS_VALUES, !headers.containsKey(KEYS_ONLY));
             String id = headers.get(CLUSTER_ID);
             if (id != null && id.matches("\\p{XDigit}{16}")) {
                 context = context.withValue(
@@ -348,7 +359,7 @@ public final class RpcService {
     }
 
     private static void stream(String cluster, Handler handler, ByteBuffer request, StreamObserver<ByteBuffer> answer) {
-        Sink sink = new Sink((ServerCallStreamObserver<ByteBuffer>) answer);
+        Sink sink = new Sink((ServerCallStreamObserver<ByteBuffer>) answer, NEEDS_VALUES.get());
         try {
             Request asked = read(cluster, request).request();
             String why = handler.refusal(asked, ENVELOPE.get(), CALLER.get());
