@@ -55,6 +55,10 @@ final class MemberAdmin implements ClusterAdmin {
     private final LevelUpgrader levels;
     private final MemberBudgets budgets;
 
+    private record Addition(Member member, CompletableFuture<?> done) {}
+
+    private volatile @Nullable Addition latestAddition;
+
     /** @param settings of a member in a cluster */
     MemberAdmin(
             MemberSettings settings,
@@ -247,6 +251,11 @@ final class MemberAdmin implements ClusterAdmin {
             forward(new Request.AddMember(added), CHANGE_TIMEOUT);
             return;
         }
+        Addition last = latestAddition;
+        if (last != null && last.member.equals(added) && !last.done.isDone()) {
+            change(last.done, "added"); // it asks again while it receives the data
+            return;
+        }
         Membership now = member.membership();
         AdmissionPolicy.Outcome outcome =
                 AdmissionPolicy.decide(cluster, monitor.guard().clusterId(), now, added, this::isRunning);
@@ -277,7 +286,11 @@ final class MemberAdmin implements ClusterAdmin {
             clients.callBackAll(); // one that was alone granted leases of which others know nothing, and may soon lead
             // without it
         }
-        change(levels.admit(here, () -> member.change(now, next)), "added");
+        CompletableFuture<?> done = levels.admit(here, () -> member.change(now, next));
+        if (last == null || last.done.isDone()) {
+            latestAddition = new Addition(added, done);
+        }
+        change(done, "added");
     }
 
     private boolean isRunning(Member member) {

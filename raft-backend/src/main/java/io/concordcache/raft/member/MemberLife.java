@@ -171,7 +171,7 @@ final class MemberLife {
 
     /** Waits until there is a leader and this replica is up to date; false if the incarnation ends first. */
     private boolean awaitCluster(ClusterSettings cluster) {
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(Replica.START_TIMEOUT_SECONDS);
+        StartDeadline deadline = parts.directory.startDeadline();
         while (parts.standing.leader() == null || !isUpToDate()) {
             RatisMember member = parts.replica.memberOrNull();
             if (ended().isDone()) {
@@ -186,10 +186,10 @@ final class MemberLife {
                 throw new StartException(
                         "the store in " + parts.directory.path() + " cannot serve: " + why.getMessage(), why);
             }
-            if (System.nanoTime() - deadline >= 0) {
+            if (deadline.hasPassed(parts.standing.leader() != null)) {
                 String usual = parts.standing.leader() == null ? "no leader was elected" : "it did not catch up";
                 throw new StartException("the member in " + parts.directory.path() + " did not serve within "
-                        + Replica.START_TIMEOUT_SECONDS + " s: "
+                        + deadline.seconds() + " s: "
                         + Objects.requireNonNullElse(parts.standing.problem(), usual + "; see concord status"));
             }
             if (Thread.currentThread().isInterrupted()) {
@@ -325,7 +325,7 @@ final class MemberLife {
     private void finishSnapshot() {
         parts.snapshotWriter.shutdown();
         try {
-            if (!parts.snapshotWriter.awaitTermination(Replica.START_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
+            if (!parts.snapshotWriter.awaitTermination(StartDeadline.BASE_SECONDS, TimeUnit.SECONDS)) {
                 LOG.warn("a snapshot is still being written to {}", parts.directory.path());
             }
         } catch (InterruptedException e) {

@@ -71,7 +71,7 @@ final class MemberSupervisor implements AutoCloseable {
             MemberLife ended = latest;
             Decision decision = ended.ended().join();
             if (decision instanceof Decision.Stop
-                    || System.nanoTime() - began >= TimeUnit.SECONDS.toNanos(Replica.START_TIMEOUT_SECONDS)) {
+                    || System.nanoTime() - began >= TimeUnit.SECONDS.toNanos(StartDeadline.BASE_SECONDS)) {
                 throw new StartException(cannotServe(ended, decision));
             }
             announce(decision);

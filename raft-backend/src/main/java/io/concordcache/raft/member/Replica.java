@@ -1,5 +1,6 @@
 package io.concordcache.raft.member;
 
+import java.util.function.Supplier;
 import io.concordcache.raft.commit.LeaderClock;
 import io.concordcache.raft.commit.Threads;
 import io.concordcache.raft.core.Applied;
@@ -44,7 +45,6 @@ import org.slf4j.Logger;
  */
 final class Replica {
     private static final Logger LOG = Log.of(Replica.class);
-    static final long START_TIMEOUT_SECONDS = 120;
     private static final long LOOK_MILLIS = 10;
     private static final long END_TIMEOUT_SECONDS = 30;
 
@@ -105,6 +105,7 @@ final class Replica {
     private final MemberSettings settings;
     private final MemoryBudget memory;
     private final Path directory;
+    private final Supplier<StartDeadline> startDeadline;
     private final LeaderClock clock;
     private final RatisStateMachine.LogWatch watch;
     private final Executor snapshotWriter;
@@ -152,7 +153,7 @@ final class Replica {
     Replica(
             MemberSettings settings,
             MemoryBudget memory,
-            Path directory,
+            StoreDirectory directory,
             LeaderClock clock,
             RatisStateMachine.LogWatch watch,
             Executor snapshotWriter,
@@ -160,7 +161,8 @@ final class Replica {
             Listener listener) {
         this.settings = settings;
         this.memory = memory;
-        this.directory = directory;
+        this.directory = directory.path();
+        this.startDeadline = directory::startDeadline;
         this.clock = clock;
         this.watch = watch;
         this.snapshotWriter = snapshotWriter;
@@ -316,12 +318,25 @@ final class Replica {
         await(done);
     }
 
-    private void await(CompletableFuture<?> phase) {
+    /** Waits a second at most. */
+    private static boolean isDone(CompletableFuture<?> phase) throws ExecutionException, InterruptedException {
         try {
-            phase.get(START_TIMEOUT_SECONDS + 10, TimeUnit.SECONDS);
+            phase.get(1, TimeUnit.SECONDS);
+            return true;
         } catch (TimeoutException e) {
-            throw new StartException(
-                    "the store in " + directory + " did not serve within " + START_TIMEOUT_SECONDS + " s", e);
+            return false;
+        }
+    }
+
+    private void await(CompletableFuture<?> phase) {
+        StartDeadline deadline = startDeadline.get();
+        try {
+            while (!isDone(phase)) {
+                if (deadline.hasPassed(true)) {
+                    throw new StartException(
+                            "the store in " + directory + " did not serve within " + deadline.seconds() + " s");
+                }
+            }
         } catch (ExecutionException e) {
             Throwable cause = Objects.requireNonNull(e.getCause());
             throw cause instanceof StartException start

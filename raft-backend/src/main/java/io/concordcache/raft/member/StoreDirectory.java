@@ -173,6 +173,16 @@ final class StoreDirectory implements AutoCloseable {
         return new Sizes(log.get(), snapshots.get());
     }
 
+    /** A deadline that begins now, and allows for the data here. */
+    StartDeadline startDeadline() {
+        return new StartDeadline(
+                () -> {
+                    Sizes now = sizes();
+                    return now.log + now.snapshots;
+                },
+                System::nanoTime);
+    }
+
     /** The directory of a durable store; a missing one is created with mode 0700. */
     static StoreDirectory open(Path path) {
         try {

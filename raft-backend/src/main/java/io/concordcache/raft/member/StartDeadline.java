@@ -1,0 +1,44 @@
+package io.concordcache.raft.member;
+
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+
+/**
+ * How long a member may take to start: two minutes, and more for the data that it has to receive, load or replay. Used by one thread.
+ */
+final class StartDeadline {
+    /** For a member without data. */
+    static final long BASE_SECONDS = 120;
+
+    /** Far below the rate of a busy machine: 100 MB a minute. */
+    private static final long BYTES_PER_SECOND = (100L << 20) / 60;
+
+    private final LongSupplier storedBytes;
+    private final LongSupplier nanoTime;
+    private final long began;
+    private final long initialBytes;
+    private long seconds = BASE_SECONDS;
+
+    /** @param storedBytes of the log and the snapshots; called now, and whenever the time has run out */
+    StartDeadline(LongSupplier storedBytes, LongSupplier nanoTime) {
+        this.storedBytes = storedBytes;
+        this.nanoTime = nanoTime;
+        this.began = nanoTime.getAsLong();
+        this.initialBytes = storedBytes.getAsLong();
+    }
+
+    /** @param isLoading false while the member waits for a quorum; then only data that has arrived since the start counts */
+    boolean hasPassed(boolean isLoading) {
+        long elapsed = TimeUnit.NANOSECONDS.toSeconds(nanoTime.getAsLong() - began);
+        if (elapsed >= seconds) {
+            long bytes = storedBytes.getAsLong() - (isLoading ? 0 : initialBytes);
+            seconds = Math.max(seconds, BASE_SECONDS + bytes / BYTES_PER_SECOND);
+        }
+        return elapsed >= seconds;
+    }
+
+    /** The time that has been allowed so far. */
+    long seconds() {
+        return seconds;
+    }
+}
