@@ -18,7 +18,7 @@ for %%c in (server bench backup restore export import) do if "%~1"=="%%c" set "_
 
 rem A GC pause as long as an election timeout costs the leadership.
 set "_gc="
-if "%~1"=="server" set "_gc=-XX:MaxGCPauseMillis=50 -XX:+UnlockExperimentalVMOptions -XX:G1NewSizePercent=1"
+if "%~1"=="server" set "_gc=-XX:MaxGCPauseMillis=50 -XX:+UnlockExperimentalVMOptions -XX:G1NewSizePercent=1 -XX:G1MixedGCCountTarget=32"
 
 "%_java%" %_jit% %_gc% %CONCORD_JAVA_OPTS% -cp "%_lib%\*" io.concordcache.server.Main %*
 exit /b %ERRORLEVEL%

@@ -37,6 +37,12 @@ final class Size {
     private static final Duration PATIENCE = Duration.ofMinutes(10);
     private static final long CATCH_UP_STEP_MILLIS = 1000;
 
+    /** Each key is overwritten once in so many steps. */
+    private static final int OVERWRITE_STEPS = 20;
+
+    /** A small cache may need no snapshot at all. */
+    private static final int MAX_OVERWRITE_STEPS = 3 * OVERWRITE_STEPS;
+
     /** Four JVMs compile for a minute on two cores; without this the first size would measure the JIT compiler. */
     private static final int FIRST_WARM_UP_FACTOR = 8;
 
@@ -196,9 +202,14 @@ final class Size {
             return done;
         }
 
-        /** Writes every key again, so that snapshots of the full cache count. The ratio covers all phases so far. */
+        /** Overwrites keys until each member has written a snapshot of the full cache. The ratio covers all phases so far. */
         void overwrite() throws FailedException, InterruptedException, IOException {
-            var unused = putAll(0, entries);
+            long before = status().highestApplied();
+            int step = Math.max(1, entries / OVERWRITE_STEPS);
+            for (int i = 0; i < OVERWRITE_STEPS || (i < MAX_OVERWRITE_STEPS && status().snapshotIndex() <= before); i++) {
+                int from = Math.min(entries - step, i % OVERWRITE_STEPS * step);
+                var unused = putAll(from, from + step);
+            }
             add("bytes to disk per byte written", (double) cluster.diskBytes() / SERVERS / writtenBytes, Unit.TIMES);
             endPhase("overwrite");
         }

@@ -63,6 +63,10 @@ public final class ConcordClientSubject implements Subject {
                         .mapToLong(ClusterStatus.MemberStatus::entries)
                         .max()
                         .orElse(0),
+                status.members().stream()
+                        .mapToLong(ClusterStatus.MemberStatus::snapshotIndex)
+                        .min()
+                        .orElse(-1),
                 names.stream().map(name -> appliedIndex(status, name)).toList());
     }
 

@@ -10,9 +10,10 @@ import java.util.stream.Collectors;
  *
  * @param leader number of the leader, from 0; -1 during an election
  * @param entries in all caches of the member that has most
+ * @param snapshotIndex the lowest of all members
  * @param applied the applied index of each member; -1 for one that does not answer
  */
-public record RaftStatus(long term, int leader, long entries, List<Long> applied) {
+public record RaftStatus(long term, int leader, long entries, long snapshotIndex, List<Long> applied) {
     public RaftStatus {
         applied = List.copyOf(applied);
     }
@@ -23,7 +24,7 @@ public record RaftStatus(long term, int leader, long entries, List<Long> applied
     }
 
     String toLine() {
-        return term + " " + leader + " " + entries + " "
+        return term + " " + leader + " " + entries + " " + snapshotIndex + " "
                 + applied.stream().map(String::valueOf).collect(Collectors.joining(" "));
     }
 
@@ -32,6 +33,6 @@ public record RaftStatus(long term, int leader, long entries, List<Long> applied
         List<Long> numbers =
                 Arrays.stream(line.split(" ", -1)).map(Long::valueOf).toList();
         return new RaftStatus(
-                numbers.get(0), numbers.get(1).intValue(), numbers.get(2), numbers.subList(3, numbers.size()));
+                numbers.get(0), numbers.get(1).intValue(), numbers.get(2), numbers.get(3), numbers.subList(4, numbers.size()));
     }
 }
