@@ -357,8 +357,8 @@ final class Node {
     }
 
     private String destroy(String name) {
+        caches.forget(name); // first: if this node is unavailable, another one destroys the cache
         CacheInfo info = store.cache(name);
-        caches.forget(name);
         if (info != null) {
             var unused = store.execute(new Command.DestroyCache(info.id()));
         }
