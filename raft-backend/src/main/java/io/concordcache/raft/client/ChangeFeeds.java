@@ -13,7 +13,6 @@ import io.concordcache.raft.store.ChangeListener;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.RequestRejectedException;
 import io.concordcache.raft.store.StoreException;
-import io.concordcache.raft.wire.Request;
 import io.concordcache.raft.wire.Response;
 import java.time.Duration;
 import java.util.HashSet;

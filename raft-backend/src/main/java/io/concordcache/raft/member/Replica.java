@@ -1,6 +1,5 @@
 package io.concordcache.raft.member;
 
-import java.util.function.Supplier;
 import io.concordcache.raft.commit.LeaderClock;
 import io.concordcache.raft.commit.Threads;
 import io.concordcache.raft.core.Applied;
@@ -33,6 +32,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 

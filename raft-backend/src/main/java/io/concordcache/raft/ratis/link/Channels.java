@@ -195,7 +195,11 @@ public final class Channels implements AutoCloseable {
     }
 
     private ClientCall<ByteBuffer, ByteBuffer> start(
-            Member member, Request request, Metadata headers, Consumer<Response> next, Consumer<@Nullable Throwable> ended) {
+            Member member,
+            Request request,
+            Metadata headers,
+            Consumer<Response> next,
+            Consumer<@Nullable Throwable> ended) {
         // Else a stream that is opened while one from outside is served would be cancelled with that.
         Context outer = Context.ROOT.attach();
         try {

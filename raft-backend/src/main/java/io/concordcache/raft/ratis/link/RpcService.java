@@ -135,7 +135,8 @@ public final class RpcService {
     static final Metadata.Key<String> CLUSTER_ID = Metadata.Key.of("concord-cluster", Metadata.ASCII_STRING_MARSHALLER);
 
     /** Present if a change stream may omit entries. Older releases ignore it, and send them. */
-    static final Metadata.Key<String> KEYS_ONLY = Metadata.Key.of("concord-keys-only", Metadata.ASCII_STRING_MARSHALLER);
+    static final Metadata.Key<String> KEYS_ONLY =
+            Metadata.Key.of("concord-keys-only", Metadata.ASCII_STRING_MARSHALLER);
 
     private static final Context.Key<Envelope> ENVELOPE = Context.key("concord-envelope");
     private static final Context.Key<Boolean> NEEDS_VALUES = Context.keyWithDefault("concord-needs-values", true);
@@ -204,7 +205,8 @@ public final class RpcService {
                     call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR),
                     peer,
                     token == null ? null : Token.of(token));
-            Context context = Context.current().withValues(CALLER, caller, NEEDS_VALUES, !headers.containsKey(KEYS_ONLY));
+            Context context =
+                    Context.current().withValues(CALLER, caller, NEEDS_VALUES, !headers.containsKey(KEYS_ONLY));
             String id = headers.get(CLUSTER_ID);
             if (id != null && id.matches("\\p{XDigit}{16}")) {
                 context = context.withValue(

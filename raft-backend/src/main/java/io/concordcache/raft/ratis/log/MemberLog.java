@@ -85,12 +85,8 @@ public final class MemberLog implements RaftLog {
 
     /** Guards what is written. */
     private final ReentrantLock writing = new ReentrantLock();
-    /** Old files go in their order, so that a crash leaves no gap. Taken under {@link #writing}. */
-    private final ReentrantLock deleting = new ReentrantLock();
 
-    /** Purged, and not deleted yet; oldest first, since a gap between files would fail the next start. Guarded by deleting. */
-    private final Queue<Segment> undeleted = new ArrayDeque<>();
-
+    private final SegmentDeleter deleter;
     private final SegmentFiles files;
     private final Commits commits = new Commits(this::getTermIndex);
 
@@ -123,6 +119,7 @@ public final class MemberLog implements RaftLog {
             LogMemory memory,
             Listener listener) {
         this.retained = retained;
+        this.deleter = new SegmentDeleter(retained);
         this.metrics = new SegmentedRaftLogMetrics(member);
         this.storage = storage;
         this.listener = listener;
@@ -172,6 +169,7 @@ public final class MemberLog implements RaftLog {
     @Override
     public void close() {
         closed = true;
+        deleter.close();
         try {
             if (writing.tryLock(CLOSE_SECONDS, TimeUnit.SECONDS)) {
                 try {
@@ -200,7 +198,7 @@ public final class MemberLog implements RaftLog {
 
     /** Whether nobody writes to its files any more. */
     public boolean hasEnded() {
-        return closed && !writing.isLocked() && !deleting.isLocked() && (forcing == null || forcing.hasEnded());
+        return closed && !writing.isLocked() && !deleter.isDeleting() && (forcing == null || forcing.hasEnded());
     }
 
     // What it has
@@ -569,42 +567,25 @@ public final class MemberLog implements RaftLog {
         }
     }
 
-    /**
-     * Drops the files that have nothing behind this index, but for the one that is written to. Entries are appended meanwhile: to delete
-     * a few files can take a tenth of a second.
-     */
+    /** Drops the segments that have nothing behind this index, but for the one that is written to. Completes when their files are gone. */
     @Override
     public CompletableFuture<Long> purge(long index) {
-        List<Segment> dropped;
         writing.lock();
         try {
-            dropped = forgetUpTo(index);
-            deleting.lock();
+            forgetUpTo(index);
         } finally {
             writing.unlock();
         }
-        try {
-            undeleted.addAll(dropped);
-            while (!undeleted.isEmpty()) {
-                undeleted.element().delete(retained);
-                undeleted.remove();
-            }
-            return CompletableFuture.completedFuture(index);
-        } catch (IOException e) {
-            LOG.warn("a file of the log in {} could not be removed", directory, e);
-            return CompletableFuture.failedFuture(e);
-        } finally {
-            deleting.unlock();
-        }
+        return deleter.deleteInBackground().thenApply(deleted -> index);
     }
 
-    private List<Segment> forgetUpTo(long index) {
+    private void forgetUpTo(long index) {
         List<Segment> old = files.forgetUpTo(index);
         old.forEach(segment -> commits.removedUpTo(segment.last()));
         if (files.oldest() == null) {
             last = null;
         }
-        return old;
+        deleter.add(old);
     }
 
     @Override
@@ -623,7 +604,8 @@ public final class MemberLog implements RaftLog {
             installed = index; // before it counts as committed
             replaced = index;
             updateSnapshotIndex(index);
-            return purge(index);
+            forgetUpTo(index);
+            return deleter.delete().thenApply(deleted -> index); // before the next entry, which leaves a gap to them
         } catch (IOException e) {
             fail(e, null);
             return CompletableFuture.failedFuture(e);

@@ -1,8 +1,7 @@
 package io.concordcache.raft.ratis.log;
 
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import java.io.RandomAccessFile;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.concordcache.raft.fuzz.SampleSize;
@@ -11,6 +10,7 @@ import io.concordcache.raft.store.MemoryBudget;
 import io.concordcache.raft.store.MemoryLimit;
 import java.io.Closeable;
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.lang.reflect.Field;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -626,13 +626,33 @@ class MemberLogTest {
             Path oldest = oldestFile();
             Files.delete(oldest);
             Path obstacle = Files.createDirectories(oldest.resolve("obstacle"));
-            assertThat(log.purge(25)).isCompletedExceptionally();
+            assertThatThrownBy(log.purge(25)::join).hasCauseInstanceOf(IOException.class);
 
             Files.delete(obstacle);
             log.purge(40).join();
             assertThat(oldest).doesNotExist();
         }
         assertThat(LogFiles.check(current(), 40)).isEqualTo(59);
+    }
+
+    /** Ratis purges on the thread that completes writes. The monitor stands in for a disk that takes long to delete. */
+    @Test
+    void aPurgeDoesNotWaitForTheDisk() throws Exception {
+        RetainedFiles retained = RetainedFiles.none();
+        LogMemory memory = new LogMemory(MemoryBudget.unshared());
+        try (MemberLog log = new MemberLog(MEMBER, storage(), Durability.DISK, retained, memory, heard)) {
+            log.open(-1, configuration -> {});
+            appendLarge(log, 0, 29);
+            Path oldest = oldestFile();
+            CompletableFuture<Long> purged;
+            synchronized (retained) {
+                purged = log.purge(25);
+                assertThat(log.getStartIndex()).isPositive();
+                assertThat(purged).isNotDone();
+            }
+            purged.join();
+            assertThat(oldest).doesNotExist();
+        }
     }
 
     private static void appendLarge(MemberLog log, long first, long last) {
