@@ -6,28 +6,37 @@ import io.concordcache.raft.settings.Changed;
 import io.concordcache.raft.settings.MemberSettings;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.ReadLevel;
+import io.concordcache.raft.tls.Authority;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Members that are busy with the log hold no election. */
 @Timeout(120)
 @Tag("slow")
 class HeartbeatIT {
+    private static final Authority AUTHORITY = new Authority("authority");
+
     /** The entry takes two seconds to reach a follower, as with a slow network, or with TLS in a JVM that has just started. */
-    @Test
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
     @SuppressWarnings("try") // the proxies are only there
-    void anEntryThatOutlastsTheElectionTimeoutCausesNoElection() throws Exception {
+    void anEntryThatOutlastsTheElectionTimeoutCausesNoElection(boolean hasTls) throws Exception {
         List<Member> ports = LocalCluster.freeMembers("m1", "m2", "m3", "l1", "l2", "l3");
         List<Member> members = ports.subList(0, 3);
         try (SlowProxy one = proxy(ports, 0);
                 SlowProxy two = proxy(ports, 1);
                 SlowProxy three = proxy(ports, 2);
-                LocalCluster cluster = LocalCluster.start(members, settings -> behindProxy(settings, ports))) {
+                LocalCluster cluster = LocalCluster.start(
+                        members,
+                        settings -> behindProxy(
+                                hasTls ? LocalCluster.withTls(settings, AUTHORITY, security -> security) : settings,
+                                ports))) {
             long cache = Texts.create(cluster.store("m1"));
             MemberStore leader = cluster.store(cluster.leader());
             long term = leader.admin().status().term();

@@ -55,28 +55,34 @@ public final class LocalCluster implements AutoCloseable {
 
     static LocalCluster start(List<Member> members, UnaryOperator<MemberSettings> adapt) throws IOException {
         LocalCluster cluster = new LocalCluster(members, adapt);
-        List<CompletableFuture<Void>> starts = cluster.members.stream()
-                .map(member ->
-                        CompletableFuture.runAsync(() -> cluster.startMember(member), task -> new Thread(task).start()))
-                .toList();
-        CompletableFuture.allOf(starts.toArray(CompletableFuture<?>[]::new)).join();
+        cluster.startAll();
         return cluster;
+    }
+
+    void startAll() {
+        CompletableFuture.allOf(members.stream()
+                        .map(member ->
+                                CompletableFuture.runAsync(() -> startMember(member), task -> new Thread(task).start()))
+                        .toArray(CompletableFuture<?>[]::new))
+                .join();
     }
 
     /** Three members with TLS, each on an address of its own, which its certificate names. */
     static LocalCluster secured(Authority authority, UnaryOperator<Security> adapt) throws IOException {
         List<Member> members =
                 List.of(freeMember("m1", "127.0.0.1"), freeMember("m2", "127.0.0.2"), freeMember("m3", "127.0.0.3"));
-        return start(members, settings -> {
-            Member self = settings.cluster().self();
-            Path files = settings.directory().resolveSibling("tls-" + self.id());
-            try {
-                TlsSettings tls = authority.write(files, authority.issue(self.id(), self.host()));
-                return settings.with(adapt.apply(Security.of(tls)));
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
-            }
-        });
+        return start(members, settings -> withTls(settings, authority, adapt));
+    }
+
+    static MemberSettings withTls(MemberSettings settings, Authority authority, UnaryOperator<Security> adapt) {
+        Member self = settings.cluster().self();
+        Path files = settings.directory().resolveSibling("tls-" + self.id());
+        try {
+            TlsSettings tls = authority.write(files, authority.issue(self.id(), self.host()));
+            return settings.with(adapt.apply(Security.of(tls)));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     /** With ports that are free now. */

@@ -23,6 +23,7 @@ import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.MemoryLimit;
 import io.concordcache.raft.store.ReadLevel;
 import io.concordcache.raft.store.RequestRejectedException;
+import io.concordcache.raft.store.StoreUnavailableException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -192,6 +193,33 @@ class MemoryBudgetIT {
             long cache = create(client, "later", CacheDefinition.UNBOUNDED);
             assertThat((long) fill(client, cache) * VALUE).isLessThan(DATA_LIMIT);
             assertThatThrownBy(() -> client.execute(put(cache, -1, VALUE))).hasMessageContaining("on member m3");
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void aFullStoreReportsAnOutageWithoutAQuorumAndIsFullAgainAfterARestart() throws Exception {
+        try (LocalCluster cluster = LocalCluster.start(3, settings -> with(settings, BUDGET));
+                ClientStore client = ClientStore.connect(Changed.with(
+                        ClientSettings.of("concord", cluster.members()),
+                        Map.of("operationTimeout", Duration.ofSeconds(3))))) {
+            long cache = create(cluster.store("m1"), "pinned", CacheDefinition.UNBOUNDED);
+            int accepted = fill(cluster.store("m1"), cache);
+
+            cluster.stop("m2");
+            cluster.stop("m3");
+            await().atMost(PATIENCE)
+                    .untilAsserted(() -> assertThatThrownBy(() -> client.execute(put(cache, -1, VALUE)))
+                            .isInstanceOf(StoreUnavailableException.class));
+            cluster.stop("m1");
+            cluster.startAll();
+            await().atMost(PATIENCE).until(() -> client.outage() == null);
+
+            assertRefused(() -> client.execute(put(cache, -1, 2 * VALUE)));
+            assertThat(client.size(cache)).isEqualTo(accepted);
+            client.execute(new Command.DestroyCache(cache));
+            assertThat(client.execute(put(create(client, "next", 10), 0, VALUE)).held())
+                    .isTrue();
         }
     }
 
