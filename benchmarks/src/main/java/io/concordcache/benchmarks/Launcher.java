@@ -19,8 +19,11 @@ record Launcher(Path peers, Cores cores) {
     private static final String HEAP = "1g";
 
     /** What {@code bin/concord} gives a server. */
-    private static final List<String> SERVER_OPTIONS =
-            List.of("-XX:MaxGCPauseMillis=50", "-XX:+UnlockExperimentalVMOptions", "-XX:G1NewSizePercent=1", "-XX:G1MixedGCCountTarget=32");
+    private static final List<String> SERVER_OPTIONS = List.of(
+            "-XX:MaxGCPauseMillis=50",
+            "-XX:+UnlockExperimentalVMOptions",
+            "-XX:G1NewSizePercent=1",
+            "-XX:G1MixedGCCountTarget=32");
 
     /** A member in an application, with more arguments for its JVM. */
     Node.Launch member(Candidate candidate, String heap, List<String> more) throws FailedException {

@@ -43,7 +43,7 @@ final class Size {
     /** A small cache may need no snapshot at all. */
     private static final int MAX_OVERWRITE_STEPS = 3 * OVERWRITE_STEPS;
 
-    /** Four JVMs compile for a minute on two cores; without this the first size would measure the JIT compiler. */
+    /** The first warm-up takes so many times as long as a measurement. */
     private static final int FIRST_WARM_UP_FACTOR = 8;
 
     private static final String UNBOUNDED =
@@ -102,11 +102,19 @@ final class Size {
             run.start();
             for (int entries : options.entries()) {
                 run.fill(entries);
-                run.put();
+                run.warmUp();
             }
+            run.put();
             if (durability.equals(DISK)) {
                 run.overwrite();
                 run.catchUp();
+                return;
+            }
+            // After the largest size, because four JVMs on two cores need minutes to compile their code.
+            for (int entries : options.entries().subList(0, options.entries().size() - 1)) {
+                run.refill(entries);
+                run.warmUp();
+                run.put();
             }
         }
     }
@@ -115,6 +123,7 @@ final class Size {
         try (Run run = new Run(Candidate.CONCORD, DISK, options.smallEntries(), Step.VALUE_BYTES)) {
             run.start();
             run.fill(options.smallEntries());
+            run.warmUp();
             run.put();
             run.overwrite();
         }
@@ -183,12 +192,24 @@ final class Size {
             return System.nanoTime() - began;
         }
 
-        /** Measures puts, after a warm-up. */
-        void put() throws FailedException, InterruptedException {
-            long millis = (long) (options.seconds() * 1000);
-            var unused = put(warm ? millis : FIRST_WARM_UP_FACTOR * millis);
+        /** Starts again from the empty cache, without figures. */
+        void refill(int size) throws FailedException, InterruptedException {
+            client().ask("clear " + ValueType.BYTES, PATIENCE);
+            var unused = putAll(0, size);
+            entries = size;
+        }
+
+        void warmUp() throws FailedException, InterruptedException {
+            var unused = put(warm ? millis() : FIRST_WARM_UP_FACTOR * millis());
             warm = true;
-            Done done = put(millis);
+        }
+
+        private long millis() {
+            return (long) (options.seconds() * 1000);
+        }
+
+        void put() throws FailedException, InterruptedException {
+            Done done = put(millis());
             add("puts", done.perSecond(), Unit.PER_SECOND);
             add("puts, p99.9", done.at(99.9), Unit.NANOSECONDS);
             endPhase("puts");
@@ -206,7 +227,9 @@ final class Size {
         void overwrite() throws FailedException, InterruptedException, IOException {
             long before = status().highestApplied();
             int step = Math.max(1, entries / OVERWRITE_STEPS);
-            for (int i = 0; i < OVERWRITE_STEPS || (i < MAX_OVERWRITE_STEPS && status().snapshotIndex() <= before); i++) {
+            for (int i = 0;
+                    i < OVERWRITE_STEPS || (i < MAX_OVERWRITE_STEPS && status().snapshotIndex() <= before);
+                    i++) {
                 int from = Math.min(entries - step, i % OVERWRITE_STEPS * step);
                 var unused = putAll(from, from + step);
             }

@@ -173,11 +173,11 @@ final class OpenCache<K, V> {
         }
 
         @Override
-    public boolean needsValues() {
-        return false;
-    }
+        public boolean needsValues() {
+            return false;
+        }
 
-    /** No write waits for its own count. */
+        /** No write waits for its own count. */
         @Override
         public boolean isAwaited() {
             return false;

@@ -12,6 +12,10 @@ public interface Entries {
 
     void putAll(Map<String, Object> entries) throws Exception;
 
+    default void clear() {
+        throw new UnsupportedOperationException("this system's cache cannot be cleared");
+    }
+
     /** Takes a token of the bucket of a key, in a cache of {@link ValueType#BYTES}; false if there is none. */
     default boolean take(String key, Work how) throws Exception {
         throw new UnsupportedOperationException("there are no buckets");

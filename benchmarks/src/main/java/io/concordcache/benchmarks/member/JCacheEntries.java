@@ -43,6 +43,11 @@ public final class JCacheEntries implements Entries {
     }
 
     @Override
+    public void clear() {
+        cache.clear();
+    }
+
+    @Override
     public boolean take(String key, Work how) {
         return how == Work.TAKE ? buckets().take(key) : buckets().takeTogether(key);
     }

@@ -86,6 +86,10 @@ public final class MemberMain {
                 Load.fill(cache(type), type, Integer.parseInt(words.get(2)), first, Long.parseLong(words.get(3)));
                 yield "";
             }
+            case "clear" -> {
+                cache(ValueType.valueOf(words.get(1))).clear();
+                yield "";
+            }
             case "run" -> {
                 Task task = Task.of(line.substring("run ".length()));
                 yield new Load(cache(task.type()), task).run().toLine();

@@ -33,6 +33,10 @@ public record RaftStatus(long term, int leader, long entries, long snapshotIndex
         List<Long> numbers =
                 Arrays.stream(line.split(" ", -1)).map(Long::valueOf).toList();
         return new RaftStatus(
-                numbers.get(0), numbers.get(1).intValue(), numbers.get(2), numbers.get(3), numbers.subList(4, numbers.size()));
+                numbers.get(0),
+                numbers.get(1).intValue(),
+                numbers.get(2),
+                numbers.get(3),
+                numbers.subList(4, numbers.size()));
     }
 }

@@ -1,6 +1,5 @@
 package io.concordcache.spring.session;
 
-import io.concordcache.raft.store.RequestRejectedException;
 import static org.springframework.session.FindByIndexNameSessionRepository.PRINCIPAL_NAME_INDEX_NAME;
 
 import io.concordcache.raft.core.Condition;
@@ -8,6 +7,7 @@ import io.concordcache.raft.core.Entry;
 import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.core.Mutation;
 import io.concordcache.raft.core.Outcome;
+import io.concordcache.raft.store.RequestRejectedException;
 import io.concordcache.spring.session.ConcordSession.Access;
 import io.concordcache.spring.session.ConcordSession.Found;
 import io.concordcache.spring.session.SessionEntries.Write;

@@ -1,10 +1,7 @@
 package io.concordcache.spring.contract;
 
-import io.concordcache.spring.Boot;
-import static io.concordcache.spring.contract.Waits.eventually;
-import io.concordcache.raft.store.CacheStore;
-import java.util.stream.Stream;
 import static io.concordcache.raft.member.Ballast.LARGE;
+import static io.concordcache.spring.contract.Waits.eventually;
 import static io.concordcache.spring.contract.Waits.inBackground;
 import static io.concordcache.spring.contract.Waits.result;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -12,11 +9,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.concordcache.jcache.ConcordCachingProvider;
 import io.concordcache.raft.member.Ballast;
 import io.concordcache.raft.member.LocalCluster;
+import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.StoreHolder;
+import io.concordcache.spring.Boot;
 import java.io.IOException;
 import java.net.URI;
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -74,13 +74,15 @@ class FullStoreTest {
     @Test
     void existingCachesAreServedWhileACustomizerIsRefused() throws IOException {
         String address = LocalCluster.freeMembers("one").get(0).address();
-        List<String> client = List.of("concord.servers=" + address, "concord.start-without-servers=true", "spring.cache.cache-names=values");
+        List<String> client = List.of(
+                "concord.servers=" + address, "concord.start-without-servers=true", "spring.cache.cache-names=values");
         try (ConcordCachingProvider provider = new ConcordCachingProvider()) {
             URI server = URI.create("concord:local?memory.max=4MB&members=" + address);
             CacheStore store = provider.getCacheManager(server, null)
                     .unwrap(StoreHolder.class)
                     .store();
-            try (Application first = new Application(Stream.concat(client.stream(), Stream.of(PROPERTIES)).toList())) {
+            try (Application first = new Application(
+                    Stream.concat(client.stream(), Stream.of(PROPERTIES)).toList())) {
                 first.read(Style.VALUE, "k", "cached");
             }
             Ballast ballast = new Ballast(store).withoutReserve();
