@@ -6,10 +6,12 @@ import io.concordcache.jcache.DeferredInvalidations;
 import io.concordcache.raft.log.Log;
 import io.concordcache.raft.store.CacheStore;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -34,7 +36,7 @@ public final class CacheSetup {
     /** Causes may form a cycle. */
     private static final int MAX_CAUSES = 32;
 
-    /** Between attempts in a full store. Each reopens the caches that the last one has created. */
+    /** Between attempts in a full store. */
     private static final long FULL_RETRY_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     /** The last attempt failed because the store was full. */
@@ -44,6 +46,9 @@ public final class CacheSetup {
     private final ObjectProvider<Configuration<?, ?>> configuration;
     private final Set<JCacheCacheManager> ofBoot =
             Collections.synchronizedSet(Collections.newSetFromMap(new IdentityHashMap<>()));
+
+    /** The caches that attempts at the set-up have opened. */
+    private final Set<String> configured = ConcurrentHashMap.newKeySet();
 
     /** The set-up that is still to be done; null for none. */
     private volatile @Nullable Runnable pending;
@@ -103,7 +108,7 @@ public final class CacheSetup {
      */
     public void runWhenAvailable(ConcordCacheManager manager, Consumer<CacheManager> customizers) {
         try {
-            run(manager, customizers);
+            runAndRecord(manager, customizers);
         } catch (RuntimeException e) {
             if (outageIn(e) == null) {
                 throw e;
@@ -189,7 +194,7 @@ public final class CacheSetup {
     /** The application, or an attempt that failed halfway, may have opened some of the caches. */
     private void runLate(ConcordCacheManager manager, Consumer<CacheManager> customizers) {
         try {
-            run(manager, customizers);
+            runAndRecord(manager, customizers);
         } catch (RuntimeException first) {
             rethrowOutage(first);
             try {
@@ -201,6 +206,20 @@ public final class CacheSetup {
         }
     }
 
+    private void runAndRecord(CacheManager manager, Consumer<CacheManager> customizers) {
+        Set<String> before = new HashSet<>();
+        manager.getCacheNames().forEach(before::add);
+        try {
+            run(manager, customizers);
+        } finally {
+            manager.getCacheNames().forEach(name -> {
+                if (!before.contains(name)) {
+                    configured.add(name);
+                }
+            });
+        }
+    }
+
     private static void rethrowOutage(RuntimeException failure) {
         RuntimeException outage = outageIn(failure);
         if (outage != null) {
@@ -208,14 +227,23 @@ public final class CacheSetup {
         }
     }
 
-    /** The manager, except that {@code createCache} first closes an open cache of that name. A {@code CacheHandle} follows. */
-    private static CacheManager reopening(ConcordCacheManager manager) {
+    /**
+     * The manager, except for {@code createCache} of an open cache. It returns one that an earlier attempt has configured, which may be in
+     * use. Any other it closes first, and a {@code CacheHandle} follows.
+     */
+    private CacheManager reopening(ConcordCacheManager manager) {
         ProxyFactory factory = new ProxyFactory(CacheManager.class, (MethodInterceptor) call -> {
             if (call.getMethod().getName().equals("createCache") && call.getArguments()[0] instanceof String name) {
                 Cache<?, ?> cache = isOpen(manager, name) ? manager.getCache(name) : null;
+                if (cache != null && configured.contains(name)) {
+                    return cache;
+                }
                 if (cache != null) {
                     cache.close();
                 }
+                Object created = call.proceed();
+                configured.add(name);
+                return created;
             }
             return call.proceed();
         });

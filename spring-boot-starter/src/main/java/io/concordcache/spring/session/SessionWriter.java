@@ -89,8 +89,11 @@ final class SessionWriter implements ConcordSession.Listener {
         Mutation put = put(before.state(), Math.max(0, entries.store().nowMillis() - written.usedMillis()));
         boolean undone = false;
         try {
-            undone = entries.write(new Write(written.id(), new Condition.VersionIs(written.version()), put))
-                    .held();
+            if (entries.write(new Write(written.id(), new Condition.VersionIs(written.version()), put))
+                    .held()) {
+                indexes.update(null, before, Set.of()); // a reader may have removed the id meanwhile
+                undone = true;
+            }
         } finally {
             if (!undone) {
                 delete(written.id());

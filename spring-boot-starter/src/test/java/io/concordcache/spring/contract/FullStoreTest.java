@@ -6,6 +6,7 @@ import static io.concordcache.spring.contract.Waits.inBackground;
 import static io.concordcache.spring.contract.Waits.result;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.concordcache.jcache.ConcordCacheManager;
 import io.concordcache.jcache.ConcordCachingProvider;
 import io.concordcache.raft.member.Ballast;
 import io.concordcache.raft.member.LocalCluster;
@@ -17,6 +18,7 @@ import java.net.URI;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
+import javax.cache.Cache;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -90,12 +92,14 @@ class FullStoreTest {
                     client, Boot.is4() ? RecoveryTest.Customized4.class : RecoveryTest.Customized3.class)) {
                 assertThat(application.read(Style.VALUE, "k", "loaded")).isEqualTo("cached");
                 assertThat(store.cache("customized")).isNull();
+                Cache<?, ?> inUse = application.bean(ConcordCacheManager.class).getCache("values");
 
                 ballast.close();
                 eventually(() -> {
                     assertThat(application.read(Style.VALUE, "k", "loaded")).isEqualTo("cached");
                     assertThat(store.cache("customized")).isNotNull();
                 });
+                assertThat(inUse.isClosed()).isFalse();
             }
         }
     }
