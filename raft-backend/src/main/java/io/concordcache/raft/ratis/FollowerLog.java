@@ -65,12 +65,18 @@ final class FollowerLog {
             if (guard != null) {
                 guard.check(request);
             }
-            return server.installSnapshot(request);
+            InstallSnapshotReplyProto reply = server.installSnapshot(request);
+            if (reply.getResult() == InstallSnapshotResult.SUCCESS
+                    && request.getSnapshotChunk().getRequestIndex() == 0
+                    && division(request.getServerRequest()).getStateMachine() instanceof RatisStateMachine machine) {
+                machine.transferStarted(request.getSnapshotChunk().getRequestId());
+            }
+            return reply;
         }
 
         /** Null while the server is starting; it rejects the request then. */
         private @Nullable DivergenceGuard guard(RaftRpcRequestProto request) throws IOException {
-            RaftServer.Division division = server.getDivision(ProtoUtils.toRaftGroupId(request.getRaftGroupId()));
+            RaftServer.Division division = division(request);
             return division.getStateMachine() instanceof RatisStateMachine machine && machine.hasLog()
                     ? new DivergenceGuard(division, machine)
                     : null;
@@ -79,7 +85,7 @@ final class FollowerLog {
         /** Under the lock of the server, as votes are given ({@code RaftServerImpl.requestVote}). */
         @Override
         public boolean follows(AppendEntriesRequestProto request) throws IOException {
-            RaftServer.Division division = division(request);
+            RaftServer.Division division = division(request.getServerRequest());
             synchronized (division) {
                 return division.getInfo().getCurrentTerm() == request.getLeaderTerm();
             }
@@ -87,21 +93,20 @@ final class FollowerLog {
 
         @Override
         public boolean hasWritten(AppendEntriesRequestProto request) throws IOException {
-            RaftServer.Division division = division(request);
+            RaftServer.Division division = division(request.getServerRequest());
             boolean failed = division.getStateMachine() instanceof RatisStateMachine machine && machine.hasLogFailed();
             return !failed && division.getRaftLog().getFlushIndex() >= last(request);
         }
 
         /** Applies what the request said to be committed. */
         void apply(AppendEntriesRequestProto request) throws IOException {
-            if (division(request).getStateMachine() instanceof RatisStateMachine machine) {
+            if (division(request.getServerRequest()).getStateMachine() instanceof RatisStateMachine machine) {
                 machine.advance();
             }
         }
 
-        private RaftServer.Division division(AppendEntriesRequestProto request) throws IOException {
-            return server.getDivision(
-                    ProtoUtils.toRaftGroupId(request.getServerRequest().getRaftGroupId()));
+        private RaftServer.Division division(RaftRpcRequestProto request) throws IOException {
+            return server.getDivision(ProtoUtils.toRaftGroupId(request.getRaftGroupId()));
         }
     }
 

@@ -5,6 +5,7 @@ import io.concordcache.raft.ratis.log.DurableFiles;
 import io.concordcache.raft.ratis.log.PrivateFiles;
 import io.concordcache.raft.ratis.log.RetainedFiles;
 import java.io.IOException;
+import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -42,12 +43,34 @@ final class GroupDirectory {
             PrivateFiles.restrict(root);
         }
         Files.createDirectories(snapshots);
+        deleteAll(snapshots, "snapshot.*.tmp", null);
+        deleteAll(received, "*", null);
         DurableFiles.syncTree(snapshots);
         DurableFiles.syncDirectory(current);
         DurableFiles.syncDirectory(root);
         DurableFiles.syncParent(root);
         List.of(root, current, snapshots).forEach(retained::retainDirectory);
         retainNewestSnapshot();
+    }
+
+    /** Deletes what earlier transfers have left. Ratis receives each in a directory of its own, and never removes one that broke off. */
+    void transferStarted(String requestId) {
+        deleteAll(received, "*", "snapshot-" + requestId);
+    }
+
+    private static void deleteAll(Path directory, String glob, @Nullable String except) {
+        if (!Files.isDirectory(directory)) {
+            return;
+        }
+        try (DirectoryStream<Path> found = Files.newDirectoryStream(directory, glob)) {
+            for (Path leftover : found) {
+                if (!String.valueOf(leftover.getFileName()).equals(except)) {
+                    Directories.delete(leftover);
+                }
+            }
+        } catch (IOException | DirectoryIteratorException e) {
+            LOG.warn("An incomplete snapshot in {} cannot be deleted: {}", directory, e.toString());
+        }
     }
 
     private void retainNewestSnapshot() throws IOException {

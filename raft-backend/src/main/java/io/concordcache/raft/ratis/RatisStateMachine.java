@@ -324,6 +324,14 @@ public final class RatisStateMachine extends BaseStateMachine {
         }
     }
 
+    /** The first chunk of a snapshot of the leader was accepted. */
+    void transferStarted(String requestId) {
+        GroupDirectory files = directory;
+        if (files != null) {
+            files.transferStarted(requestId);
+        }
+    }
+
     /**
      * A snapshot of the leader is about to take the place of ours. The leader is told so before it is loaded ({@code
      * SnapshotInstallationHandler.checkAndInstallSnapshot}), and then acknowledges what is in it; so nobody may count any more

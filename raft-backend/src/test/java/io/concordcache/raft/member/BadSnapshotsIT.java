@@ -142,9 +142,36 @@ class BadSnapshotsIT extends FilesFixture {
         byte[] good = Files.readAllBytes(whole);
         Files.write(whole.resolveSibling("snapshot.9_999999"), Arrays.copyOf(good, good.length / 2)); // has no .md5
         Files.write(whole.resolveSibling("snapshot.9_999999.tmp"), Arrays.copyOf(good, good.length / 2));
+        Path received = brokenTransfer(whole);
         try (MemberStore store = MemberStore.start(alone(50))) {
             assertFilled(store, ENTRIES);
         }
+        assertThat(whole.resolveSibling("snapshot.9_999999.tmp")).doesNotExist();
+        assertThat(received).doesNotExist();
+    }
+
+    @Test
+    void aTransferDeletesWhatABrokenOneHasLeft() throws Exception {
+        try (LocalCluster cluster = LocalCluster.start(1, settings -> snapshotsEach(settings, 50))) {
+            fill(cluster.store("m1"), ENTRIES);
+            cluster.store("m1").admin().snapshot(null);
+            Path source = files(cluster.directory("m1"), "snapshot.").get(0);
+            Member second = LocalCluster.freeMembers("m2").get(0);
+            try (MemberStore added = MemberStore.start(cluster.settings(second, true))) {
+                Path received = brokenTransfer(
+                        cluster.directory("m2").resolve(cluster.directory("m1").relativize(source)));
+                cluster.store("m1").admin().addMember(second);
+                assertFilled(added, ENTRIES);
+                assertThat(received).doesNotExist();
+            }
+        }
+    }
+
+    /** Creates what Ratis leaves of a transfer, in the group of this snapshot. */
+    private static Path brokenTransfer(Path snapshot) throws IOException {
+        Path transfer = Files.createDirectories(snapshot.getParent().resolveSibling("tmp/snapshot-broken"));
+        Files.write(transfer.resolve("part"), new byte[10]);
+        return transfer;
     }
 
     @Test

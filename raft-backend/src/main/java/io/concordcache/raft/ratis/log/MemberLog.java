@@ -169,7 +169,6 @@ public final class MemberLog implements RaftLog {
     @Override
     public void close() {
         closed = true;
-        deleter.close();
         try {
             if (writing.tryLock(CLOSE_SECONDS, TimeUnit.SECONDS)) {
                 try {
@@ -573,6 +572,11 @@ public final class MemberLog implements RaftLog {
         writing.lock();
         try {
             forgetUpTo(index);
+            if (directory == null) {
+                deleter.delete(); // no file, so no thread
+            }
+        } catch (IOException e) {
+            return CompletableFuture.failedFuture(e);
         } finally {
             writing.unlock();
         }
@@ -605,7 +609,8 @@ public final class MemberLog implements RaftLog {
             replaced = index;
             updateSnapshotIndex(index);
             forgetUpTo(index);
-            return deleter.delete().thenApply(deleted -> index); // before the next entry, which leaves a gap to them
+            deleter.delete(); // before the next entry, which would leave a gap behind them
+            return CompletableFuture.completedFuture(index);
         } catch (IOException e) {
             fail(e, null);
             return CompletableFuture.failedFuture(e);

@@ -9,6 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
@@ -22,7 +23,7 @@ final class SegmentDeleter {
     private final ThreadFactory threads = Threads.daemon("concord-purge");
     private final Queue<Segment> purged = new ConcurrentLinkedQueue<>();
     private final ReentrantLock deleting = new ReentrantLock();
-    private volatile boolean closed;
+    private volatile @Nullable Thread latest;
 
     SegmentDeleter(RetainedFiles retained) {
         this.retained = retained;
@@ -35,37 +36,40 @@ final class SegmentDeleter {
 
     /** Deletes all that were added on another thread. Gigabytes take seconds, for which the log cannot wait. */
     CompletableFuture<Void> deleteInBackground() {
-        return purged.isEmpty()
-                ? CompletableFuture.completedFuture(null)
-                : CompletableFuture.completedFuture(null)
-                        .thenComposeAsync(
-                                unused -> delete(),
-                                task -> threads.newThread(task).start());
+        if (purged.isEmpty()) {
+            return CompletableFuture.completedFuture(null);
+        }
+        CompletableFuture<Void> done = new CompletableFuture<>();
+        Thread thread = threads.newThread(() -> {
+            try {
+                delete();
+                done.complete(null);
+            } catch (IOException e) {
+                LOG.warn("A file of the log could not be deleted; the next snapshot tries again", e);
+                done.completeExceptionally(e);
+            }
+        });
+        latest = thread;
+        thread.start();
+        return done;
     }
 
-    /** Deletes all that were added on this thread; the result is complete. */
-    CompletableFuture<Void> delete() {
+    /** Deletes all that were added on this thread. */
+    void delete() throws IOException {
         deleting.lock();
         try {
-            for (Segment oldest = purged.peek(); oldest != null && !closed; oldest = purged.peek()) {
+            for (Segment oldest = purged.peek(); oldest != null; oldest = purged.peek()) {
                 oldest.delete(retained);
                 purged.remove();
             }
-            return CompletableFuture.completedFuture(null);
-        } catch (IOException e) {
-            LOG.warn("a file of the log could not be removed; the next snapshot tries again", e);
-            return CompletableFuture.failedFuture(e);
         } finally {
             deleting.unlock();
         }
     }
 
-    /** Leaves the remaining files to the next purge after a start. Does not wait. */
-    void close() {
-        closed = true;
-    }
-
+    /** Whether files may still be deleted. */
     boolean isDeleting() {
-        return deleting.isLocked();
+        Thread thread = latest;
+        return deleting.isLocked() || (thread != null && thread.isAlive());
     }
 }
