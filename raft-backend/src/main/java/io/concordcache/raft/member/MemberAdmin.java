@@ -43,6 +43,9 @@ final class MemberAdmin implements ClusterAdmin {
     private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(1);
     private static final Duration CHANGE_TIMEOUT = Duration.ofSeconds(75);
 
+    /** A joining member recognizes this in a refusal. */
+    static final String CHANGE_IN_PROGRESS = "another membership change is in progress";
+
     private final MemberSettings settings;
     private final ClusterSettings cluster;
     private final Replica replica;
@@ -454,9 +457,8 @@ final class MemberAdmin implements ClusterAdmin {
                                 + ", for this member lost the lead meanwhile; look at the status",
                         e);
             }
-            String why = RatisMember.isChangeInProgress(cause)
-                    ? "another membership change is in progress; try again"
-                    : cause.getMessage();
+            String why =
+                    RatisMember.isChangeInProgress(cause) ? CHANGE_IN_PROGRESS + "; try again" : cause.getMessage();
             throw new StoreUnavailableException("not " + what + ": " + why, e);
         } catch (TimeoutException e) {
             throw new OutcomeUnknownException(

@@ -33,6 +33,9 @@ final class MemberLife {
     /** Longer than a log that does not end is waited for: whoever starts again in this directory needs it. */
     private static final long CLOSE_TIMEOUT_MILLIS = 45_000;
 
+    /** How long a graceful shutdown waits for a snapshot that is being written. */
+    private static final long SNAPSHOT_GRACE_SECONDS = 5;
+
     private static final long INTERRUPTED_MILLIS = 3_000;
     private static final long START_PAUSE_MILLIS = 5;
     private static final long CATCH_UP_POLL_MILLIS = 200;
@@ -172,6 +175,7 @@ final class MemberLife {
     /** Waits until there is a leader and this replica is up to date; false if the incarnation ends first. */
     private boolean awaitCluster(ClusterSettings cluster) {
         StartDeadline deadline = parts.directory.startDeadline();
+        boolean hasSeenLeader = false;
         while (parts.standing.leader() == null || !isUpToDate()) {
             RatisMember member = parts.replica.memberOrNull();
             if (ended().isDone()) {
@@ -186,7 +190,11 @@ final class MemberLife {
                 throw new StartException(
                         "the store in " + parts.directory.path() + " cannot serve: " + why.getMessage(), why);
             }
-            if (deadline.hasPassed(parts.standing.leader() != null)) {
+            hasSeenLeader |= parts.standing.leader() != null;
+            if (parts.monitor != null && parts.monitor.wasQueued()) {
+                deadline = parts.directory.startDeadline(); // another member may be receiving the data
+            }
+            if (deadline.hasPassed(hasSeenLeader)) {
                 String usual = parts.standing.leader() == null ? "no leader was elected" : "it did not catch up";
                 throw new StartException("the member in " + parts.directory.path() + " did not serve within "
                         + deadline.seconds() + " s: "
@@ -325,6 +333,10 @@ final class MemberLife {
     private void finishSnapshot() {
         parts.snapshotWriter.shutdown();
         try {
+            if (parts.snapshotWriter.awaitTermination(SNAPSHOT_GRACE_SECONDS, TimeUnit.SECONDS)) {
+                return;
+            }
+            parts.replica.stateMachine().release(); // cancels it; the log has all that it would hold
             if (!parts.snapshotWriter.awaitTermination(StartDeadline.BASE_SECONDS, TimeUnit.SECONDS)) {
                 LOG.warn("a snapshot is still being written to {}", parts.directory.path());
             }

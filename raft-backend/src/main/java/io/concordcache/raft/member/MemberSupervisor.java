@@ -66,12 +66,13 @@ final class MemberSupervisor implements AutoCloseable {
      * @throws StartException if it does not within the start timeout, or must not
      */
     void awaitService() {
-        long began = System.nanoTime();
-        while (!latest.awaitService()) {
+        long firstEnd = 0;
+        for (boolean isFirst = true; !latest.awaitService(); isFirst = false) {
+            firstEnd = isFirst ? System.nanoTime() : firstEnd; // the first incarnation may have spent long on its data
             MemberLife ended = latest;
             Decision decision = ended.ended().join();
             if (decision instanceof Decision.Stop
-                    || System.nanoTime() - began >= TimeUnit.SECONDS.toNanos(StartDeadline.BASE_SECONDS)) {
+                    || System.nanoTime() - firstEnd >= TimeUnit.SECONDS.toNanos(StartDeadline.BASE_SECONDS)) {
                 throw new StartException(cannotServe(ended, decision));
             }
             announce(decision);

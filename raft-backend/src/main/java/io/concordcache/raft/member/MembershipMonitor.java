@@ -30,6 +30,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -63,6 +64,7 @@ final class MembershipMonitor implements AutoCloseable {
     private final CompletableFuture<Decision> ended = new CompletableFuture<>();
     private final Thread thread = Threads.daemon("concord-membership").newThread(this::run);
     private volatile List<Member> discovered = List.of();
+    private final AtomicBoolean queued = new AtomicBoolean();
     private volatile boolean closed;
     private volatile boolean hasBootstrapped;
 
@@ -98,6 +100,11 @@ final class MembershipMonitor implements AutoCloseable {
     /** Whether this incarnation took part in the bootstrap of its cluster since it was started. */
     boolean hasBootstrapped() {
         return hasBootstrapped;
+    }
+
+    /** Whether the leader has deferred this member's admission for another membership change since the last call. */
+    boolean wasQueued() {
+        return queued.getAndSet(false);
     }
 
     /** Completes with the decision that ends this incarnation. */
@@ -297,6 +304,7 @@ final class MembershipMonitor implements AutoCloseable {
                 refusal = failure.getMessage();
             }
             if (failure != null) {
+                queued.set(String.valueOf(failure.getMessage()).contains(MemberAdmin.CHANGE_IN_PROGRESS));
                 report("not admitted yet: " + failure.getMessage());
                 LockSupport.parkNanos(ADMISSION_RETRY_NANOS);
             }
