@@ -174,7 +174,7 @@ final class MemberLife {
 
     /** Waits until there is a leader and this replica is up to date; false if the incarnation ends first. */
     private boolean awaitCluster(ClusterSettings cluster) {
-        StartDeadline deadline = parts.directory.startDeadline();
+        StartDeadline deadline = StartDeadline.of(parts.directory.path());
         boolean hasSeenLeader = false;
         while (parts.standing.leader() == null || !isUpToDate()) {
             RatisMember member = parts.replica.memberOrNull();
@@ -192,7 +192,7 @@ final class MemberLife {
             }
             hasSeenLeader |= parts.standing.leader() != null;
             if (parts.monitor != null && parts.monitor.wasQueued()) {
-                deadline = parts.directory.startDeadline(); // another member may be receiving the data
+                deadline = StartDeadline.of(parts.directory.path()); // another member may be receiving the data
             }
             if (deadline.hasPassed(hasSeenLeader)) {
                 String usual = parts.standing.leader() == null ? "no leader was elected" : "it did not catch up";

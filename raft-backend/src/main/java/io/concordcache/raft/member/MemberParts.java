@@ -149,7 +149,7 @@ final class MemberParts {
                 this::confirmed,
                 buffers);
         replica = new Replica(
-                settings, users.memory(), directory, clock, clients, snapshotWriter, new Starter(), new News());
+                settings, users.memory(), directory.path(), clock, clients, snapshotWriter, new Starter(), new News());
 
         budgets = new MemberBudgets(cluster == null ? null : cluster.self(), users.memory(), forwarding.channels());
         pressure = new MemoryPressure(this::dataLimit, users.memory());

@@ -32,7 +32,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -105,7 +104,6 @@ final class Replica {
     private final MemberSettings settings;
     private final MemoryBudget memory;
     private final Path directory;
-    private final Supplier<StartDeadline> startDeadline;
     private final LeaderClock clock;
     private final RatisStateMachine.LogWatch watch;
     private final Executor snapshotWriter;
@@ -153,7 +151,7 @@ final class Replica {
     Replica(
             MemberSettings settings,
             MemoryBudget memory,
-            StoreDirectory directory,
+            Path directory,
             LeaderClock clock,
             RatisStateMachine.LogWatch watch,
             Executor snapshotWriter,
@@ -161,8 +159,7 @@ final class Replica {
             Listener listener) {
         this.settings = settings;
         this.memory = memory;
-        this.directory = directory.path();
-        this.startDeadline = directory::startDeadline;
+        this.directory = directory;
         this.clock = clock;
         this.watch = watch;
         this.snapshotWriter = snapshotWriter;
@@ -329,7 +326,7 @@ final class Replica {
     }
 
     private void await(CompletableFuture<?> phase) {
-        StartDeadline deadline = startDeadline.get();
+        StartDeadline deadline = StartDeadline.of(directory);
         try {
             while (!isDone(phase)) {
                 if (deadline.hasPassed(true)) {

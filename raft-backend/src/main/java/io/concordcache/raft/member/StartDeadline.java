@@ -1,5 +1,6 @@
 package io.concordcache.raft.member;
 
+import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
@@ -25,6 +26,16 @@ final class StartDeadline {
         this.nanoTime = nanoTime;
         this.began = nanoTime.getAsLong();
         this.initialBytes = storedBytes.getAsLong();
+    }
+
+    /** One that begins now, and allows for the data in this directory. */
+    static StartDeadline of(Path directory) {
+        return new StartDeadline(
+                () -> {
+                    StoreDirectory.Sizes sizes = StoreDirectory.sizes(directory);
+                    return sizes.log() + sizes.snapshots();
+                },
+                System::nanoTime);
     }
 
     /** @param isLoading false while the member waits for a quorum; then only data that has arrived since the start counts */

@@ -147,6 +147,10 @@ final class StoreDirectory implements AutoCloseable {
 
     /** How much lies here now. */
     Sizes sizes() {
+        return sizes(path);
+    }
+
+    static Sizes sizes(Path path) {
         AtomicLong log = new AtomicLong();
         AtomicLong snapshots = new AtomicLong();
         try {
@@ -171,16 +175,6 @@ final class StoreDirectory implements AutoCloseable {
             LOG.debug("cannot look into {}", path, e);
         }
         return new Sizes(log.get(), snapshots.get());
-    }
-
-    /** A deadline that begins now, and allows for the data here. */
-    StartDeadline startDeadline() {
-        return new StartDeadline(
-                () -> {
-                    Sizes now = sizes();
-                    return now.log + now.snapshots;
-                },
-                System::nanoTime);
     }
 
     /** The directory of a durable store; a missing one is created with mode 0700. */
