@@ -3,8 +3,8 @@ package io.concordcache.raft.ratis;
 import io.concordcache.raft.commit.Logged;
 import io.concordcache.raft.core.LogEntry;
 import io.concordcache.raft.ratis.log.LogMemory;
-import java.util.HashMap;
-import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.jspecify.annotations.Nullable;
@@ -24,7 +24,7 @@ final class Incoming {
     private record Placed(long term, Written written, long size) {}
 
     private final LogMemory memory;
-    private final Map<Long, Placed> entries = new HashMap<>();
+    private final NavigableMap<Long, Placed> entries = new TreeMap<>();
     private long bytes;
 
     Incoming(LogMemory memory) {
@@ -57,6 +57,9 @@ final class Incoming {
 
     /** The entry that is applied now; null if it is not known here. */
     synchronized @Nullable Written take(TermIndex at) {
+        while (!entries.isEmpty() && entries.firstKey() < at.getIndex()) {
+            uncount(entries.remove(entries.firstKey())); // it came again while it was applied, or a snapshot loaded
+        }
         Placed placed = entries.remove(at.getIndex());
         uncount(placed);
         // If the terms differ, another came in its place.

@@ -17,6 +17,7 @@ public final class MemoryBudget implements AutoCloseable {
     /** With {@link #DATA_SHARE} a little more than the half of the heap that the sizing rule gives to entries. */
     private static final double MEMBER_DEFAULT = 0.65;
 
+    private static final long MIN_BYTES = 4 << 20;
     private static final double CLIENT_DEFAULT = 0.2;
     private static final double DATA_SHARE = 0.85;
     private static final double BUFFER_SHARE = 0.10;
@@ -51,7 +52,7 @@ public final class MemoryBudget implements AutoCloseable {
     private final LongAdder refusedWrites = new LongAdder();
     private volatile Supplier<DataSize> data = () -> DataSize.EMPTY;
 
-    private MemoryBudget(MemoryLimit limit, boolean isMember, long heapBytes) {
+    MemoryBudget(MemoryLimit limit, boolean isMember, long heapBytes) {
         this.isMember = isMember;
         this.isDefault = limit.equals(MemoryLimit.AUTO);
         this.heapBytes = heapBytes;
@@ -61,6 +62,10 @@ public final class MemoryBudget implements AutoCloseable {
             throw new StartException(
                     "memory.max is " + (configuredBytes >> 20) + "MB, more than " + MemoryLimit.MAX_PERCENT
                             + " % of the heap of " + (heapBytes >> 20) + "MB; lower it, or raise -Xmx");
+        }
+        if (limit.percent() > 0 && configuredBytes < MIN_BYTES) {
+            throw new StartException("memory.max is " + limit.percent() + " % of the heap of " + (heapBytes >> 20)
+                    + "MB, less than " + (MIN_BYTES >> 20) + "MB; raise it or -Xmx");
         }
     }
 

@@ -31,6 +31,14 @@ class IncomingTest {
         assertThat(budget.use().bufferBytes()).isZero();
     }
 
+    /** One that is sent again while it is applied, or while a snapshot that has it is loaded. */
+    @Test
+    void anEntryThatNobodyTookGoesWithALaterOne() {
+        incoming.sent(TermIndex.valueOf(3, 7), ENTRY, 3 << 20, 6);
+        assertThat(incoming.take(TermIndex.valueOf(3, 8))).isNull();
+        assertThat(budget.use().bufferBytes()).isZero();
+    }
+
     @Test
     void anEntryIsTakenOnce() {
         incoming.sent(TermIndex.valueOf(3, 7), ENTRY, 30, 6);

@@ -62,6 +62,13 @@ class MemoryBudgetTest {
     }
 
     @Test
+    void aShareBelowTheSmallestBudgetIsRefusedAtTheStart() {
+        assertThatThrownBy(() -> new MemoryBudget(MemoryLimit.ofPercent(1), true, 192 << 20))
+                .isInstanceOf(StartException.class)
+                .hasMessageContainingAll("memory.max", "4MB");
+    }
+
+    @Test
     void aBudgetBeyondTheHeapIsRefusedAtTheStart() {
         assertThatThrownBy(() -> MemoryBudget.ofMember(MemoryLimit.ofBytes(HEAP)))
                 .isInstanceOf(StartException.class)
