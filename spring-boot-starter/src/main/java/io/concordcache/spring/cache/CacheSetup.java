@@ -6,7 +6,6 @@ import io.concordcache.jcache.DeferredInvalidations;
 import io.concordcache.raft.log.Log;
 import io.concordcache.raft.store.CacheStore;
 import java.util.Collections;
-import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Set;
@@ -47,7 +46,7 @@ public final class CacheSetup {
     private final Set<JCacheCacheManager> ofBoot =
             Collections.synchronizedSet(Collections.newSetFromMap(new IdentityHashMap<>()));
 
-    /** The caches that attempts at the set-up have opened. */
+    /** The caches that the set-up has created through {@link #reopening}. */
     private final Set<String> configured = ConcurrentHashMap.newKeySet();
 
     /** The set-up that is still to be done; null for none. */
@@ -108,7 +107,7 @@ public final class CacheSetup {
      */
     public void runWhenAvailable(ConcordCacheManager manager, Consumer<CacheManager> customizers) {
         try {
-            runAndRecord(manager, customizers);
+            run(manager, customizers);
         } catch (RuntimeException e) {
             if (outageIn(e) == null) {
                 throw e;
@@ -194,29 +193,18 @@ public final class CacheSetup {
     /** The application, or an attempt that failed halfway, may have opened some of the caches. */
     private void runLate(ConcordCacheManager manager, Consumer<CacheManager> customizers) {
         try {
-            runAndRecord(manager, customizers);
+            run(manager, customizers);
         } catch (RuntimeException first) {
-            rethrowOutage(first);
+            // In a full store the second run records the caches that it configures, which are then served.
+            if (!CacheRejectedException.isStoreFull(outageIn(first))) {
+                rethrowOutage(first);
+            }
             try {
                 run(reopening(manager), customizers);
             } catch (RuntimeException second) {
                 rethrowOutage(second);
                 throw second;
             }
-        }
-    }
-
-    private void runAndRecord(CacheManager manager, Consumer<CacheManager> customizers) {
-        Set<String> before = new HashSet<>();
-        manager.getCacheNames().forEach(before::add);
-        try {
-            run(manager, customizers);
-        } finally {
-            manager.getCacheNames().forEach(name -> {
-                if (!before.contains(name)) {
-                    configured.add(name);
-                }
-            });
         }
     }
 
