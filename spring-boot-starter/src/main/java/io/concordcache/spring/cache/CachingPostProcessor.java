@@ -2,11 +2,10 @@ package io.concordcache.spring.cache;
 
 import io.concordcache.jcache.ConcordCacheManager;
 import io.concordcache.raft.node.Detached;
+import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableBeanFactory;
@@ -28,14 +27,14 @@ public final class CachingPostProcessor implements BeanPostProcessor, PriorityOr
     /** Threads that wait for the store on behalf of event loops; further calls queue. */
     private static final int MAX_THREADS = 64;
 
-    private static final long IDLE_SECONDS = 10;
+    private static final Duration KEEP_ALIVE = Duration.ofSeconds(10);
 
     private final ConfigurableBeanFactory beans;
     private final ErrorPolicy errors;
     private final Map<String, SpringCacheManager> managers = new ConcurrentHashMap<>();
 
     /** Never shut down: calls after the end fail for the closed manager, and idle threads end by themselves. */
-    private final ThreadPoolExecutor pool;
+    private final Executor pool;
 
     private volatile Supplier<CacheErrorHandler> springHandler = SimpleCacheErrorHandler::new;
     private volatile Supplier<CacheErrorHandler> jcacheHandler = SimpleCacheErrorHandler::new;
@@ -44,13 +43,11 @@ public final class CachingPostProcessor implements BeanPostProcessor, PriorityOr
     public CachingPostProcessor(ConfigurableBeanFactory beans, Environment environment) {
         this.beans = beans;
         this.errors = ErrorPolicy.of(environment);
-        this.pool = new ThreadPoolExecutor(
-                MAX_THREADS, MAX_THREADS, IDLE_SECONDS, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), task -> {
-                    Thread thread = Detached.thread("concord-spring", task);
-                    thread.setContextClassLoader(beans.getBeanClassLoader()); // methods run on it after a miss
-                    return thread;
-                });
-        pool.allowCoreThreadTimeOut(true);
+        this.pool = new OffloadExecutor(MAX_THREADS, KEEP_ALIVE, task -> {
+            Thread thread = Detached.thread("concord-spring", task);
+            thread.setContextClassLoader(beans.getBeanClassLoader()); // methods run on it after a miss
+            return thread;
+        });
     }
 
     /** Before other post-processors, whose creation may need the interceptors. */

@@ -30,6 +30,9 @@ public final class EventLoopCheck {
     /** An eviction that is only started would lose one of so many races. */
     private static final int EVICTIONS = 5;
 
+    private static final int BURSTS = 20;
+    private static final int BURST_CALLS = 100;
+
     private final EventLoop loop = new EventLoop();
     private int findings;
 
@@ -54,6 +57,7 @@ public final class EventLoopCheck {
             checkHealthy("single node", single);
             checkHealthy("member", member);
             checkHealthy("client", client);
+            checkBurst(single);
             checkCanary(client);
             cluster.stop(1, 2);
             checkOutage("member", member);
@@ -109,6 +113,19 @@ public final class EventLoopCheck {
                 role + ", retrieve without a loader",
                 true,
                 () -> unused.retrieve("key").thenApply(Objects::nonNull));
+    }
+
+    /** Many calls at once, so that the event loop would find a lock of the thread pool taken. */
+    private void checkBurst(Application application) {
+        CachedMethods methods = application.methods();
+        for (int round = 0; round < BURSTS; round++) {
+            expect(
+                    "a burst of evictions",
+                    null,
+                    () -> CompletableFuture.allOf(IntStream.range(0, BURST_CALLS)
+                            .mapToObj(call -> Style.FLUX.evict(methods, "key " + call, Source.of(null)))
+                            .toArray(CompletableFuture[]::new)));
+        }
     }
 
     private void checkFirstUse(String role, Application application) {

@@ -13,6 +13,9 @@ import org.junit.jupiter.api.io.TempDir;
 /** Asynchronous cached methods and {@code retrieve} block no event loop, in any role and in an outage. */
 @Tag("slow")
 class EventLoopTest {
+    /** Enough for the stack trace of the first finding. */
+    private static final int REPORTED_LINES = 40;
+
     @Test
     void blockHoundFindsOnlyTheCanary(@TempDir Path directory) throws Exception {
         Path log = directory.resolve("log");
@@ -31,7 +34,9 @@ class EventLoopTest {
             System.out.println(output);
 
             assertThat(hasEnded).as("the check has ended").isTrue();
-            assertThat(output.lines().filter(line -> line.startsWith("FINDING")))
+            assertThat(output.lines()
+                            .dropWhile(line -> !line.startsWith("FINDING"))
+                            .limit(REPORTED_LINES))
                     .isEmpty();
             assertThat(check.exitValue()).as(output).isZero();
         } finally {
