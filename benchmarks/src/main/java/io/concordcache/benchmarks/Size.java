@@ -46,6 +46,9 @@ final class Size {
     /** The first warm-up takes so many times as long as a measurement. */
     private static final int FIRST_WARM_UP_FACTOR = 8;
 
+    /** With {@code disk}, puts are measured so many times as long, to span GC cycles. With {@code memory} the machine has no room for their log. */
+    private static final int LONG_WINDOW_FACTOR = 9;
+
     private static final String UNBOUNDED =
             "-Dbenchmarks.settings=&caches.default.max-entries=unlimited&caches.default.max-bytes=unlimited";
     private static final String MEMORY = "memory";
@@ -104,17 +107,21 @@ final class Size {
                 run.fill(entries);
                 run.warmUp();
             }
-            run.put();
-            if (durability.equals(DISK)) {
+            boolean isDisk = durability.equals(DISK);
+            int window = isDisk ? LONG_WINDOW_FACTOR : 1;
+            run.put(window);
+            if (isDisk) {
                 run.overwrite();
-                run.catchUp();
-                return;
             }
             // After the largest size, because four JVMs on two cores need minutes to compile their code.
             for (int entries : options.entries().subList(0, options.entries().size() - 1)) {
                 run.refill(entries);
                 run.warmUp();
-                run.put();
+                run.put(window);
+            }
+            if (isDisk) {
+                run.refill(largest);
+                run.catchUp();
             }
         }
     }
@@ -124,7 +131,7 @@ final class Size {
             run.start();
             run.fill(options.smallEntries());
             run.warmUp();
-            run.put();
+            run.put(1);
             run.overwrite();
         }
     }
@@ -200,7 +207,7 @@ final class Size {
         }
 
         void warmUp() throws FailedException, InterruptedException {
-            var unused = put(warm ? millis() : FIRST_WARM_UP_FACTOR * millis());
+            var unused = putFor(warm ? millis() : FIRST_WARM_UP_FACTOR * millis());
             warm = true;
         }
 
@@ -208,14 +215,15 @@ final class Size {
             return (long) (options.seconds() * 1000);
         }
 
-        void put() throws FailedException, InterruptedException {
-            Done done = put(millis());
+        /** @param window as a multiple of {@link Options#seconds} */
+        void put(int window) throws FailedException, InterruptedException {
+            Done done = putFor(window * millis());
             add("puts", done.perSecond(), Unit.PER_SECOND);
             add("puts, p99.9", done.at(99.9), Unit.NANOSECONDS);
             endPhase("puts");
         }
 
-        private Done put(long millis) throws FailedException, InterruptedException {
+        private Done putFor(long millis) throws FailedException, InterruptedException {
             Task task =
                     new Task(Work.PUT, ValueType.BYTES, valueBytes, Math.min(entries, MAX_PUT_KEYS), THREADS, millis);
             Done done = Done.of(client().ask("run " + task.toLine(), PATIENCE));
@@ -244,7 +252,7 @@ final class Size {
             cluster.restartEmpty(follower, server);
             double longest = 0;
             for (long target = Long.MAX_VALUE; ; ) {
-                longest = Math.max(longest, put(CATCH_UP_STEP_MILLIS).at(100));
+                longest = Math.max(longest, putFor(CATCH_UP_STEP_MILLIS).at(100));
                 RaftStatus now = status();
                 if (now.applied().get(follower) >= target) {
                     break;

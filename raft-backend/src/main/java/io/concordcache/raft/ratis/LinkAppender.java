@@ -64,6 +64,7 @@ final class LinkAppender extends LogAppenderBase {
     /** No more entries than these are kept waiting for others. */
     private static final long MOST_GATHERED = 512;
 
+    private static final long HEARTBEAT_MILLIS = ElectionTimeout.BASE_MILLIS / 2;
     private static final long LONGEST_WAIT_MILLIS = 100;
     private static final long FIRST_PAUSE_MILLIS = 5;
     private static final long LONGEST_PAUSE_MILLIS = 200;
@@ -153,6 +154,17 @@ final class LinkAppender extends LogAppenderBase {
     @Override
     public Comparator<Long> getCallIdComparator() {
         return (left, right) -> Long.signum(left - right);
+    }
+
+    /** As often as for the base election timeout: a longer one is meant for pauses, and not for fewer heartbeats. */
+    @Override
+    public long getHeartbeatWaitTimeMs() {
+        FollowerInfo follower = getFollower();
+        long sinceReply = follower.getLastRpcResponseTime().elapsedTimeMs();
+        long sinceHeartbeat = follower.getLastHeartbeatSendTime().elapsedTimeMs();
+        return Math.min(
+                super.getHeartbeatWaitTimeMs(),
+                Math.max(HEARTBEAT_MILLIS - sinceReply, HEARTBEAT_MILLIS / 2 - sinceHeartbeat));
     }
 
     /** There is something to send. May be called under locks of Ratis, so it waits for nothing. */

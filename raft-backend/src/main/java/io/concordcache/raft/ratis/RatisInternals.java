@@ -120,6 +120,24 @@ final class RatisInternals {
         }
     }
 
+    /**
+     * Makes the server ask this for its election timeouts; Ratis reads its configuration only once.
+     *
+     * @throws StartException if this is another version of Ratis
+     */
+    void use(ElectionTimeout timeout) {
+        try {
+            // The wait of a leader that lost its quorum before it stands for election again. Its key also sets the JVM
+            // pause
+            // after which a leader steps down, which has to be longer.
+            field(server.getClass(), "leaderStepDownWaitTime")
+                    .set(server, server.properties().maxRpcTimeout());
+            field(server.getClass(), "divisionProperties").set(server, timeout);
+        } catch (ReflectiveOperationException | RuntimeException e) {
+            throw otherVersion(e);
+        }
+    }
+
     /** The newest configuration is in this entry of the log. */
     void configured(LogEntryProto entry) {
         call(configure, entry);

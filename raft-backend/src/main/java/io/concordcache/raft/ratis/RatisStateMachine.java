@@ -32,6 +32,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -133,6 +134,7 @@ public final class RatisStateMachine extends BaseStateMachine {
     private final ReadLeases leases;
     private final boolean alone;
     private final Durability durability;
+    private final Duration operationTimeout;
     /** Null where nothing is kept on disk. */
     private volatile @Nullable MembersFile members;
     /** Null where nothing is kept on disk. */
@@ -182,6 +184,7 @@ public final class RatisStateMachine extends BaseStateMachine {
         ClusterSettings cluster = settings.cluster();
         this.alone = cluster == null;
         this.durability = settings.logDurability();
+        this.operationTimeout = settings.operationTimeout();
         this.leases = new ReadLeases(cluster == null ? "" : cluster.self().id());
         this.snapshots = new Snapshots(
                 settings, memory, storage, writer, snapshotTaken, () -> leases.holders(System.nanoTime()));
@@ -261,6 +264,12 @@ public final class RatisStateMachine extends BaseStateMachine {
 
     private void startLog(RaftServer.Division server, RaftStorage raftStorage) throws IOException {
         RatisInternals internals = new RatisInternals(server);
+        if (!alone) {
+            internals.use(new ElectionTimeout(
+                    server.properties(),
+                    operationTimeout,
+                    () -> state().footprint().entries()));
+        }
         MemberLog log =
                 new MemberLog(server.getMemberId(), raftStorage, durability, retained, logMemory, new LogEvents());
         engine = new Engine(

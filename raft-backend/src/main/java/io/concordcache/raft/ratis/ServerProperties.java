@@ -4,6 +4,7 @@ import io.concordcache.raft.settings.Durability;
 import io.concordcache.raft.settings.MemberSettings;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
@@ -17,10 +18,9 @@ import org.apache.ratis.util.TimeDuration;
 /** What we tell Ratis, where its defaults do not fit a cache. */
 final class ServerProperties {
     private static final TimeDuration NEVER = TimeDuration.valueOf(36_500, TimeUnit.DAYS);
-    /** Two busy cores lose a leader of 150 ms for nothing; with these a dead one is replaced within a second or so. */
-    private static final long ELECTION_MIN_MILLIS = 500;
+    private static final long ELECTION_MIN_MILLIS = ElectionTimeout.BASE_MILLIS;
+    private static final long ELECTION_MAX_MILLIS = ELECTION_MIN_MILLIS + ElectionTimeout.JITTER_MILLIS;
 
-    private static final long ELECTION_MAX_MILLIS = 900;
     /** One that joins may be silent for so long, while it is busy with a large snapshot. */
     private static final long STAGING_MILLIS = 60_000;
 
@@ -37,7 +37,7 @@ final class ServerProperties {
         if (settings.cluster() == null) {
             alone(p);
         } else {
-            inCluster(p, Objects.requireNonNull(settings.address()));
+            inCluster(p, Objects.requireNonNull(settings.address()), settings.operationTimeout());
         }
         RaftServerConfigKeys.setStorageDir(p, List.of(directory.toFile()));
         // StartChecks says it better, but a group may be formed long after them.
@@ -72,7 +72,7 @@ final class ServerProperties {
         RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(p, NEVER);
     }
 
-    private static void inCluster(RaftProperties p, InetSocketAddress listen) {
+    private static void inCluster(RaftProperties p, InetSocketAddress listen, Duration operationTimeout) {
         RaftConfigKeys.Rpc.setType(p, new HookedRpcType());
         GrpcConfigKeys.Server.setHost(p, listen.getHostString());
         GrpcConfigKeys.Server.setPort(p, listen.getPort());
@@ -82,10 +82,10 @@ final class ServerProperties {
         RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMax(p, millis(ELECTION_MAX_MILLIS / 3));
         // Nobody counts a vote that comes later.
         RaftServerConfigKeys.Rpc.setRequestTimeout(p, millis(2 * ELECTION_MAX_MILLIS));
-        // So long one that lost its majority does not stand for election, though it may hold the longest log. And after
-        // a
-        // longer pause a leader steps down (RaftServerProxy.handleJvmPause): not before the others would give it up.
-        RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(p, millis(ELECTION_MAX_MILLIS));
+        // After a longer pause a leader steps down (RaftServerProxy.handleJvmPause): not before the followers would
+        // time out.
+        RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(
+                p, millis(ElectionTimeout.limitMillis(operationTimeout) + ElectionTimeout.JITTER_MILLIS));
         RaftServerConfigKeys.setStagingTimeout(p, millis(STAGING_MILLIS));
         // On, it would take requests that begin with the same index for the same, whatever their terms and lengths, and
         // answer nothing any more after a snapshot that comes in between. What it is for, FollowerLog does.

@@ -1,0 +1,81 @@
+package io.concordcache.raft.ratis;
+
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
+import org.apache.ratis.server.DivisionProperties;
+import org.apache.ratis.util.TimeDuration;
+
+/**
+ * The election timeout of a cluster member. It grows with the number of entries, as GC pauses do: G1 scans a whole hash table in one
+ * pause after a resize, and in mixed collections after overwrites. See ADR 37. Thread-safe.
+ */
+final class ElectionTimeout implements DivisionProperties {
+    /** The shortest timeout of a small store. Ratis' 150 ms cause needless elections on two busy cores. */
+    static final long BASE_MILLIS = 500;
+
+    /** By how much a timeout is lengthened at random. */
+    static final long JITTER_MILLIS = 400;
+
+    /** The shortest timeout is {@link #BASE_MILLIS} for each so many entries. */
+    private static final long ENTRIES_PER_BASE = 1_000_000;
+
+    /** Of {@code operation-timeout}. A follower may take two timeouts to notice, and a call should outlast the failover. */
+    private static final double MAX_SHARE = 0.4;
+
+    private final DivisionProperties configured;
+    private final long limitMillis;
+    private final LongSupplier entries;
+
+    /** Never falls: Ratis reads the minimum, then the maximum, and the follower's timer dies if that is less. */
+    private final AtomicLong minMillis = new AtomicLong(BASE_MILLIS);
+
+    /**
+     * Overrides the timeouts of {@code configured}.
+     *
+     * @param entries in all caches; asked by any thread
+     */
+    ElectionTimeout(DivisionProperties configured, Duration operationTimeout, LongSupplier entries) {
+        this.configured = configured;
+        this.limitMillis = limitMillis(operationTimeout);
+        this.entries = entries;
+    }
+
+    /** The most that the shortest timeout grows to. */
+    static long limitMillis(Duration operationTimeout) {
+        double share = Math.min(operationTimeout.toMillis() * MAX_SHARE, Integer.MAX_VALUE / 2.0);
+        return Math.max(BASE_MILLIS, (long) share);
+    }
+
+    private long minMillis() {
+        long wanted = Math.min(limitMillis, entries.getAsLong() * BASE_MILLIS / ENTRIES_PER_BASE);
+        long known = minMillis.get();
+        return wanted <= known ? known : minMillis.accumulateAndGet(wanted, Math::max);
+    }
+
+    @Override
+    public TimeDuration minRpcTimeout() {
+        return TimeDuration.valueOf(minMillis(), TimeUnit.MILLISECONDS);
+    }
+
+    @Override
+    public TimeDuration maxRpcTimeout() {
+        return TimeDuration.valueOf(minMillis() + JITTER_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    @Override
+    public int minRpcTimeoutMs() {
+        return (int) minMillis(); // asked for each request to a follower
+    }
+
+    @Override
+    public TimeDuration rpcSleepTime() {
+        return configured.rpcSleepTime();
+    }
+
+    @Override
+    public TimeDuration rpcSlownessTimeout() {
+        return configured.rpcSlownessTimeout();
+    }
+}
