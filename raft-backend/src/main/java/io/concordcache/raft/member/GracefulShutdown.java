@@ -25,7 +25,9 @@ import org.slf4j.Logger;
  */
 final class GracefulShutdown {
     private static final Logger LOG = Log.of(GracefulShutdown.class);
-    private static final long HAND_OVER_MILLIS = 400;
+    /** Of the election timeout; after that an election would be as quick. */
+    private static final double HAND_OVER_SHARE = 0.8;
+
     private static final long PAUSE_MILLIS = 20;
     /** For so long others may be away for a moment only. */
     private static final long ALONE_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -90,17 +92,18 @@ final class GracefulShutdown {
         if (!ending.isLeader() || heir == null) {
             return;
         }
+        long millis = (long) (ending.electionTimeoutMillis() * HAND_OVER_SHARE);
         CompletableFuture<Void> handed = new CompletableFuture<>();
         // A Raft server that ends at this moment never returns from the call.
         Threads.daemon("concord-hand-over")
                 .newThread(() -> {
-                    var unused = ending.transferLeadership(heir, HAND_OVER_MILLIS)
+                    var unused = ending.transferLeadership(heir, millis)
                             .handle((done, failure) ->
                                     failure == null ? handed.complete(null) : handed.completeExceptionally(failure));
                 })
                 .start();
         try {
-            var unused = handed.get(HAND_OVER_MILLIS, TimeUnit.MILLISECONDS);
+            var unused = handed.get(millis, TimeUnit.MILLISECONDS);
         } catch (ExecutionException | TimeoutException | RuntimeException e) {
             LOG.info("the lead was not handed over; the others will elect: {}", e.toString());
         } catch (InterruptedException e) {

@@ -36,6 +36,9 @@ final class MemberLife {
     /** How long a graceful shutdown waits for a snapshot that is being written. */
     private static final long SNAPSHOT_GRACE_SECONDS = 5;
 
+    /** For a cancelled snapshot, which may be in an fsync of gigabytes. */
+    private static final long SNAPSHOT_CANCEL_SECONDS = 120;
+
     private static final long INTERRUPTED_MILLIS = 3_000;
     private static final long START_PAUSE_MILLIS = 5;
     private static final long CATCH_UP_POLL_MILLIS = 200;
@@ -192,7 +195,7 @@ final class MemberLife {
             }
             hasSeenLeader |= parts.standing.leader() != null;
             if (parts.monitor != null && parts.monitor.wasQueued()) {
-                deadline = StartDeadline.of(parts.directory.path()); // another member may be receiving the data
+                deadline.deferred();
             }
             if (deadline.hasPassed(hasSeenLeader)) {
                 String usual = parts.standing.leader() == null ? "no leader was elected" : "it did not catch up";
@@ -337,7 +340,7 @@ final class MemberLife {
                 return;
             }
             parts.replica.stateMachine().release(); // cancels it; the log has all that it would hold
-            if (!parts.snapshotWriter.awaitTermination(StartDeadline.BASE_SECONDS, TimeUnit.SECONDS)) {
+            if (!parts.snapshotWriter.awaitTermination(SNAPSHOT_CANCEL_SECONDS, TimeUnit.SECONDS)) {
                 LOG.warn("a snapshot is still being written to {}", parts.directory.path());
             }
         } catch (InterruptedException e) {

@@ -21,6 +21,9 @@ final class MemberSupervisor implements AutoCloseable {
     /** For an incarnation that is being started. */
     private static final long CLOSE_MILLIS = 45_000;
 
+    /** For so long a start goes on with new incarnations. */
+    private static final long RESTARTS_NANOS = TimeUnit.MINUTES.toNanos(2);
+
     private final MemberSettings settings;
     private final Users users;
 
@@ -66,18 +69,8 @@ final class MemberSupervisor implements AutoCloseable {
      * @throws StartException if it does not within the start timeout, or must not
      */
     void awaitService() {
-        long firstEnd = 0;
-        for (boolean isFirst = true; !latest.awaitService(); isFirst = false) {
-            firstEnd = isFirst ? System.nanoTime() : firstEnd; // the first incarnation may have spent long on its data
-            MemberLife ended = latest;
-            Decision decision = ended.ended().join();
-            if (decision instanceof Decision.Stop
-                    || System.nanoTime() - firstEnd >= TimeUnit.SECONDS.toNanos(StartDeadline.BASE_SECONDS)) {
-                throw new StartException(cannotServe(ended, decision));
-            }
-            announce(decision);
-            ended.close();
-            open(handover(ended, decision));
+        if (!latest.awaitService()) {
+            restartUntilServing();
         }
         MemberLife started = latest;
         serving = started.parts();
@@ -86,6 +79,21 @@ final class MemberSupervisor implements AutoCloseable {
             rejoining = thread;
             thread.start();
         });
+    }
+
+    /** The time counts from here, because the first incarnation may have spent long on its data. */
+    private void restartUntilServing() {
+        long began = System.nanoTime();
+        do {
+            MemberLife ended = latest;
+            Decision decision = ended.ended().join();
+            if (decision instanceof Decision.Stop || System.nanoTime() - began >= RESTARTS_NANOS) {
+                throw new StartException(cannotServe(ended, decision));
+            }
+            announce(decision);
+            ended.close();
+            open(handover(ended, decision));
+        } while (!latest.awaitService());
     }
 
     private void open(MemberLauncher.Handover handover) {

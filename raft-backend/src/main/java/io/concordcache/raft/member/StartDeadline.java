@@ -9,7 +9,10 @@ import java.util.function.LongSupplier;
  */
 final class StartDeadline {
     /** For a member without data. */
-    static final long BASE_SECONDS = 120;
+    private static final long BASE_SECONDS = 120;
+
+    /** How long a member waits for its turn to join. */
+    private static final long MAX_QUEUED_SECONDS = 3600;
 
     /** Far below the rate of a busy machine: 100 MB a minute. */
     private static final long BYTES_PER_SECOND = (100L << 20) / 60;
@@ -18,6 +21,7 @@ final class StartDeadline {
     private final LongSupplier nanoTime;
     private final long began;
     private final long initialBytes;
+    private long queuedSeconds;
     private long seconds = BASE_SECONDS;
 
     /** @param storedBytes of the log and the snapshots; called now, and whenever the time has run out */
@@ -38,14 +42,24 @@ final class StartDeadline {
                 System::nanoTime);
     }
 
+    /** The leader has deferred the admission, because another member is joining. The time up to now does not count, within a limit. */
+    void deferred() {
+        queuedSeconds = Math.min(elapsedSeconds(), MAX_QUEUED_SECONDS);
+        seconds = Math.max(seconds, queuedSeconds + BASE_SECONDS);
+    }
+
     /** @param isLoading false while the member waits for a quorum; then only data that has arrived since the start counts */
     boolean hasPassed(boolean isLoading) {
-        long elapsed = TimeUnit.NANOSECONDS.toSeconds(nanoTime.getAsLong() - began);
+        long elapsed = elapsedSeconds();
         if (elapsed >= seconds) {
             long bytes = storedBytes.getAsLong() - (isLoading ? 0 : initialBytes);
-            seconds = Math.max(seconds, BASE_SECONDS + bytes / BYTES_PER_SECOND);
+            seconds = Math.max(seconds, queuedSeconds + BASE_SECONDS + bytes / BYTES_PER_SECOND);
         }
         return elapsed >= seconds;
+    }
+
+    private long elapsedSeconds() {
+        return TimeUnit.NANOSECONDS.toSeconds(nanoTime.getAsLong() - began);
     }
 
     /** The time that has been allowed so far. */

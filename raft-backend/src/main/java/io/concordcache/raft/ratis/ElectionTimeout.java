@@ -24,6 +24,9 @@ final class ElectionTimeout implements DivisionProperties {
     /** Of {@code operation-timeout}. A follower may take two timeouts to notice, and a call should outlast the failover. */
     private static final double MAX_SHARE = 0.4;
 
+    /** Two timeouts must end before members take the lack of a leader for the loss of their quorum. */
+    private static final long MAX_MILLIS = 3000;
+
     private final DivisionProperties configured;
     private final long limitMillis;
     private final LongSupplier entries;
@@ -44,8 +47,8 @@ final class ElectionTimeout implements DivisionProperties {
 
     /** The most that the shortest timeout grows to. */
     static long limitMillis(Duration operationTimeout) {
-        double share = Math.min(operationTimeout.toMillis() * MAX_SHARE, Integer.MAX_VALUE / 2.0);
-        return Math.max(BASE_MILLIS, (long) share);
+        long share = (long) (operationTimeout.toMillis() * MAX_SHARE);
+        return Math.max(BASE_MILLIS, Math.min(MAX_MILLIS, share));
     }
 
     private long minMillis() {

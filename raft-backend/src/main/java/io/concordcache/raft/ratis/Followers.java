@@ -6,6 +6,7 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
@@ -27,7 +28,8 @@ public final class Followers {
     private static final long FEW_ENTRIES = 100;
 
     /** One time of leading; its appenders in the order in which their followers came. */
-    private record Lead(LeaderState state, RaftServer.Division division, long term, List<LogAppender> appenders) {
+    private record Lead(
+            LeaderState state, RaftServer.Division division, long term, long beganNanos, List<LogAppender> appenders) {
         boolean isNow() {
             DivisionInfo info = division.getInfo();
             return info.isLeader() && info.getCurrentTerm() == term;
@@ -45,7 +47,12 @@ public final class Followers {
     synchronized void add(RaftServer.Division division, LeaderState state, LogAppender appender) {
         Lead known = lead;
         if (known == null || known.state != state) {
-            known = new Lead(state, division, division.getInfo().getCurrentTerm(), new CopyOnWriteArrayList<>());
+            known = new Lead(
+                    state,
+                    division,
+                    division.getInfo().getCurrentTerm(),
+                    System.nanoTime(),
+                    new CopyOnWriteArrayList<>());
             lead = known;
         }
         List<LogAppender> appenders = known.appenders;
@@ -88,9 +95,14 @@ public final class Followers {
 
     /** For how long this one has not answered; {@link Long#MAX_VALUE} if nothing is known of it. */
     public long silentMillis(String id) {
+        Lead now = lead;
         for (LogAppender appender : appenders()) {
-            if (MemberNames.memberId(appender.getFollowerId()).equals(id)) {
-                return appender.getFollower().getLastRpcResponseTime().elapsedTimeMs();
+            if (now != null && MemberNames.memberId(appender.getFollowerId()).equals(id)) {
+                // A new leader backdates the last responses by its election timeout, however long that has grown.
+                long led = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - now.beganNanos);
+                return Math.min(
+                        appender.getFollower().getLastRpcResponseTime().elapsedTimeMs(),
+                        led + ElectionTimeout.BASE_MILLIS + ElectionTimeout.JITTER_MILLIS);
             }
         }
         return Long.MAX_VALUE;

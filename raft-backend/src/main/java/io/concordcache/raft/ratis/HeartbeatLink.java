@@ -98,7 +98,7 @@ final class HeartbeatLink {
     private synchronized void send(Link to) {
         long since = unansweredSince;
         if (since != 0) {
-            if (System.nanoTime() - since > ANSWER_NANOS) {
+            if (System.nanoTime() - since > Math.max(ANSWER_NANOS, LinkAppender.toleratedPauseNanos(appender))) {
                 to.abandon();
             }
             return;

@@ -225,6 +225,12 @@ public final class RatisMember implements AutoCloseable {
         division = entered;
     }
 
+    /** The shortest election timeout at present. */
+    public long electionTimeoutMillis() {
+        RaftServer.Division now = division;
+        return now == null ? ElectionTimeout.BASE_MILLIS : now.properties().minRpcTimeoutMs();
+    }
+
     public boolean hasGroup() {
         return division != null;
     }

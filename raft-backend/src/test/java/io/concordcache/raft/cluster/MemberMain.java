@@ -36,6 +36,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /** One member or client in a process of its own, which does what it is asked as a {@link Child}. */
 final class MemberMain {
@@ -105,6 +106,12 @@ final class MemberMain {
                 case "writes" -> writes(words[2], Integer.parseInt(words[3]), Long.parseLong(words[4]));
                 case "reads" -> reads(words[2].split(","), Long.parseLong(words[3]), ReadLevel.valueOf(words[4]));
                 case "fill" -> fill(Integer.parseInt(words[2]), Integer.parseInt(words[3]));
+                case "batch" -> batch(Integer.parseInt(words[2]), Integer.parseInt(words[3]));
+                case "gc" -> {
+                    System.gc();
+                    yield "ok";
+                }
+                case "term" -> String.valueOf(store.admin().status().term());
                 case "version" -> version(words[2]);
                 case "all" -> all(ReadLevel.valueOf(words[2]));
                 case "status" -> status();
@@ -163,6 +170,18 @@ final class MemberMain {
         for (int i = 0; i < count; i++) {
             var unused = put("fill" + i % 50, value + i, Condition.ANY);
         }
+        return "ok";
+    }
+
+    /** Writes so many numbered keys with empty values, in one command. */
+    private String batch(int from, int count) {
+        long id = cache();
+        Mutation put = new Mutation.Put(Bytes.EMPTY, Expiry.ETERNAL);
+        var unused = store.execute(new Command.Batch(
+                id,
+                IntStream.range(from, from + count)
+                        .mapToObj(key -> new Command.Write(id, bytes("batch" + key), Condition.ANY, put))
+                        .toList()));
         return "ok";
     }
 

@@ -22,6 +22,7 @@ final class Processes implements AutoCloseable {
     private final List<Member> members;
     private final long timeoutMillis;
     private final Map<String, Child> nodes = new TreeMap<>();
+    private String heap = "256m";
 
     /** Their logs go to a directory that stays, for whoever must find out what happened. */
     Processes(Path parent, Path logs, Network network, List<Member> members, long timeoutMillis) {
@@ -30,6 +31,11 @@ final class Processes implements AutoCloseable {
         this.network = network;
         this.members = members;
         this.timeoutMillis = timeoutMillis;
+    }
+
+    /** Sets {@code -Xmx} for the processes that start from now on. */
+    void heap(String size) {
+        heap = size;
     }
 
     /** Writes a value that nobody else writes meanwhile: again, if it is not known whether it was written. */
@@ -62,7 +68,7 @@ final class Processes implements AutoCloseable {
     private Child startAt(String host, String role, String id, List<Member> list) {
         List<String> command = new ArrayList<>(network.in(host));
         command.addAll(Jvm.command(
-                "-Xmx256m",
+                "-Xmx" + heap,
                 "-XX:+UseSerialGC",
                 "-cp",
                 System.getProperty("java.class.path"),

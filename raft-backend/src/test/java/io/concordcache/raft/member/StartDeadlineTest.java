@@ -38,6 +38,26 @@ class StartDeadlineTest {
     }
 
     @Test
+    void theWaitForAnotherJoiningMemberDoesNotCount() {
+        assertThat(secondsUntilItPassesWhenDeferredFor(600)).isEqualTo(600 + 120);
+    }
+
+    @Test
+    void aMembershipChangeThatNeverEndsIsAwaitedForAnHour() {
+        assertThat(secondsUntilItPassesWhenDeferredFor(Long.MAX_VALUE)).isEqualTo(3600 + 120);
+    }
+
+    private long secondsUntilItPassesWhenDeferredFor(long deferredSeconds) {
+        StartDeadline deadline = new StartDeadline(() -> 0, () -> TimeUnit.SECONDS.toNanos(seconds));
+        while (!deadline.hasPassed(false)) {
+            if (++seconds <= deferredSeconds) {
+                deadline.deferred();
+            }
+        }
+        return seconds;
+    }
+
+    @Test
     void storedDataDoesNotProlongTheWaitForAQuorum() {
         bytes = 1_000 * MB;
         assertThat(secondsUntilItPasses(false, 0, bytes)).isEqualTo(120);

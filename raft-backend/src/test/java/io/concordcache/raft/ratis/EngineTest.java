@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.concordcache.raft.log.EngineLog;
+import io.concordcache.raft.member.LocalCluster;
 import io.concordcache.raft.member.MemberStore;
 import io.concordcache.raft.member.Texts;
 import io.concordcache.raft.ratis.link.MemberNames;
@@ -13,6 +14,7 @@ import io.concordcache.raft.ratis.log.LogFiles;
 import io.concordcache.raft.ratis.log.MemberLog;
 import io.concordcache.raft.settings.Durability;
 import io.concordcache.raft.settings.MemberSettings;
+import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.StartException;
 import java.io.IOException;
 import java.lang.management.LockInfo;
@@ -22,6 +24,7 @@ import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -88,6 +91,46 @@ class EngineTest {
         assertThat(LogFiles.check(current, machine.snapshotIndex()))
                 .as("LogFiles: names and content of the files of the log")
                 .isEqualTo(machine.applied().get());
+    }
+
+    @Test
+    void aClusterMemberAsksElectionTimeoutForItsTimeouts() throws Exception {
+        try (LocalCluster cluster = LocalCluster.start(1)) {
+            MemberStore store = cluster.store(cluster.members().get(0).id());
+            assertThat(server(store, RatisMember.groupId(MemberSettings.DEFAULT_CLUSTER_NAME))
+                            .properties())
+                    .as("RatisInternals.use: RaftServerImpl.divisionProperties")
+                    .isInstanceOf(ElectionTimeout.class);
+        }
+    }
+
+    /** Ratis backdates the last response of each follower by the election timeout, and silent voters lose their vote. */
+    @Test
+    void aLongElectionTimeoutDoesNotMakeFollowersOfANewLeaderSeemSilent() throws Exception {
+        try (LocalCluster cluster = LocalCluster.start(3)) {
+            MemberStore next = cluster.follower();
+            RaftServer.Division division = server(next, RatisMember.groupId(MemberSettings.DEFAULT_CLUSTER_NAME));
+            String nextId = MemberNames.memberId(division.getId());
+            String leader = next.admin().status().leader();
+            String stopped = cluster.members().stream()
+                    .map(Member::id)
+                    .filter(id -> !id.equals(leader) && !id.equals(nextId))
+                    .findFirst()
+                    .orElseThrow();
+            cluster.stop(stopped);
+            new RatisInternals(division)
+                    .use(new ElectionTimeout(division.properties(), Duration.ofMinutes(1), () -> 10_000_000));
+
+            long began = System.nanoTime();
+            await().ignoreExceptions().until(() -> {
+                next.admin().transferLeadership(nextId);
+                return next.stateMachine().followers().areLed();
+            });
+
+            assertThat(next.stateMachine().followers().silentMillis(stopped))
+                    .isLessThanOrEqualTo(
+                            900 + Duration.ofNanos(System.nanoTime() - began).toMillis());
+        }
     }
 
     @Test

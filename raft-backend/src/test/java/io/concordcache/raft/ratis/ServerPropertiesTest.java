@@ -34,7 +34,8 @@ class ServerPropertiesTest {
     /** Ratis takes the one for the other: {@code RaftServerProxy.handleJvmPause}. */
     @Test
     void aLeaderKeepsTheLeadOverAPauseThatItsFollowersWaitOut() {
+        ElectionTimeout longest = new ElectionTimeout(null, MemberSettings.DEFAULT_OPERATION_TIMEOUT, () -> 1L << 40);
         assertThat(RaftServerConfigKeys.LeaderElection.leaderStepDownWaitTime(properties))
-                .isGreaterThanOrEqualTo(RaftServerConfigKeys.Rpc.timeoutMax(properties));
+                .isGreaterThanOrEqualTo(longest.maxRpcTimeout());
     }
 }

@@ -23,13 +23,13 @@ final class Block {
     record Content(byte[] bytes, int[] ends) {
         static final Content EMPTY = new Content(new byte[0], new int[0]);
 
-        /** Finds so many entries in the bytes of a block, and verifies their checksums. */
-        static Content of(byte[] bytes, int count) throws IOException {
+        /** Finds so many entries in the bytes of a block; null if one does not match its checksum. */
+        static @Nullable Content of(byte[] bytes, int count) {
             int[] ends = new int[count];
             for (int i = 0, at = 0; i < count; i++) {
                 int end = LogFormat.end(bytes, at);
                 if (end < 0 || !LogFormat.isWhole(bytes, at, end)) {
-                    throw new IOException("a log file is corrupted: an entry does not match its checksum");
+                    return null;
                 }
                 ends[i] = end;
                 at = end;

@@ -194,6 +194,10 @@ final class Segment {
         Block.Content content = block.content;
         if (content == null) {
             content = Block.Content.of(read(block), block.count);
+            if (content == null) {
+                throw new IOException("the log file " + path + " is corrupted: an entry after byte " + block.offset
+                        + " does not match its checksum");
+            }
             cache.pin(block, content);
             cache.unpin(block);
         }

@@ -614,7 +614,9 @@ class MemberLogTest {
                 file.seek(LARGE / 2);
                 file.write(1);
             }
-            assertThatThrownBy(() -> log.get(0)).hasStackTraceContaining("checksum");
+            assertThatThrownBy(() -> log.get(0))
+                    .hasStackTraceContaining("checksum")
+                    .hasStackTraceContaining(oldestFile().toString());
         }
     }
 
