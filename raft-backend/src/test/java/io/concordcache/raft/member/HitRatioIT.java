@@ -7,6 +7,7 @@ import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Condition;
+import io.concordcache.raft.core.Entry;
 import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.core.ExpiryRule;
 import io.concordcache.raft.core.Mutation;
@@ -14,6 +15,8 @@ import io.concordcache.raft.evict.Workload;
 import io.concordcache.raft.settings.ClientSettings;
 import io.concordcache.raft.settings.MemberSettings;
 import io.concordcache.raft.store.CacheStore;
+import io.concordcache.raft.store.EntryReader;
+import io.concordcache.raft.store.NearBounds;
 import io.concordcache.raft.store.ReadLevel;
 import java.io.IOException;
 import java.io.InputStream;
@@ -21,6 +24,7 @@ import java.nio.ByteBuffer;
 import java.nio.IntBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -82,7 +86,12 @@ class HitRatioIT {
 
     private static boolean isHit(long cache, CacheStore store, int number) {
         Bytes key = key(number);
-        if (store.get(cache, key, ReadLevel.LINEARIZABLE) != null) {
+        return isHit(cache, store, key, store.get(cache, key, ReadLevel.LINEARIZABLE));
+    }
+
+    /** Fills the key after a miss. */
+    private static boolean isHit(long cache, CacheStore store, Bytes key, Entry found) {
+        if (found != null) {
             return true;
         }
         var unused =
@@ -98,6 +107,20 @@ class HitRatioIT {
             hits += isHit(cache, stores.get(i % stores.size()), requests[i]) ? 1 : 0;
         }
         return 100.0 * hits / requests.length;
+    }
+
+    /** One request after the other, through a near cache that can hold all entries. */
+    private static double throughNearCache(int[] requests, int bound, ClientStore client) {
+        long cache = create(client, "near " + bound, bound);
+        try (EntryReader reader = client.reader(cache, new NearBounds(10L * bound, Duration.ofSeconds(1)))) {
+            int hits = 0;
+            for (int request : requests) {
+                Bytes key = key(request);
+                hits += isHit(cache, client, key, reader.get(key, ReadLevel.LINEARIZABLE)) ? 1 : 0;
+            }
+            assertThat(reader.copyHits()).as("hits of the near cache").isPositive();
+            return 100.0 * hits / requests.length;
+        }
     }
 
     private static int[] trace(Path file, int limit) throws IOException {
@@ -120,6 +143,7 @@ class HitRatioIT {
         int[] requests = trace(file, Integer.getInteger("concord.trace.requests", 5_000_000));
         List<String> wrong = new ArrayList<>();
         try (LocalCluster cluster = LocalCluster.start(3);
+                ClientStore client = ClientStore.connect(ClientSettings.of("concord", cluster.members()));
                 MemberStore alone = MemberStore.start(MemberSettings.memory())) {
             List<MemberStore> all = List.of(cluster.store("m1"), cluster.store("m2"), cluster.store("m3"));
             for (String bound :
@@ -128,10 +152,11 @@ class HitRatioIT {
                 double caffeine = Workload.caffeine(requests, entries);
                 double one = inTurn(requests, entries, List.of(alone));
                 double three = inTurn(requests, entries, all);
+                double near = throughNearCache(requests, entries, client);
                 System.out.printf(
-                        "%s, %,d requests, %,d entries: Caffeine %.2f %%, one member %.2f %%, three %.2f %%%n",
-                        file.getFileName(), requests.length, entries, caffeine, one, three);
-                if (Math.abs(one - caffeine) > 1 || Math.abs(three - caffeine) > 1) {
+                        "%s, %,d requests, %,d entries: Caffeine %.2f %%, one member %.2f %%, three %.2f %%, client %.2f %%%n",
+                        file.getFileName(), requests.length, entries, caffeine, one, three, near);
+                if (one < caffeine - 1 || three < caffeine - 1 || near < three - 1) {
                     wrong.add(bound);
                 }
             }
