@@ -120,7 +120,9 @@ final class Size {
                 run.put(window);
             }
             if (isDisk) {
-                run.refill(largest);
+                if (run.entries < largest) {
+                    run.refill(largest);
+                }
                 run.catchUp();
             }
         }

@@ -293,7 +293,7 @@ final class SettingTable {
                     ValueType.duration(Duration.ofMillis(100), Duration.ofDays(1)),
                     MemberSettings.DEFAULT_OPERATION_TIMEOUT,
                     "The longest time that one cache operation, the start of the node or its end waits before it"
-                            + " fails.")
+                            + " fails. On a member, 40 % of it limits the election timeout of a large store.")
             .harm(
                     "Operations fail in a pause for garbage collection or a slow disk write, though the node is well;"
                             + " the outcome of such a write is unknown.",
