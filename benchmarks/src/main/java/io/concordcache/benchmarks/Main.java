@@ -127,7 +127,8 @@ final class Main implements Callable<Integer> {
     @Option(
             names = "--size",
             description = "large caches on three servers, of Concord and Hazelcast: fill, puts, bytes to disk, catch-up"
-                    + " and elections; needs 20 GB of memory. Puts run for ten seconds, or --seconds")
+                    + " and elections; needs 20 GB of memory. Puts run for ten seconds, or --seconds;"
+                    + " with disk nine times as long")
     private boolean size;
 
     @Option(

@@ -4,7 +4,6 @@ import io.concordcache.raft.commit.Causes;
 import io.concordcache.raft.commit.GroupCommit;
 import io.concordcache.raft.commit.Logged;
 import io.concordcache.raft.core.Command;
-import io.concordcache.raft.membership.MemberPolicy;
 import io.concordcache.raft.ratis.CommitNotifier;
 import io.concordcache.raft.ratis.LogWriter;
 import io.concordcache.raft.ratis.RatisMember;
@@ -44,9 +43,7 @@ final class AppendRequests {
         try {
             member = replica.member();
             if (!member.isLeader()) {
-                // The client would wait for a frozen leader again, and miss the election of the next.
-                boolean isSilent = member.leaderSilentMillis() >= MemberPolicy.LEADER_TIMEOUT.toMillis();
-                return CompletableFuture.completedFuture(new Response.NotLeader(isSilent ? null : member.leader()));
+                return CompletableFuture.completedFuture(new Response.NotLeader(member.leader()));
             }
         } catch (StoreException e) {
             return CompletableFuture.completedFuture(Replies.response(e));

@@ -20,7 +20,7 @@ public final class MemberPolicy {
     /** How often a member that has a Raft group is asked to decide. */
     public static final Duration INTERVAL = Duration.ofMillis(500);
 
-    /** Longer than an election takes. A leader that has been silent for so long counts as unknown. */
+    /** A leader that has been silent for so long counts as unknown. */
     public static final Duration LEADER_TIMEOUT = Duration.ofSeconds(2);
 
     /** For how long a condition must last before it is taken as final. */

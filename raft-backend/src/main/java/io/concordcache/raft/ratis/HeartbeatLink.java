@@ -27,7 +27,7 @@ import org.slf4j.Logger;
 final class HeartbeatLink {
     private static final Logger LOG = Log.of(HeartbeatLink.class);
 
-    /** A heartbeat on the first connection is due after half of the shortest election timeout, and takes far less than the rest. */
+    /** A heartbeat on the first connection is due after half of the base election timeout, and takes far less than the rest. */
     private static final long SILENT_MILLIS = 300;
 
     private static final long PERIOD_MILLIS = 100;

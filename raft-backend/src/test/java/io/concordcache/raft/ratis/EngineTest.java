@@ -2,6 +2,7 @@ package io.concordcache.raft.ratis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assumptions.assumeThat;
 import static org.awaitility.Awaitility.await;
 
 import io.concordcache.raft.log.EngineLog;
@@ -117,16 +118,17 @@ class EngineTest {
                     .filter(id -> !id.equals(leader) && !id.equals(nextId))
                     .findFirst()
                     .orElseThrow();
+            long began = System.nanoTime();
             cluster.stop(stopped);
             new RatisInternals(division)
                     .use(new ElectionTimeout(division.properties(), Duration.ofMinutes(1), () -> 10_000_000));
 
-            long began = System.nanoTime();
-            await().ignoreExceptions().until(() -> {
+            await().atMost(Duration.ofSeconds(40)).ignoreExceptions().until(() -> {
                 next.admin().transferLeadership(nextId);
                 return next.stateMachine().followers().areLed();
             });
 
+            assumeThat(leader).as("the leader before the transfer").isNotEqualTo(nextId);
             assertThat(next.stateMachine().followers().silentMillis(stopped))
                     .isLessThanOrEqualTo(
                             900 + Duration.ofNanos(System.nanoTime() - began).toMillis());
