@@ -1,6 +1,7 @@
 package io.concordcache.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
@@ -41,6 +42,8 @@ class MonitoringIT {
                 port.store().used("orders", use, 1_000_000);
             }
             System.gc(); // so that there was a pause to tell of
+            // The JVM reports it on another thread.
+            await().until(() -> port.get("/metrics").body().contains("jvm_gc_pause_seconds_sum"));
             scraped = port.get("/metrics")
                     .body()
                     .lines()
