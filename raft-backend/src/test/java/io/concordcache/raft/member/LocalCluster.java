@@ -13,7 +13,6 @@ import io.concordcache.raft.tls.TlsSettings;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -87,24 +86,16 @@ public final class LocalCluster implements AutoCloseable {
 
     /** With ports that are free now. */
     public static List<Member> freeMembers(String... ids) throws IOException {
-        List<ServerSocket> sockets = new ArrayList<>();
         List<Member> found = new ArrayList<>();
         for (String id : ids) {
-            ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-            sockets.add(socket);
-            found.add(new Member(id, "127.0.0.1", socket.getLocalPort()));
-        }
-        for (ServerSocket socket : sockets) {
-            socket.close();
+            found.add(freeMember(id, "127.0.0.1"));
         }
         return found;
     }
 
     /** One with a port that is free on this host now. */
     static Member freeMember(String id, String host) throws IOException {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getByName(host))) {
-            return new Member(id, host, socket.getLocalPort());
-        }
+        return new Member(id, host, FreePorts.next(InetAddress.getByName(host)));
     }
 
     public List<Member> members() {
