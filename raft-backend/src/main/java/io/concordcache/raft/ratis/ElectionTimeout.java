@@ -5,6 +5,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import org.apache.ratis.server.DivisionProperties;
+import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.util.TimeDuration;
 
 /**
@@ -49,6 +50,11 @@ final class ElectionTimeout implements DivisionProperties {
     static long limitMillis(Duration operationTimeout) {
         long share = (long) (operationTimeout.toMillis() * MAX_SHARE);
         return Math.max(BASE_MILLIS, Math.min(MAX_MILLIS, share));
+    }
+
+    /** The longest pause that may cause no election now; it must not cost a connection either. */
+    static long toleratedPauseNanos(RaftServer.Division server) {
+        return TimeUnit.MILLISECONDS.toNanos(server.properties().maxRpcTimeoutMs());
     }
 
     private long minMillis() {

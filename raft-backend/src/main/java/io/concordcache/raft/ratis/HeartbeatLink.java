@@ -98,7 +98,8 @@ final class HeartbeatLink {
     private synchronized void send(Link to) {
         long since = unansweredSince;
         if (since != 0) {
-            if (System.nanoTime() - since > Math.max(ANSWER_NANOS, LinkAppender.toleratedPauseNanos(appender))) {
+            if (System.nanoTime() - since
+                    > Math.max(ANSWER_NANOS, ElectionTimeout.toleratedPauseNanos(appender.getServer()))) {
                 to.abandon();
             }
             return;

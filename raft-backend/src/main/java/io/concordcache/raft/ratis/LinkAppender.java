@@ -32,7 +32,6 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
-import org.apache.ratis.server.leader.LogAppender;
 import org.apache.ratis.server.leader.LogAppenderBase;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
@@ -427,18 +426,15 @@ final class LinkAppender extends LogAppenderBase {
         return connected;
     }
 
-    /** A pause that causes no election must not cost the connection either. */
-    static long toleratedPauseNanos(LogAppender appender) {
-        return TimeUnit.MILLISECONDS.toNanos(appender.getServer().properties().maxRpcTimeoutMs());
-    }
-
     private void giveUpIfSilent(Link to) {
         long now = System.nanoTime();
         lock.lock();
         try {
             Sent oldest = outstanding.isEmpty() ? null : outstanding.get(oldest());
             if (oldest != null
-                    && now - oldestSince > Math.max(patience.nanos(oldest.bytes), toleratedPauseNanos(this))) {
+                    && now - oldestSince
+                            > Math.max(
+                                    patience.nanos(oldest.bytes), ElectionTimeout.toleratedPauseNanos(getServer()))) {
                 patience.late(oldest.bytes);
                 to.abandon();
             }
