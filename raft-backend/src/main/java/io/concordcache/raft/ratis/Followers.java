@@ -24,7 +24,7 @@ public final class Followers {
     /** A follower silent for so long is left to Ratis. */
     private static final long SILENT_MILLIS = 300;
 
-    /** They are sent while the lead is handed over. */
+    /** They are sent during a leadership transfer. */
     private static final long FEW_ENTRIES = 100;
 
     /** One time of leading; its appenders in the order in which their followers came. */

@@ -431,10 +431,8 @@ final class LinkAppender extends LogAppenderBase {
         lock.lock();
         try {
             Sent oldest = outstanding.isEmpty() ? null : outstanding.get(oldest());
-            if (oldest != null
-                    && now - oldestSince
-                            > Math.max(
-                                    patience.nanos(oldest.bytes), ElectionTimeout.toleratedPauseNanos(getServer()))) {
+            long toleratedPause = ElectionTimeout.toleratedPauseNanos(getServer());
+            if (oldest != null && now - oldestSince > Math.max(patience.nanos(oldest.bytes), toleratedPause)) {
                 patience.late(oldest.bytes);
                 to.abandon();
             }

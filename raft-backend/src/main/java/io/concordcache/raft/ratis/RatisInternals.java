@@ -127,9 +127,8 @@ final class RatisInternals {
      */
     void use(ElectionTimeout timeout) {
         try {
-            // The wait of a leader that lost its quorum before it stands for election again. Its key also sets the JVM
-            // pause
-            // after which a leader steps down, which has to be longer.
+            // How long a leader that lost its quorum waits before it stands for election again.
+            // The same key sets the JVM pause after which a leader steps down, which has to be longer.
             field(server.getClass(), "leaderStepDownWaitTime")
                     .set(server, server.properties().maxRpcTimeout());
             field(server.getClass(), "divisionProperties").set(server, timeout);
