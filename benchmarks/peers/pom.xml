@@ -23,6 +23,7 @@
     <module>ignite</module>
     <module>redisson</module>
     <module>sessions</module>
+    <module>objects</module>
   </modules>
 
   <properties>

@@ -35,6 +35,7 @@ import picocli.CommandLine.Spec;
             "  benchmarks/run --full --out /tmp/full",
             "  benchmarks/run --systems concord,hazelcast --members 3 --rounds 5",
             "  benchmarks/run --jmh -h        get and put in one JVM, by JMH and its options",
+            "  benchmarks/run --objects       hits with the keys and values of applications, in one JVM",
             "  benchmarks/run --page          all figures of docs/performance.md, an hour and a half",
             "  benchmarks/run --page puts     only these; --page -h lists them",
             "",

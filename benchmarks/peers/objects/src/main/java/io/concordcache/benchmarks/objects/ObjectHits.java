@@ -1,0 +1,137 @@
+package io.concordcache.benchmarks.objects;
+
+import io.concordcache.benchmarks.Sheet;
+import io.concordcache.benchmarks.member.Seat;
+import io.concordcache.jcache.ConcordCachingProvider;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.logging.LogManager;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import javax.cache.Cache;
+import javax.cache.CacheManager;
+import javax.cache.configuration.MutableConfiguration;
+
+/** Measures hits on a member of three and on a client, beside others. All run in this JVM, and take turns round after round. */
+public final class ObjectHits {
+    private static final int WARM_UP_ROUNDS = 4;
+    private static final int ROUNDS = 9;
+    private static final long SLICE_NANOS = TimeUnit.MILLISECONDS.toNanos(60);
+    private static final String COMMAND = "benchmarks/run --objects";
+
+    private ObjectHits() {}
+
+    /** Argument: the folder for the results. */
+    public static void main(String[] arguments) {
+        if (arguments.length != 1) {
+            System.err.println(COMMAND + " takes no options; it runs for two minutes");
+            System.exit(2);
+        }
+        try {
+            run(Files.createDirectories(Path.of(arguments[0])));
+        } catch (IOException | RuntimeException e) {
+            System.err.println(COMMAND + " has failed");
+            e.printStackTrace(System.err);
+            System.exit(1);
+        }
+        System.exit(0); // the peers have threads that would go on
+    }
+
+    private static void run(Path results) throws IOException {
+        LogManager.getLogManager().reset();
+        List<Integer> ports = freePorts();
+        List<String> addresses =
+                ports.stream().limit(3).map(port -> Seat.HOST + ":" + port).toList();
+        String all = String.join(",", addresses);
+        ConcordCachingProvider provider = new ConcordCachingProvider();
+        CacheManager member = addresses.stream()
+                .map(address -> URI.create("concord:local?members=" + all + "&member=" + address))
+                .map(uri -> CompletableFuture.supplyAsync(
+                        () -> provider.getCacheManager(uri, null), task -> new Thread(task).start()))
+                .toList()
+                .get(0)
+                .join();
+        CacheManager client = provider.getCacheManager(URI.create("concord://" + all), null);
+
+        List<Cell> gets = gets(member, client, Peers.hazelcastClient(ports.get(3)));
+        List<Cell> adapters = adapters(new Adapters("member", member), new Adapters("client", client));
+        List<Cell> cells = Stream.concat(gets.stream(), adapters.stream()).toList();
+        for (int round = 0; round < WARM_UP_ROUNDS; round++) {
+            cells.forEach(cell -> cell.run(2 * SLICE_NANOS));
+        }
+        for (int round = 1; round <= ROUNDS; round++) {
+            System.err.println("round " + round + " of " + ROUNDS);
+            cells.forEach(cell -> cell.measure(SLICE_NANOS));
+        }
+        write(gets, results.resolve("objects.tsv"));
+        write(adapters, results.resolve("adapters.tsv"));
+    }
+
+    private static List<Integer> freePorts() throws IOException {
+        InetAddress loopback = InetAddress.getLoopbackAddress();
+        try (ServerSocket a = new ServerSocket(0, 1, loopback);
+                ServerSocket b = new ServerSocket(0, 1, loopback);
+                ServerSocket c = new ServerSocket(0, 1, loopback);
+                ServerSocket d = new ServerSocket(0, 1, loopback)) {
+            return Stream.of(a, b, c, d).map(ServerSocket::getLocalPort).toList();
+        }
+    }
+
+    private static List<Cell> gets(CacheManager member, CacheManager client, CacheManager hazelcast) {
+        List<Cell> cells = new ArrayList<>();
+        for (Shape shape : Shape.values()) {
+            cells.add(get(shape, "member", member, "member-"));
+            cells.add(get(shape, "client", client, "client-"));
+            cells.add(get(shape, "Hazelcast near cache, copies", hazelcast, "BINARY-"));
+            cells.add(get(shape, "the same, shared objects", hazelcast, "OBJECT-"));
+            cells.add(get(shape, "Ehcache by value", Peers.ehcache(), ""));
+            if (shape.isOfValue() && shape != Shape.STRING && shape != Shape.SECURITY) {
+                cells.add(new Cell(shape, "Kryo's read alone", Peers.kryo(shape)));
+            }
+        }
+        return cells;
+    }
+
+    private static Cell get(Shape shape, String column, CacheManager manager, String prefix) {
+        Cache<Object, Object> cache = manager.createCache(prefix + shape, new MutableConfiguration<>());
+        Map<Object, Object> entries = new HashMap<>();
+        for (int i = 0; i < Cell.KEYS; i++) {
+            entries.put(shape.key.apply(i), shape.value.apply(i));
+        }
+        cache.putAll(entries);
+        Object[] keys = IntStream.range(0, Cell.KEYS).mapToObj(shape.key).toArray();
+        return new Cell(shape, column, i -> cache.get(keys[i]));
+    }
+
+    private static List<Cell> adapters(Adapters member, Adapters client) {
+        List<Cell> cells = new ArrayList<>();
+        for (Shape shape : Shape.values()) {
+            if (shape.isOfValue()) {
+                String name = shape.name();
+                cells.add(new Cell(shape, "`@CacheResult`, member", i -> member.cacheResult.apply(name, i)));
+                cells.add(new Cell(shape, "`@CacheResult`, client", i -> client.cacheResult.apply(name, i)));
+                cells.add(new Cell(shape, "`@Cacheable`, member", i -> member.cacheable.apply(name, i)));
+                cells.add(new Cell(shape, "`@Cacheable`, client", i -> client.cacheable.apply(name, i)));
+                cells.add(new Cell(shape, "session, member", member.session(shape)));
+                cells.add(new Cell(shape, "session, client", client.session(shape)));
+            }
+        }
+        return cells;
+    }
+
+    private static void write(List<Cell> cells, Path file) throws IOException {
+        Sheet sheet = Sheet.now(COMMAND, cells.stream().map(Cell::figure).toList());
+        Files.writeString(file, sheet.toText());
+        System.out.println(sheet.toMarkdown());
+    }
+}
