@@ -115,6 +115,8 @@
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <ignite.version>2.17.0</ignite.version>
     <infinispan.version>15.2.6.Final</infinispan.version>
+    <jackson2.version>2.22.4</jackson2.version>
+    <jackson3.version>3.1.8</jackson3.version>
     <jakartaee.version>10.0.0</jakartaee.version>
     <jakarta-cdi.version>4.1.0</jakarta-cdi.version>
     <jboss-logging.version>3.6.3.Final</jboss-logging.version>
@@ -126,6 +128,7 @@
     <jspecify.version>1.0.0</jspecify.version>
     <junit.version>5.14.4</junit.version>
     <junit4.version>4.13.2</junit4.version>
+    <kryo.version>5.6.2</kryo.version>
     <log4j.version>2.25.1</log4j.version>
     <logback.version>1.5.18</logback.version>
     <lz4.version>1.14.0</lz4.version>

@@ -74,7 +74,7 @@ public final class ConcordRegionFactory implements RegionFactory {
         Values values = new Values(
                 settings.namespace(), options.isStructuredCacheEntriesEnabled(), this::store, this::sessionFactory);
         started = new Started(
-                options, settings, store, values, new Keys(values::marshaller), new SharedTransaction.OfJta());
+                options, settings, store, values, new Keys(values::keyMarshaller), new SharedTransaction.OfJta());
     }
 
     private static void open(RegionSettings settings, CompletableFuture<RegionStore> store) {

@@ -5,6 +5,7 @@ import io.concordcache.raft.log.Log;
 import io.concordcache.raft.marshal.ClassFilter;
 import io.concordcache.raft.marshal.EncodingReader;
 import io.concordcache.raft.marshal.EncodingWriter;
+import io.concordcache.raft.marshal.KeyMarshaller;
 import io.concordcache.raft.marshal.MarshalException;
 import io.concordcache.raft.marshal.Marshaller;
 import io.concordcache.raft.marshal.StandardMarshaller;
@@ -61,7 +62,8 @@ final class Values {
     private final Supplier<SessionFactoryImplementor> factory;
     private final String writer;
     private final Set<String> warned = ConcurrentHashMap.newKeySet();
-    private volatile @Nullable Marshaller marshaller;
+    private volatile @Nullable StandardMarshaller marshaller;
+    private volatile @Nullable Marshaller keyMarshaller;
 
     /** @param structured whether Hibernate stores maps in place of its own types */
     Values(
@@ -89,12 +91,23 @@ final class Values {
     }
 
     /** Made when it is first needed, for then all entities are known. */
-    Marshaller marshaller() {
-        Marshaller known = marshaller;
+    StandardMarshaller marshaller() {
+        StandardMarshaller known = marshaller;
         if (known == null) {
             ClassFilter filter = store.get().classFilter(HIBERNATE, attributeTypes(factory.get()));
-            known = new StandardMarshaller(filter, new EntityLoader(factory.get()));
+            known = new StandardMarshaller(
+                    filter, new EntityLoader(factory.get()), StandardMarshaller.DEFAULT_MAX_DEPTH);
             marshaller = known;
+        }
+        return known;
+    }
+
+    /** Writes the same bytes as {@link #marshaller}, but refuses a part of a key that could share them with an unequal one. */
+    Marshaller keyMarshaller() {
+        Marshaller known = keyMarshaller;
+        if (known == null) {
+            known = KeyMarshaller.asBefore(marshaller(), Object.class);
+            keyMarshaller = known;
         }
         return known;
     }

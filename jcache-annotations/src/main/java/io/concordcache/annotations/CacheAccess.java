@@ -1,5 +1,6 @@
 package io.concordcache.annotations;
 
+import java.lang.reflect.Type;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
@@ -35,6 +36,13 @@ interface CacheAccess {
 
     /** Removes an entry without calling a writer; does nothing if that is impossible. */
     void invalidate(GeneratedCacheKey key);
+
+    /** Tells Concord a type of the cache's values. Does nothing for other providers. */
+    static void declareValueType(Cache<?, ?> cache, Type type) {
+        if (Standard.HAS_CONCORD) {
+            ConcordAccess.declareValueType(cache, type);
+        }
+    }
 
     /** Whether Concord's store did not answer. Failures of other providers do not say. */
     static boolean isOutage(Throwable failure) {

@@ -2,8 +2,10 @@ package io.concordcache.annotations;
 
 import io.concordcache.jcache.CacheRejectedException;
 import io.concordcache.jcache.ConcordCache;
+import io.concordcache.jcache.ConcordCacheManager;
 import io.concordcache.jcache.DeferredInvalidations;
 import io.concordcache.raft.store.StoreHolder;
+import java.lang.reflect.Type;
 import java.time.Duration;
 import javax.cache.Cache;
 import javax.cache.annotation.GeneratedCacheKey;
@@ -34,6 +36,12 @@ final class ConcordAccess implements CacheAccess {
     static boolean isAvailable(Cache<?, ?> cache) {
         return cache instanceof ConcordCache
                 && cache.getCacheManager().unwrap(StoreHolder.class).store().outage() == null;
+    }
+
+    static void declareValueType(Cache<?, ?> cache, Type type) {
+        if (cache instanceof ConcordCache && cache.getCacheManager() instanceof ConcordCacheManager manager) {
+            manager.declareValueType(cache.getName(), type);
+        }
     }
 
     /** @param key null for all entries */

@@ -22,6 +22,9 @@ final class ResolvedMethod<A extends Annotation> {
     final MethodMeter meter;
     private final @Nullable CacheKeyGenerator generator;
 
+    /** The cache that was last told the method's value type. */
+    private volatile @Nullable Cache<?, ?> declaredTo;
+
     /** Asks the container for beans, which may call annotated methods themselves. */
     ResolvedMethod(
             CacheMethod<A> method, Components components, CacheResolverFactory namedCaches, MethodMeters meters) {
@@ -73,9 +76,17 @@ final class ResolvedMethod<A extends Annotation> {
         return new MethodKey(text.toString());
     }
 
+    @SuppressWarnings("ReferenceEquality") // the very resolver, and the very cache
     <V> Cache<GeneratedCacheKey, V> cache(CacheResolver resolver, Call<A> call) {
-        Cache<GeneratedCacheKey, V> cache = resolver.resolveCache(call);
-        return present(cache, resolver, "resolveCache");
+        Cache<GeneratedCacheKey, V> resolved = resolver.resolveCache(call);
+        Cache<GeneratedCacheKey, V> cache = present(resolved, resolver, "resolveCache");
+        if (cache != declaredTo && resolver == this.resolver) {
+            if (method.kind() == Kind.RESULT || method.kind() == Kind.PUT) {
+                CacheAccess.declareValueType(cache, method.genericValueType());
+            }
+            declaredTo = cache;
+        }
+        return cache;
     }
 
     /** As {@link #cache}; null if the cache does not exist and the store has no room to create it. */

@@ -17,6 +17,7 @@ import io.concordcache.raft.store.Definitions;
 import io.concordcache.raft.store.StoreException;
 import io.concordcache.raft.store.StoreHolder;
 import io.concordcache.raft.store.Tracing;
+import java.lang.reflect.Type;
 import java.net.URI;
 import java.util.Collections;
 import java.util.List;
@@ -31,6 +32,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import javax.cache.Cache;
 import javax.cache.CacheException;
 import javax.cache.CacheManager;
@@ -51,6 +54,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ConcordCacheManager implements CacheManager, StoreHolder {
     private static final AtomicInteger COUNTER = new AtomicInteger();
+    private static final Set<Type> NO_TYPES = Set.of();
 
     private final ConcordCachingProvider provider;
     private final URI uri;
@@ -62,6 +66,7 @@ public final class ConcordCacheManager implements CacheManager, StoreHolder {
     private final Remains remains;
     private final Map<String, OpenCache<?, ?>> caches = new ConcurrentHashMap<>();
     private final Set<String> everOpened = ConcurrentHashMap.newKeySet();
+    private final Map<String, Set<Type>> declaredTypes = new ConcurrentHashMap<>();
     private final AtomicBoolean closed = new AtomicBoolean();
     private final DeferredInvalidations deferred = new DeferredInvalidations(this);
 
@@ -155,6 +160,31 @@ public final class ConcordCacheManager implements CacheManager, StoreHolder {
         return properties;
     }
 
+    /**
+     * Declares a further type of the values of a cache, for this manager. The class filter then admits it with its type arguments, and
+     * {@code marshaller=json} can store it. The annotations call this with the return types of cached methods. The cache need not exist
+     * yet. Does not block.
+     *
+     * @param cacheName not null
+     * @param type a class, or a generic type such as {@code List<Order>}; not null
+     */
+    public void declareValueType(String cacheName, Type type) {
+        Objects.requireNonNull(cacheName, "the cache name is null");
+        Objects.requireNonNull(type, "the type is null");
+        if (!declaredTypes(cacheName).contains(type)) {
+            declaredTypes.merge(
+                    cacheName,
+                    Set.of(type),
+                    (known, added) ->
+                            Stream.concat(known.stream(), added.stream()).collect(Collectors.toUnmodifiableSet()));
+        }
+    }
+
+    /** The same instance until a type is added. The declarations outlast a reopening of the cache. */
+    Set<Type> declaredTypes(String cacheName) {
+        return declaredTypes.getOrDefault(cacheName, NO_TYPES);
+    }
+
     /** The settings in force, one a line with where each comes from. */
     public String describeSettings() {
         return settings.describe();
@@ -195,6 +225,10 @@ public final class ConcordCacheManager implements CacheManager, StoreHolder {
             Marshalling.requireLibraries(cacheName, ofName);
             ConcordConfiguration<K, V> byCode = ConcordConfiguration.of(configuration);
             ConcordConfiguration<K, V> complete = complete(byCode, ofName);
+            Type[] genericTypes = ConcordConfiguration.genericTypes(configuration);
+            if (genericTypes.length == 2) {
+                declareValueType(cacheName, genericTypes[1]);
+            }
             try (Making making = new Making(cacheName)) { // before there is anything in the store
                 UserObjects<K, V> objects = UserObjects.of(complete, making);
                 Wish wish = Wish.of(cacheName, complete, !byCode.isEternal(), objects.expiry(), settings);

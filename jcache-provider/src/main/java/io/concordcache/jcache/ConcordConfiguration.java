@@ -85,12 +85,15 @@ public final class ConcordConfiguration<K, V> implements CompleteConfiguration<K
      * a {@code new MutableConfiguration<String, List<Product>>() {}}, or says the same of itself as a {@link ParameterizedType}.
      */
     private static List<Class<?>> typeArguments(Configuration<?, ?> configuration) {
+        return List.copyOf(ClassFilter.mentionedBy(genericTypes(configuration)));
+    }
+
+    /** The key and value type with their type arguments, as for {@link #typeArguments}; none if the configuration does not tell. */
+    static Type[] genericTypes(Configuration<?, ?> configuration) {
         Type type = configuration instanceof ParameterizedType itself
                 ? itself
                 : configuration.getClass().getGenericSuperclass();
-        return type instanceof ParameterizedType generic
-                ? List.copyOf(ClassFilter.mentionedBy(generic.getActualTypeArguments()))
-                : List.of();
+        return type instanceof ParameterizedType generic ? generic.getActualTypeArguments() : new Type[0];
     }
 
     /** The same with what may change while a cache is open. */
@@ -369,8 +372,10 @@ public final class ConcordConfiguration<K, V> implements CompleteConfiguration<K
             return this;
         }
 
-        /** Values become bytes by this. The setting {@code compression} leaves it alone; a {@link
-         * io.concordcache.raft.marshal.CompressingMarshaller} around it compresses. */
+        /**
+         * Values become bytes by this, which every node that opens the cache must configure. The class filter and the settings {@code
+         * marshaller} and {@code compression} do not apply. Each hit decodes, unless {@link Marshaller#isImmutable} permits sharing.
+         */
         public Builder<K, V> valueMarshaller(Marshaller marshaller) {
             valueMarshaller = marshaller;
             return this;

@@ -3,49 +3,83 @@ package io.concordcache.jcache;
 import io.concordcache.jcache.operation.Binding;
 import io.concordcache.raft.config.CacheSettings;
 import io.concordcache.raft.config.ConcordSettings;
+import io.concordcache.raft.log.Log;
+import io.concordcache.raft.marshal.ClassFilter;
 import io.concordcache.raft.marshal.CompressingMarshaller;
+import io.concordcache.raft.marshal.JsonMarshaller;
 import io.concordcache.raft.marshal.KeyMarshaller;
 import io.concordcache.raft.marshal.MarshalException;
 import io.concordcache.raft.marshal.Marshaller;
 import io.concordcache.raft.marshal.StandardMarshaller;
+import io.concordcache.raft.marshal.ValueFormat;
+import java.lang.reflect.Type;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
 import javax.cache.CacheException;
+import org.slf4j.Logger;
 
 /** Chooses the marshallers of a cache: those of its configuration, or else the standard ones as the settings have them. */
 final class Marshalling {
+    private static final Logger LOG = Log.of(Marshalling.class);
+
     private Marshalling() {}
 
-    /** @throws CacheException if the library of a compression is missing */
+    /** @throws CacheException if a library that the settings need is missing */
     static <K, V> Binding<K, V> binding(
-            String cacheName, ConcordConfiguration<K, V> configuration, ConcordSettings settings, ClassLoader loader) {
+            String cacheName, ConcordConfiguration<K, V> configuration, ConcordCacheManager manager) {
+        ConcordSettings settings = manager.settings();
         CacheSettings ofName = settings.cacheSettings(cacheName);
         requireLibraries(cacheName, ofName);
         List<Class<?>> types = new ArrayList<>(configuration.allowed());
         types.add(configuration.getKeyType());
         types.add(configuration.getValueType());
-        StandardMarshaller standard =
-                new StandardMarshaller(settings.classFilter(types.toArray(new Class<?>[0])), loader);
+        StandardMarshaller standard = new StandardMarshaller(
+                settings.classFilter(types.toArray(new Class<?>[0])), manager.getClassLoader(), settings.maxDepth());
         Marshaller keys = configuration.keyMarshaller();
         Marshaller values = configuration.valueMarshaller();
+        if (values == null) {
+            values = new DeclaredTypesMarshaller(
+                    () -> manager.declaredTypes(cacheName),
+                    declared -> new CompressingMarshaller(
+                            plain(ofName.marshaller(), standard, types, declared),
+                            ofName.compression(),
+                            Math.toIntExact(ofName.compressionThreshold()),
+                            settings.maxValueBytes()));
+        } else if (ofName.marshaller() != ValueFormat.JAVA) {
+            LOG.warn("Cache '{}' has a valueMarshaller, so the setting marshaller does not apply to it", cacheName);
+        }
         return new Binding<>(
                 cacheName,
                 configuration.getKeyType(),
                 configuration.getValueType(),
                 keys == null ? new KeyMarshaller(standard, configuration.getKeyType()) : keys,
-                values == null
-                        ? new CompressingMarshaller(
-                                standard,
-                                ofName.compression(),
-                                Math.toIntExact(ofName.compressionThreshold()),
-                                settings.maxValueBytes())
-                        : values);
+                values);
     }
 
-    /** Fails now, and not at the first large value, if the library of a compression is missing. */
+    private static Marshaller plain(
+            ValueFormat format, StandardMarshaller standard, List<Class<?>> configured, Set<Type> declared) {
+        StandardMarshaller wider = declared.isEmpty()
+                ? standard
+                : standard.declaring(ClassFilter.mentionedBy(declared.toArray(new Type[0])));
+        return switch (format) {
+            case JAVA -> wider;
+            case JSON ->
+                new JsonMarshaller(
+                        wider,
+                        Stream.<Type>concat(configured.stream(), declared.stream())
+                                .toList());
+        };
+    }
+
+    /** Fails now, and not at the first value that needs it, if the library of a compression or of JSON is missing. */
     static void requireLibraries(String cacheName, CacheSettings settings) {
         try {
             settings.compression().requireLibrary();
+            if (settings.marshaller() == ValueFormat.JSON) {
+                JsonMarshaller.requireLibrary();
+            }
         } catch (MarshalException e) {
             throw new CacheException("the cache '" + cacheName + "' cannot be used here: " + e.getMessage(), e);
         }

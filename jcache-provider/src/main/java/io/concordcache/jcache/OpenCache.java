@@ -103,8 +103,7 @@ final class OpenCache<K, V> {
                 ? null
                 : new NearBounds(nearEntries, settings.near().maxStaleness());
         client = new CacheClient(store, cacheId, name, readLevel, nearBounds, this::closeSoon);
-        binding = Marshalling.binding(name, configuration, manager.settings(), manager.getClassLoader())
-                .of(client);
+        binding = Marshalling.binding(name, configuration, manager).of(client);
         near = nearEntries == 0
                 ? null
                 : new NearCache<>(

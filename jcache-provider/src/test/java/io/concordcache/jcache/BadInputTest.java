@@ -394,7 +394,7 @@ class BadInputTest {
         write(key("bad"), crafted(bomb));
         refused(CacheRejectedException.class, () -> cache.get("bad"), "allowed in one cache key or value");
         Object[] deep = {"x"};
-        for (int i = 0; i < 200; i++) {
+        for (int i = 0; i < 600; i++) {
             deep = new Object[] {deep};
         }
         Object[] tooDeep = deep;

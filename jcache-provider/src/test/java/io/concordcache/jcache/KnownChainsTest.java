@@ -138,6 +138,7 @@ class KnownChainsTest {
     @ParameterizedTest
     @ValueSource(
             strings = {
+                "com.fasterxml.jackson.databind.node.POJONode",
                 "org.apache.commons.beanutils.BeanComparator",
                 "org.apache.commons.collections.comparators.TransformingComparator",
                 "org.apache.commons.collections.functors.ChainedTransformer",

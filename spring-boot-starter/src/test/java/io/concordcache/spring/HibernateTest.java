@@ -1,6 +1,7 @@
 package io.concordcache.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.concordcache.jcache.ConcordCacheManager;
 import io.concordcache.raft.core.CacheInfo;
@@ -8,15 +9,22 @@ import jakarta.persistence.Cacheable;
 import jakarta.persistence.Entity;
 import jakarta.persistence.EntityManager;
 import jakarta.persistence.EntityManagerFactory;
+import jakarta.persistence.FetchType;
 import jakarta.persistence.Id;
+import jakarta.persistence.ManyToOne;
+import java.io.Serializable;
 import java.util.UUID;
 import java.util.function.Function;
+import org.hibernate.Hibernate;
+import org.hibernate.LazyInitializationException;
 import org.hibernate.SessionFactory;
 import org.hibernate.stat.Statistics;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.springframework.boot.autoconfigure.AutoConfigurationPackage;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.cache.Cache;
+import org.springframework.cache.CacheManager;
 import org.springframework.context.annotation.Configuration;
 
 /** The second-level cache by one property. */
@@ -30,6 +38,31 @@ class HibernateTest {
         String code = "";
 
         String name = "";
+    }
+
+    @Entity
+    static class Author implements Serializable {
+        @Id
+        Long id = 1L;
+
+        String name = "Ann";
+
+        public Long getId() {
+            return id;
+        }
+
+        public String getName() {
+            return name;
+        }
+    }
+
+    @Entity
+    static class Book implements Serializable {
+        @Id
+        Long id = 2L;
+
+        @ManyToOne(fetch = FetchType.LAZY)
+        Author author;
     }
 
     @Configuration(proxyBeanMethods = false)
@@ -81,6 +114,31 @@ class HibernateTest {
                     .extracting(CacheInfo::definition)
                     .anySatisfy(cache -> assertThat(cache.name()).contains(Country.class.getName()));
         });
+    }
+
+    @Test
+    void anEntityWithAnUnloadedAssociationPassesTheFilterOfACluster() {
+        application
+                .withPropertyValues("concord.serialization.single-node=reject")
+                .run(context -> {
+                    EntityManagerFactory factory = context.getBean(EntityManagerFactory.class);
+                    inTransaction(factory, manager -> {
+                        Book book = new Book();
+                        book.author = manager.merge(new Author());
+                        return manager.merge(book);
+                    });
+                    Cache cache = context.getBean(CacheManager.class).getCache("books");
+                    cache.put(1, inTransaction(factory, manager -> manager.find(Book.class, 2L)));
+                    cache.put(2, cache.get(1, Book.class));
+
+                    Book cached = cache.get(2, Book.class);
+                    assertThat(Hibernate.isInitialized(cached.author)).isFalse();
+                    assertThat(cached.author.getId()).isEqualTo(1);
+                    assertThatThrownBy(cached.author::getName).isInstanceOf(LazyInitializationException.class);
+                    String name = inTransaction(
+                            factory, manager -> manager.merge(cached).author.getName());
+                    assertThat(name).isEqualTo("Ann");
+                });
     }
 
     @Test

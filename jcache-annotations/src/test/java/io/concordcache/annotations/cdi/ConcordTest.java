@@ -11,6 +11,7 @@ import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.inject.Produces;
 import jakarta.enterprise.inject.se.SeContainer;
 import java.io.Serializable;
+import java.net.URI;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -64,6 +65,11 @@ class ConcordTest {
             return new Line(order, calls.incrementAndGet());
         }
 
+        @CacheResult(cacheName = "untyped")
+        public List<Order> all() {
+            return List.of(order("" + calls.incrementAndGet()));
+        }
+
         @CacheRemove(cacheName = "lines")
         public void removeLine(@CacheKey String order, @CacheKey Set<Integer> numbers, Object why) {}
 
@@ -114,6 +120,18 @@ class ConcordTest {
                         .get(MethodKey.of("1"))
                         .id)
                 .isEqualTo("1");
+    }
+
+    @Test
+    void theReturnTypeCountsAsDeclaredInACacheWithoutTypes() {
+        CacheManager strict = provider.getCacheManager(
+                URI.create("concord:local?cluster.name=strict&serialization.filter=strict"), null);
+        strict.createCache("untyped", new MutableConfiguration<>());
+        Managers.use(strict);
+        try (SeContainer other = Container.WELD.start(Orders.class, Managers.class)) {
+            Orders service = other.select(Orders.class).get();
+            assertThat(service.all().get(0).id).isEqualTo(service.all().get(0).id);
+        }
     }
 
     /** The container answers with its proxy where the manager returns itself. */

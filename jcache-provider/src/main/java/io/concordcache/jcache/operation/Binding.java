@@ -7,7 +7,9 @@ import io.concordcache.raft.marshal.KeyMarshaller;
 import io.concordcache.raft.marshal.MarshalException;
 import io.concordcache.raft.marshal.Marshaller;
 import io.concordcache.raft.marshal.StandardMarshaller;
+import io.concordcache.raft.marshal.ValueTemplate;
 import java.lang.invoke.MethodType;
+import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -78,23 +80,55 @@ public final class Binding<K, V> {
      * CacheClient#getAll} does.
      */
     public Bytes key(Object key) {
-        check(key, keyType, "key");
-        if (key instanceof String || names == null || !(keyMarshaller instanceof KeyMarshaller keys)) {
+        if (key instanceof String || names == null) {
+            check(key, keyType, "key");
             return marshal(keyMarshaller, key, "key");
         }
+        return locate(forms(key));
+    }
+
+    /**
+     * The names that can be derived from a key.
+     *
+     * @param stored the one for a new entry
+     * @param all the canonical one first
+     */
+    record KeyForms(Bytes stored, List<Bytes> all) {}
+
+    /** Whether keys with equal fingerprints have the same {@link #forms}. */
+    boolean hasCanonicalKeys() {
+        return names != null && keyMarshaller instanceof KeyMarshaller keys && keys.isCanonical();
+    }
+
+    KeyForms forms(Object key) {
+        check(key, keyType, "key");
         KeyMarshaller.Names all;
         try {
-            all = keys.names(key);
+            all = ((KeyMarshaller) keyMarshaller).names(key);
         } catch (MarshalException e) {
             throw rejected("key", e);
         }
         if (all.areMore()) {
-            names.meetRare();
+            Objects.requireNonNull(names).meetRare();
         }
         Bytes stored = Bytes.wrap(all.stored());
-        return all.isOne() && !names.anyMet()
-                ? stored
-                : names.living(stored, all.all().stream().map(Bytes::wrap).toList());
+        return new KeyForms(
+                stored,
+                all.isOne()
+                        ? List.of(stored)
+                        : all.all().stream().map(Bytes::wrap).toList());
+    }
+
+    /** The name under which the entry lies, or will lie. Asks the store if there can be several. */
+    Bytes locate(KeyForms forms) {
+        return forms.all.size() == 1 && !hasMetOtherNames()
+                ? forms.stored
+                : Objects.requireNonNull(names).living(forms.stored, forms.all);
+    }
+
+    /** Whether an entry may lie under a name that is not among the forms of its key. */
+    boolean hasMetOtherNames() {
+        return names != null && names.anyMet();
     }
 
     /** The bytes of a value. */
@@ -177,9 +211,10 @@ public final class Binding<K, V> {
         return !warned.isEmpty();
     }
 
-    /** Whether this instance of a value may be handed to many readers. */
-    boolean isShared(V value) {
-        return valueMarshaller.isImmutable(value.getClass());
+    /** As {@link ValueTemplate#of}. */
+    @Nullable
+    ValueTemplate template(V decoded) {
+        return ValueTemplate.of(valueMarshaller, decoded);
     }
 
     private Object typed(Object object, Class<?> type, String what) {

@@ -59,54 +59,88 @@ public final class ReadPath<K, V> {
 
     /** The value of a key, null if there is none; at the level of the cache if that is null. Loads nothing. */
     public @Nullable V find(K key, @Nullable ReadLevel level, @Nullable HitListener<K> hits) {
-        NearCache.Slot<V> slot = near == null ? null : near.slot(key);
-        if (near != null && slot != null) {
-            V shared = shared(near, slot, level);
-            if (shared != null) {
+        Object id = near == null ? null : near.idOf(key);
+        NearCache.Slot<V> slot = near == null || id == null ? null : near.slot(id);
+        if (near != null && slot != null && (hasOneName(slot) || areOtherNamesAbsent(slot, level))) {
+            V value = current(near, slot, level);
+            if (value != null) {
                 tell(hits, key, slot.key(), slot.version());
-                return shared;
+                return value;
             }
         }
-        Bytes bytes = slot == null ? binding.key(key) : slot.key();
+        return read(key, lookup(key, id, slot), level, hits);
+    }
+
+    private @Nullable V read(
+            K key, NearCache.Lookup<V> lookup, @Nullable ReadLevel level, @Nullable HitListener<K> hits) {
+        Bytes bytes = lookup.bytes();
         long revision = near == null ? EntryReader.NO_REVISION : client.revision(bytes);
         Entry entry = client.get(bytes, level);
         if (entry != null) {
             tell(hits, key, bytes, entry.version());
-            return accessed(key, slot, bytes, revision, entry);
+            return accessed(lookup, revision, entry);
         }
-        if (slot != null && near != null) {
-            near.absent(key, slot);
+        if (near != null) {
+            near.absent(lookup);
         }
         return null;
     }
 
-    private @Nullable V shared(NearCache<K, V> from, NearCache.Slot<V> slot, @Nullable ReadLevel level) {
-        V shared = slot.value();
-        if (shared != null && client.isCurrent(slot, slot.key(), level)) {
+    private NearCache.Lookup<V> lookup(K key) {
+        Object id = near == null ? null : near.idOf(key);
+        return lookup(key, id, near == null || id == null ? null : near.slot(id));
+    }
+
+    private NearCache.Lookup<V> lookup(K key, @Nullable Object id, NearCache.@Nullable Slot<V> slot) {
+        return near == null ? new NearCache.Lookup<>(null, null, binding.key(key), null) : near.lookup(key, id, slot);
+    }
+
+    private boolean hasOneName(NearCache.Slot<V> slot) {
+        Binding.KeyForms forms = slot.forms();
+        return forms == null || (forms.all().size() == 1 && !binding.hasMetOtherNames());
+    }
+
+    /** Spares a client the message of {@link Binding#locate}: under its lease it also knows which names have no entry. */
+    private boolean areOtherNamesAbsent(NearCache.Slot<V> slot, @Nullable ReadLevel level) {
+        Binding.KeyForms forms = slot.forms();
+        if (forms == null || binding.hasMetOtherNames() || client.revision(slot.key()) == EntryReader.NO_REVISION) {
+            return false;
+        }
+        for (Bytes name : forms.all()) {
+            if (!name.equals(slot.key()) && client.get(name, level) != null) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private @Nullable V current(NearCache<K, V> from, NearCache.Slot<V> slot, @Nullable ReadLevel level) {
+        V value = slot.hasValue() && client.isCurrent(slot, slot.key(), level) ? slot.instance() : null;
+        if (value != null) {
             from.hit();
             touched(slot.key(), slot.version(), slot.expiresAtMillis());
-            return shared;
         }
-        return null;
+        return value;
     }
 
     /** As {@link #find}, if a near cache has the answer; else null, and it was no access. */
     public @Nullable V near(K key, @Nullable ReadLevel level, @Nullable HitListener<K> hits) {
-        NearCache.Slot<V> slot = near == null ? null : near.slot(key);
-        if (near == null || slot == null) {
+        Object id = near == null ? null : near.idOf(key);
+        NearCache.Slot<V> slot = near == null || id == null ? null : near.slot(id);
+        if (near == null || slot == null || !hasOneName(slot)) {
             return null;
         }
-        V shared = shared(near, slot, level);
-        if (shared != null) {
+        V value = current(near, slot, level);
+        if (value != null) {
             tell(hits, key, slot.key(), slot.version());
-            return shared;
+            return value;
         }
         Entry copy = client.copy(slot.key(), level);
         if (copy == null) {
             return null;
         }
         tell(hits, key, slot.key(), copy.version());
-        return accessed(key, slot, slot.key(), EntryReader.NO_REVISION, copy);
+        return accessed(new NearCache.Lookup<>(id, slot, slot.key(), slot.forms()), EntryReader.NO_REVISION, copy);
     }
 
     private void tell(@Nullable HitListener<K> hits, K key, Bytes bytes, long version) {
@@ -122,8 +156,7 @@ public final class ReadPath<K, V> {
 
     /** The entry as it is; no access, nothing loaded. */
     public @Nullable Entry peek(K key) {
-        NearCache.Slot<V> slot = near == null ? null : near.slot(key);
-        return client.get(slot == null ? binding.key(key) : slot.key(), null);
+        return client.get(lookup(key).bytes(), null);
     }
 
     /** The value of an entry, null for none. One that another version of its class wrote is dropped, and so can be written anew. */
@@ -149,11 +182,11 @@ public final class ReadPath<K, V> {
     public FoundAll<K, V> getAll(Set<? extends K> keys, @Nullable HitListener<K> hits) {
         List<K> order = new ArrayList<>(keys.size());
         List<Bytes> bytes = new ArrayList<>(keys.size());
-        List<NearCache.@Nullable Slot<V>> slots = new ArrayList<>(keys.size());
+        List<NearCache.Lookup<V>> lookups = new ArrayList<>(keys.size());
         for (K key : keys) {
-            NearCache.Slot<V> slot = near == null ? null : near.slot(key);
-            bytes.add(slot == null ? binding.key(key) : slot.key());
-            slots.add(slot);
+            NearCache.Lookup<V> lookup = lookup(key);
+            bytes.add(lookup.bytes());
+            lookups.add(lookup);
             order.add(key);
         }
         List<@Nullable Entry> entries = client.getAll(bytes);
@@ -161,9 +194,7 @@ public final class ReadPath<K, V> {
         List<K> missing = new ArrayList<>();
         for (int i = 0; i < order.size(); i++) {
             Entry entry = entries.get(i);
-            V value = entry == null
-                    ? null
-                    : accessed(order.get(i), slots.get(i), bytes.get(i), EntryReader.NO_REVISION, entry);
+            V value = entry == null ? null : accessed(lookups.get(i), EntryReader.NO_REVISION, entry);
             if (entry != null && value != null) {
                 tell(hits, order.get(i), bytes.get(i), entry.version());
                 values.put(order.get(i), value);
@@ -186,12 +217,12 @@ public final class ReadPath<K, V> {
         return binding.readValue(entry.value());
     }
 
-    private @Nullable V accessed(K key, NearCache.@Nullable Slot<V> slot, Bytes bytes, long revision, Entry entry) {
+    private @Nullable V accessed(NearCache.Lookup<V> lookup, long revision, Entry entry) {
         if (near == null) {
-            return accessed(bytes, entry);
+            return accessed(lookup.bytes(), entry);
         }
-        touched(bytes, entry.version(), entry.expiresAtMillis());
-        return near.value(key, slot, bytes, revision, entry);
+        touched(lookup.bytes(), entry.version(), entry.expiresAtMillis());
+        return near.value(lookup, revision, entry);
     }
 
     /**

@@ -90,6 +90,8 @@ final class Assembly {
                 layers,
                 required(SettingTable.ALLOWED_CLASSES),
                 required(SettingTable.CLASS_FILTER),
+                required(SettingTable.SINGLE_NODE_FILTER),
+                Math.toIntExact(required(SettingTable.MAX_DEPTH)),
                 effective(caches));
     }
 
@@ -408,7 +410,8 @@ final class Assembly {
                 set(cache, SettingTable.NEAR_CACHE_MAX_STALENESS),
                 set(cache, SettingTable.COMPRESSION),
                 set(cache, SettingTable.COMPRESSION_THRESHOLD),
-                set(cache, SettingTable.REFRESH_AFTER));
+                set(cache, SettingTable.REFRESH_AFTER),
+                set(cache, SettingTable.MARSHALLER));
     }
 
     private CacheLayer defaultLayer() {
@@ -426,7 +429,8 @@ final class Assembly {
                 or(set.nearCacheMaxStaleness(), SettingTable.NEAR_CACHE_MAX_STALENESS),
                 or(set.compression(), SettingTable.COMPRESSION),
                 or(set.compressionThreshold(), SettingTable.COMPRESSION_THRESHOLD),
-                or(set.refreshAfter(), SettingTable.REFRESH_AFTER));
+                or(set.refreshAfter(), SettingTable.REFRESH_AFTER),
+                or(set.marshaller(), SettingTable.MARSHALLER));
     }
 
     private List<EffectiveSetting> effective(List<String> caches) {

@@ -2,6 +2,7 @@ package io.concordcache.raft.config;
 
 import io.concordcache.raft.access.Glob;
 import io.concordcache.raft.marshal.Compression;
+import io.concordcache.raft.marshal.ValueFormat;
 import io.concordcache.raft.store.ReadLevel;
 import java.time.Duration;
 import java.util.Comparator;
@@ -27,7 +28,8 @@ public record CacheLayer(
         @Nullable Duration nearCacheMaxStaleness,
         @Nullable Compression compression,
         @Nullable Long compressionThreshold,
-        @Nullable Duration refreshAfter) {
+        @Nullable Duration refreshAfter,
+        @Nullable ValueFormat marshaller) {
 
     /** Stands for "set to none", as null stands for "not set". */
     public static final Duration NO_TIME_TO_LIVE = Duration.ofSeconds(Long.MAX_VALUE);

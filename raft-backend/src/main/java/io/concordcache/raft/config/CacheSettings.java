@@ -1,6 +1,7 @@
 package io.concordcache.raft.config;
 
 import io.concordcache.raft.marshal.Compression;
+import io.concordcache.raft.marshal.ValueFormat;
 import io.concordcache.raft.store.ReadLevel;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
@@ -19,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param compression of values that this JVM writes
  * @param compressionThreshold bytes of a value, as stored, from which on it is compressed
  * @param refreshAfter the age from which a hit starts a reload in the background; zero for never
+ * @param marshaller how this JVM writes values
  */
 public record CacheSettings(
         long maxEntries,
@@ -30,7 +32,8 @@ public record CacheSettings(
         Near near,
         Compression compression,
         long compressionThreshold,
-        Duration refreshAfter) {
+        Duration refreshAfter,
+        ValueFormat marshaller) {
 
     /**
      * The near cache.

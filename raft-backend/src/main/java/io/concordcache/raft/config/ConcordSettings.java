@@ -21,6 +21,8 @@ import org.jspecify.annotations.Nullable;
  *     counts for every cache
  * @param serializationAllow {@code serialization.allow}: patterns of classes that keys and values may be of
  * @param serializationFilter {@code serialization.filter}: what they may be of besides
+ * @param singleNodeFilter {@code serialization.single-node}
+ * @param maxDepth {@code serialization.max-depth}
  * @param effective every value that counts, with its origin: those of the node and of the default layer always,
  *     those of other layers if set
  */
@@ -29,6 +31,8 @@ public record ConcordSettings(
         List<CacheLayer> caches,
         List<String> serializationAllow,
         FilterMode serializationFilter,
+        SingleNodeFilter singleNodeFilter,
+        int maxDepth,
         List<EffectiveSetting> effective) {
 
     public ConcordSettings {
@@ -65,7 +69,8 @@ public record ConcordSettings(
                         Objects.requireNonNull(first(cacheName, CacheLayer::nearCacheMaxStaleness))),
                 Objects.requireNonNull(first(cacheName, CacheLayer::compression)),
                 Objects.requireNonNull(first(cacheName, CacheLayer::compressionThreshold)),
-                Objects.requireNonNull(first(cacheName, CacheLayer::refreshAfter)));
+                Objects.requireNonNull(first(cacheName, CacheLayer::refreshAfter)),
+                Objects.requireNonNull(first(cacheName, CacheLayer::marshaller)));
     }
 
     /**
@@ -78,12 +83,14 @@ public record ConcordSettings(
     }
 
     /**
-     * The filter as it is in force. A store alone without a port holds what this JVM wrote, so that by default there is
-     * nobody to be careful of.
+     * The filter as it is in force. A store alone without a port holds what this JVM wrote, so by default it
+     * only warns.
      */
     public FilterMode filterMode() {
         boolean alone = node instanceof MemberSettings member && member.cluster() == null && member.listen() == null;
-        return alone && serializationFilter == FilterMode.DEFAULT ? FilterMode.OFF : serializationFilter;
+        return alone && serializationFilter == FilterMode.DEFAULT && singleNodeFilter == SingleNodeFilter.WARN
+                ? FilterMode.WARN
+                : serializationFilter;
     }
 
     /** Bytes of the largest value, as stored. */

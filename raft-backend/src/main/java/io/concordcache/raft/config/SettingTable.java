@@ -3,6 +3,8 @@ package io.concordcache.raft.config;
 import io.concordcache.raft.core.FeatureLevel;
 import io.concordcache.raft.marshal.Compression;
 import io.concordcache.raft.marshal.FilterMode;
+import io.concordcache.raft.marshal.StandardMarshaller;
+import io.concordcache.raft.marshal.ValueFormat;
 import io.concordcache.raft.settings.ClusterSettings;
 import io.concordcache.raft.settings.Durability;
 import io.concordcache.raft.settings.LostMajority;
@@ -439,10 +441,30 @@ final class SettingTable {
                             + " types of the caches, what their fields are declared as, and harmless classes of the JDK."
                             + " `default`: also the subclasses of those types, plain data, whose code shows that reading"
                             + " it runs nothing else, and common collections of libraries; in a store alone without a"
-                            + " port, whose entries come from this JVM, every class. `off`: every class.")
+                            + " port, see `serialization.single-node`. `off`: every class. `warn`: every class, with one"
+                            + " warning for each that `default` refuses.")
             .harm(
                     "`strict` refuses what the application itself stores until it is declared or allowed.",
-                    "With `off`, whoever can write entries can run code in each JVM that reads them.");
+                    "With `off` and `warn`, whoever can write entries can run code in each JVM that reads them.");
+
+    static final Setting<SingleNodeFilter> SINGLE_NODE_FILTER = Setting.of(
+            "serialization.single-node",
+            ValueType.choice("word", List.of(SingleNodeFilter.values())),
+            SingleNodeFilter.WARN,
+            "What a store alone without a port, whose entries come from this JVM, does with a class that"
+                    + " `serialization.filter=default` refuses in a cluster. `warn`: stores it, and logs one warning for"
+                    + " each class. `reject`: refuses it as a cluster does; use this in tests.");
+
+    static final Setting<Long> MAX_DEPTH = Setting.of(
+                    "serialization.max-depth",
+                    ValueType.count("number of objects", 20, 100_000),
+                    (long) StandardMarshaller.DEFAULT_MAX_DEPTH,
+                    "How many objects may be nested in each other in a key, a value or a session attribute. A collection"
+                            + " counts as one, so a many-to-many graph needs up to three for each entity. Use the same on"
+                            + " all nodes; release 0.2.0 reads up to 90. Hibernate's regions always have the default.")
+            .harm(
+                    "Deep graphs are refused.",
+                    "A level takes up to 1.5 KB of a thread's stack, so above the default `-Xss` must grow too.");
 
     static final Setting<Long> MAX_ENTRIES = Setting.of(
                     "max-entries",
@@ -530,6 +552,15 @@ final class SettingTable {
                     "A short pause of the connection makes every read ask a member.",
                     "A client that is cut off serves old values for longer.");
 
+    static final Setting<ValueFormat> MARSHALLER = Setting.of(
+            "marshaller",
+            ValueType.choice("word", List.of(ValueFormat.values())),
+            ValueFormat.JAVA,
+            "How this JVM writes the values of a JCache or Spring cache. `java`: short forms and Java serialization."
+                    + " `json`: by Jackson 3 or 2, which must be on the class path; for declared types, which need not be"
+                    + " `Serializable`. A node with `json` reads both; to one with `java`, JSON entries are misses. A"
+                    + " `valueMarshaller` in the cache's configuration takes precedence.");
+
     static final Setting<Compression> COMPRESSION = Setting.of(
             "compression",
             ValueType.choice("word", List.of(Compression.values())),
@@ -593,7 +624,9 @@ final class SettingTable {
             ADMIN,
             ADMIN_CLIENT_CERTIFICATE,
             ALLOWED_CLASSES,
-            CLASS_FILTER);
+            CLASS_FILTER,
+            SINGLE_NODE_FILTER,
+            MAX_DEPTH);
 
     /** The settings of each cache. */
     static final List<Setting<?>> CACHE = List.of(
@@ -607,6 +640,7 @@ final class SettingTable {
             NEAR_CACHE,
             NEAR_CACHE_MAX_ENTRIES,
             NEAR_CACHE_MAX_STALENESS,
+            MARSHALLER,
             COMPRESSION,
             COMPRESSION_THRESHOLD);
 

@@ -1,5 +1,6 @@
 package io.concordcache.raft.marshal;
 
+import io.concordcache.raft.log.Log;
 import java.lang.reflect.Proxy;
 import java.lang.reflect.Type;
 import java.net.URL;
@@ -10,7 +11,9 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
 
 /**
  * Which classes may appear in keys and values. Bytes come from other processes, and a class that runs foreign code when it is
@@ -38,7 +41,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>subtypes of the types of fields, unless their own methods use reflection and the like.
  * </ul>
  *
- * {@link FilterMode#OFF} admits every class. Arrays count as their elements. Dynamic proxies are always refused. A class of the
+ * {@link FilterMode#OFF} and {@link FilterMode#WARN} admit every class. Arrays count as their elements. Dynamic proxies are always refused. A class of the
  * JDK is not admitted by being the type of a field.
  *
  * <p>Immutable, for any thread.
@@ -49,6 +52,15 @@ public final class ClassFilter {
 
     /** Keys of annotated methods, in caches of whatever type. */
     private static final String METHOD_KEY = "io.concordcache.annotations.MethodKey";
+
+    private static final Logger LOG = Log.of(ClassFilter.class);
+
+    private static final ClassValue<AtomicBoolean> WARNED = new ClassValue<>() {
+        @Override
+        protected AtomicBoolean computeValue(Class<?> type) {
+            return new AtomicBoolean();
+        }
+    };
 
     private enum Verdict {
         DENIED,
@@ -131,7 +143,22 @@ public final class ClassFilter {
 
     /** Whether an object of this class is admitted wherever it appears. Its fields are judged by themselves. */
     public boolean allows(Class<?> type) {
-        return verdicts.get(element(type)) != Verdict.DENIED;
+        return verdicts.get(element(type)) != Verdict.DENIED || onlyWarnsOf(element(type));
+    }
+
+    private boolean onlyWarnsOf(Class<?> element) {
+        return mode == FilterMode.WARN && !Proxy.isProxyClass(element);
+    }
+
+    private boolean admitsData() {
+        return mode == FilterMode.DEFAULT || mode == FilterMode.WARN;
+    }
+
+    /** The same with further declared types. */
+    ClassFilter declaring(Collection<Class<?>> types) {
+        Set<Class<?>> all = new LinkedHashSet<>(declared);
+        types.forEach(type -> all.add(element(type)));
+        return new ClassFilter(mode, Collections.unmodifiableSet(all), patterns);
     }
 
     /** The declared types, in their order. */
@@ -151,8 +178,19 @@ public final class ClassFilter {
 
         /** @throws MarshalException if the class is refused */
         void check(Class<?> type) {
-            if (!admits(type)) {
-                throw refused(element(type));
+            if (admits(type)) {
+                return;
+            }
+            Class<?> element = element(type);
+            if (!onlyWarnsOf(element)) {
+                throw refused(element);
+            }
+            addOwner(element);
+            if (!WARNED.get(element).getAndSet(true)) {
+                LOG.warn(
+                        "A cluster or a client would refuse what this node accepts: {}. For a single node with the"
+                                + " default filter to refuse it too, as in tests, set concord.serialization.single-node=reject",
+                        refused(element).getMessage());
             }
         }
 
@@ -165,7 +203,8 @@ public final class ClassFilter {
             }
         }
 
-        private boolean admits(Class<?> type) {
+        /** Whether it is admitted without a warning. */
+        boolean admits(Class<?> type) {
             Class<?> element = element(type);
             Verdict verdict = verdicts.get(element);
             // Arrays of URLs hold their stored forms.
@@ -231,6 +270,7 @@ public final class ClassFilter {
                 || JdkClasses.isHarmless(type)
                 || type == StoredForm.class
                 || type == StoredUrl.class
+                || type == StoredEntityProxy.class
                 || type.getName().equals(METHOD_KEY)
                 || reachable.contains(type)) {
             return Verdict.ALLOWED;
@@ -239,15 +279,14 @@ public final class ClassFilter {
         if (subtype || patterns.matches(type) || isOrdinarySubtype(type, reachable)) {
             return Verdict.ALLOWED_WITH_FIELDS;
         }
-        boolean data = mode == FilterMode.DEFAULT
-                && !JdkClasses.isJdk(type)
-                && (LibraryClasses.contains(type) || ReadingCode.isPlain(type));
+        boolean data =
+                admitsData() && !JdkClasses.isJdk(type) && (LibraryClasses.contains(type) || ReadingCode.isPlain(type));
         return data ? Verdict.ALLOWED : Verdict.DENIED;
     }
 
     /** Whether it is of one of the types that fields are declared as, and does not run by itself what the data chooses. */
     private boolean isOrdinarySubtype(Class<?> type, Set<Class<?>> types) {
-        return mode == FilterMode.DEFAULT
+        return admitsData()
                 && !JdkClasses.isJdk(type)
                 && types.stream().anyMatch(each -> !JdkClasses.isJdk(each) && each.isAssignableFrom(type))
                 && !ReadingCode.givesControlAway(type);

@@ -44,9 +44,14 @@ final class ClassResolver {
      * @param declared types that the application named; of two with one name the first counts
      */
     ClassResolver(ClassLoader loader, Collection<Class<?>> declared) {
+        this(loader, declared, applicationLoaders(loader));
+    }
+
+    private ClassResolver(ClassLoader loader, Collection<Class<?>> declared, List<ClassLoader> ofApplication) {
         this.given = loader;
         known.put(StoredForm.class.getName(), StoredForm.class);
         known.put(StoredUrl.class.getName(), StoredUrl.class);
+        known.put(StoredEntityProxy.class.getName(), StoredEntityProxy.class);
         List<ClassLoader> all = new ArrayList<>();
         for (Class<?> type : declared) {
             if (!JdkClasses.isJdk(type)) {
@@ -54,12 +59,18 @@ final class ClassResolver {
                 add(type.getClassLoader(), all);
             }
         }
-        ClassLoader context = Thread.currentThread().getContextClassLoader();
-        if (isAbove(loader, context)) {
-            add(context, all);
-        }
-        add(loader, all);
+        ofApplication.forEach(each -> add(each, all));
         this.loaders = List.copyOf(all);
+    }
+
+    private static List<ClassLoader> applicationLoaders(ClassLoader loader) {
+        ClassLoader context = Thread.currentThread().getContextClassLoader();
+        return isAbove(loader, context) ? List.of(context, loader) : List.of(loader);
+    }
+
+    /** One for these declared types that also asks the loaders of this one, whichever thread calls. */
+    ClassResolver declaring(Collection<Class<?>> declared) {
+        return new ClassResolver(given, declared, loaders);
     }
 
     private static void add(ClassLoader loader, List<ClassLoader> all) {

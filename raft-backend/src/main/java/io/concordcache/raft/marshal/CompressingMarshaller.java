@@ -1,6 +1,7 @@
 package io.concordcache.raft.marshal;
 
 import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Makes large values of another marshaller smaller. Reads what was compressed and what was not, whatever is to be written
@@ -10,7 +11,7 @@ import java.util.Arrays;
  * begin with one of these tags are marked as plain; those of {@link StandardMarshaller} never do. Meant for values: bytes
  * of keys must not depend on a setting.
  */
-public final class CompressingMarshaller implements Marshaller {
+public final class CompressingMarshaller implements Marshaller, ValueTemplate.Factory {
     /** The length before compression follows, as a varint, then a block of LZ4, or a frame of Zstandard. */
     private static final byte COMPRESSED_LZ4 = 64;
 
@@ -89,5 +90,11 @@ public final class CompressingMarshaller implements Marshaller {
     @Override
     public boolean isImmutable(Class<?> type) {
         return plain.isImmutable(type);
+    }
+
+    /** {@inheritDoc} */
+    @Override
+    public @Nullable ValueTemplate template(Object decoded) {
+        return ValueTemplate.of(plain, decoded);
     }
 }

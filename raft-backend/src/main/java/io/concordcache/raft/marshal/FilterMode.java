@@ -12,5 +12,8 @@ public enum FilterMode {
     DEFAULT,
 
     /** Every class; for stores whose bytes nobody else can write. */
-    OFF
+    OFF,
+
+    /** Every class, with one warning for each class that {@link #DEFAULT} refuses. It protects no more than {@link #OFF}. */
+    WARN
 }

@@ -16,21 +16,28 @@ final class GraphReader extends ObjectInputStream {
     private static final ThreadMXBean THREADS = ManagementFactory.getThreadMXBean();
     private static final int REFERENCES_BETWEEN_LOOKS = 64;
 
+    /** The magic number and the version, which the constructor reads. */
+    private static final int HEADER_BYTES = 4;
+
     private final ClassResolver resolver;
     private final ClassFilter.Pass pass;
     private final long length;
-    private final Unfolding unfolding = new Unfolding();
+    private final DepthLimit depthLimit;
+    private final Unfolding unfolding;
     /** Bytes of the stream that no array has claimed for its elements yet: each byte belongs to one array at most. */
     private long unclaimed;
 
     private long references;
     private long firstLookNanos;
 
-    GraphReader(byte[] bytes, int from, int end, ClassResolver resolver, ClassFilter.Pass pass) throws IOException {
-        super(new ByteArrayInputStream(bytes, from, end - from));
+    GraphReader(ByteArrayInputStream bytes, ClassResolver resolver, ClassFilter.Pass pass, DepthLimit depthLimit)
+            throws IOException {
+        super(bytes);
+        this.depthLimit = depthLimit;
+        this.unfolding = new Unfolding(depthLimit);
         this.resolver = resolver;
         this.pass = pass;
-        this.length = (long) end - from;
+        this.length = (long) HEADER_BYTES + bytes.available();
         this.unclaimed = length;
         enableResolveObject(true);
         setObjectInputFilter(this::check);
@@ -62,8 +69,8 @@ final class GraphReader extends ObjectInputStream {
             throw new MarshalException("a cache key or value was refused by the serial filter of this JVM"
                     + " (the system property jdk.serialFilter): " + info.serialClass());
         }
-        if (info.depth() > Limits.DEPTH) {
-            throw Limits.exceeded("more levels of nesting", Limits.DEPTH);
+        if (info.depth() > depthLimit.read()) {
+            throw depthLimit.exceeded();
         }
         if (info.references() > Limits.REFERENCES) {
             throw Limits.exceeded("more references", Limits.REFERENCES);

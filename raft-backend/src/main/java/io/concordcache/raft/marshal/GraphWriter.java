@@ -9,6 +9,7 @@ import java.io.OutputStream;
 import java.lang.reflect.Array;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Java serialization that refuses on the way out whatever {@link GraphReader} would refuse on the way in. */
@@ -21,34 +22,32 @@ final class GraphWriter extends ObjectOutputStream {
     };
 
     private final ClassFilter.Pass pass;
-    private final Unfolding unfolding = new Unfolding();
-    private final @Nullable Map<Object, Object> unified;
+    private final DepthLimit depthLimit;
+    private final Unfolding unfolding;
+    private final Consumer<Object> parts;
+    private @Nullable Map<Object, Object> unified;
     private long references;
-    private int objectsBeforeDepthCheck = Limits.DEPTH_WRITTEN;
+    private int objectsBeforeDepthCheck;
     private @Nullable MarshalException refusal;
 
-    private GraphWriter(OutputStream out, ClassFilter.Pass pass, @Nullable Map<Object, Object> unified)
+    /** @param parts is given each object that is written */
+    GraphWriter(OutputStream out, ClassFilter.Pass pass, DepthLimit depthLimit, Consumer<Object> parts)
             throws IOException {
         super(out);
         this.pass = pass;
-        this.unified = unified;
+        this.depthLimit = depthLimit;
+        this.unfolding = new Unfolding(depthLimit);
+        this.parts = parts;
+        this.objectsBeforeDepthCheck = depthLimit.written();
         enableReplaceObject(true);
     }
 
-    static GraphWriter plain(OutputStream out, ClassFilter.Pass pass) throws IOException {
-        return new GraphWriter(out, pass, null);
-    }
-
     /**
-     * Writes equal strings and numbers as one object. The stream has back references to what it has written
-     * before; without this, two keys that are equal would differ in whether two of their fields are one
-     * instance or two.
+     * In a class that can be a key, equal strings and numbers are written as one object. Otherwise the back references of two equal keys
+     * would differ in whether two of their fields are one instance or two.
      */
-    static GraphWriter unifying(OutputStream out, ClassFilter.Pass pass) throws IOException {
-        return new GraphWriter(out, pass, new HashMap<>());
-    }
-
     void writeGraph(Object root) throws IOException {
+        unified = KeyTypes.equalKeysGiveEqualBytes(root.getClass()) ? new HashMap<>() : null;
         writeObject(root);
         flush();
         if (refusal != null) {
@@ -73,7 +72,8 @@ final class GraphWriter extends ObjectOutputStream {
 
     @Override
     protected Object replaceObject(Object original) {
-        Object object = StoredForm.of(original);
+        parts.accept(original);
+        Object object = StoredForm.of(original, pass);
         try {
             checkLimits(object);
         } catch (MarshalException e) {
@@ -99,11 +99,11 @@ final class GraphWriter extends ObjectOutputStream {
         }
         if (--objectsBeforeDepthCheck <= 0) {
             int depth = depth();
-            if (depth > Limits.DEPTH_WRITTEN) {
-                throw Limits.exceeded("more levels of nesting", Limits.DEPTH_WRITTEN);
+            if (depth > depthLimit.written()) {
+                throw depthLimit.exceeded();
             }
             // Each object adds a level at most, so the limit cannot be passed any sooner.
-            objectsBeforeDepthCheck = Limits.DEPTH_WRITTEN - depth + 1;
+            objectsBeforeDepthCheck = Math.max(depthLimit.stride(), depthLimit.written() - depth + 1);
         }
     }
 

@@ -1,15 +1,24 @@
 package io.concordcache.raft.marshal;
 
+import java.io.File;
 import java.lang.reflect.RecordComponent;
 import java.math.MathContext;
+import java.net.InetAddress;
 import java.net.URI;
+import java.net.URL;
+import java.nio.file.Path;
 import java.time.MonthDay;
 import java.time.OffsetTime;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.Currency;
 import java.util.HashSet;
 import java.util.Locale;
+import java.util.OptionalDouble;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
 import java.util.Set;
+import java.util.regex.Pattern;
 
 /** Classes of which one decoded instance may be shared by many readers. */
 final class ImmutableTypes {
@@ -22,6 +31,17 @@ final class ImmutableTypes {
             Currency.class,
             URI.class,
             MathContext.class);
+
+    private static final Set<Class<?>> LEAVES = Set.of(
+            Class.class,
+            File.class,
+            OptionalDouble.class,
+            OptionalInt.class,
+            OptionalLong.class,
+            Pattern.class,
+            URL.class,
+            String.CASE_INSENSITIVE_ORDER.getClass(),
+            Collections.reverseOrder().getClass());
 
     private static final ClassValue<Boolean> KNOWN = new ClassValue<>() {
         @Override
@@ -36,6 +56,24 @@ final class ImmutableTypes {
      */
     static boolean contains(Class<?> type) {
         return KNOWN.get(type);
+    }
+
+    /** Whether the object is an enum constant, or a value of the JDK that never changes and holds no object of the application. */
+    static boolean isLeaf(Object object) {
+        if (object instanceof String || object instanceof Enum) {
+            return true;
+        }
+        Class<?> type = object.getClass();
+        return JdkClasses.isJdk(type)
+                && (contains(type)
+                        || isOfJavaTime(type)
+                        || LEAVES.contains(type)
+                        || object instanceof Path
+                        || object instanceof InetAddress);
+    }
+
+    static boolean isOfJavaTime(Class<?> type) {
+        return !type.isArray() && type.getPackageName().equals("java.time") && !Throwable.class.isAssignableFrom(type);
     }
 
     private static boolean isImmutable(Class<?> type, Set<Class<?>> within) {

@@ -35,6 +35,9 @@ final class JdkCalls {
             "java/lang/runtime/SwitchBootstraps",
             "java/nio/charset/Charset",
             "java/nio/charset/StandardCharsets",
+            "java/sql/Date",
+            "java/sql/Time",
+            "java/sql/Timestamp",
             "java/util/AbstractCollection",
             "java/util/AbstractList",
             "java/util/AbstractMap",
@@ -82,7 +85,7 @@ final class JdkCalls {
             Set.of("<init>", "clone", "equals", "finalize", "getClass", "hashCode", "toString");
 
     private static final Set<String> OF_SYSTEM =
-            Set.of("arraycopy", "currentTimeMillis", "identityHashCode", "lineSeparator", "nanoTime");
+            Set.of("arraycopy", "currentTimeMillis", "getLogger", "identityHashCode", "lineSeparator", "nanoTime");
 
     private static final List<String> CONTROL_PACKAGES = List.of(
             "com/sun/",
@@ -115,8 +118,12 @@ final class JdkCalls {
         String name = call.owner();
         return switch (name) {
             case "java/lang/Class" -> OF_CLASS.contains(call.name());
+            case "java/net/URI" -> !call.name().equals("toURL");
             case "java/lang/Object" -> OF_OBJECT.contains(call.name());
             case "java/lang/System" -> OF_SYSTEM.contains(call.name());
+            // The idiom by which a class names itself to a logger.
+            case "java/lang/invoke/MethodHandles" -> call.name().equals("lookup");
+            case "java/lang/invoke/MethodHandles$Lookup" -> call.name().equals("lookupClass");
             case "java/io/ObjectInputStream" ->
                 call.name().startsWith("read") || call.name().equals("defaultReadObject");
             default ->

@@ -1,6 +1,7 @@
 package io.concordcache.raft.marshal;
 
 import io.concordcache.raft.log.Log;
+import java.io.Serializable;
 import java.lang.reflect.Field;
 import java.lang.reflect.InaccessibleObjectException;
 import java.lang.reflect.Modifier;
@@ -11,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Tries once for each class of keys whether its {@code equals} compares what is written of it: with a copy, and with copies
+ * Tries once for each class of a key or of its parts whether its {@code equals} compares what is written of it: with a copy, and with copies
  * that differ in one field each. Nothing can be read off the method, so it is called.
  */
 final class KeyCheck {
@@ -26,15 +27,16 @@ final class KeyCheck {
 
     private KeyCheck() {}
 
-    /** Warns if equal keys of this class may have different bytes, or the other way round. */
-    static void once(StandardMarshaller marshaller, Object key, byte[] bytes) {
+    /** Warns if equal keys of this class may have different bytes, or if it compares identity. */
+    static void once(StandardMarshaller marshaller, Object key) {
         AtomicBoolean done = DONE.get(key.getClass());
         if (done.get() || done.getAndSet(true)) {
             return;
         }
         String problem;
         try {
-            problem = problem(key, marshaller.unmarshal(bytes));
+            StandardMarshaller unfiltered = marshaller.unfiltered();
+            problem = problem(key, unfiltered.unmarshal(unfiltered.marshal(key)));
         } catch (RuntimeException | LinkageError | StackOverflowError e) {
             LOG.debug("Whether keys of {} can be found by their bytes was not tried", key.getClass(), e);
             return;
@@ -49,10 +51,10 @@ final class KeyCheck {
 
     private static @Nullable String problem(Object key, Object copy) {
         if (!key.equals(copy)) {
-            return "a copy of one is not equal to it: equals compares identity, or a transient field. Write equals and"
+            return "a copy of one is not equal to it: equals compares identity, of the key or of a part. Write equals and"
                     + " hashCode that compare the fields, or make the class a record.";
         }
-        if (copy == key || isShared(copy.getClass())) {
+        if (copy == key || FieldLayout.of(copy.getClass()).hasReadResolve()) {
             return null; // the application's own, in which nothing may be changed
         }
         List<String> ignored = new ArrayList<>();
@@ -60,7 +62,7 @@ final class KeyCheck {
             addIgnored(key, copy, RecordShape.of(copy.getClass()), ignored);
         } else {
             for (Class<?> type = copy.getClass();
-                    type != null && !JdkClasses.isJdk(type);
+                    type != null && !JdkClasses.isJdk(type) && Serializable.class.isAssignableFrom(type);
                     type = type.getSuperclass()) {
                 addIgnored(key, copy, type, ignored);
             }
@@ -69,16 +71,6 @@ final class KeyCheck {
                 ? null
                 : "equals ignores " + String.join(", ", ignored) + ". Equal keys that differ there are different"
                         + " entries. Make such a field transient; if it holds a hash code, compute it anew after reading.";
-    }
-
-    /** Whether what is read may be an instance that is there already. */
-    private static boolean isShared(Class<?> of) {
-        for (Class<?> type = of; type != null; type = type.getSuperclass()) {
-            if (FieldTypes.declares(type, "readResolve")) {
-                return true;
-            }
-        }
-        return false;
     }
 
     private static void addIgnored(Object key, Object copy, Class<?> type, List<String> ignored) {

@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
  * asks for it, and in what order a set or map has its elements. Entries that 0.1 has stored may lie under other bytes: see
  * {@link #names}.
  *
- * <p>Warns, once for a class, if {@code equals} compares something else than what is written. For any thread; does not
- * block.
+ * <p>Refuses a key that could share its bytes with an unequal one ({@link KeyVerifier}), and warns once of each class whose equal keys
+ * may have different bytes. For any thread; does not block.
  */
 public final class KeyMarshaller implements Marshaller {
     private final StandardMarshaller standard;
@@ -38,6 +38,11 @@ public final class KeyMarshaller implements Marshaller {
      */
     public static KeyMarshaller asBefore(StandardMarshaller standard, Class<?> declared) {
         return new KeyMarshaller(standard, declared, true);
+    }
+
+    /** Whether new entries get the canonical name, so that it does not matter which parts of a key are the same instance. */
+    public boolean isCanonical() {
+        return !asBefore;
     }
 
     /** The bytes that may stand for one key; nobody changes them. */
@@ -80,13 +85,20 @@ public final class KeyMarshaller implements Marshaller {
      * whose lists were made by {@code List.of}. It had others still, for sets, maps and rarer lists, and where three parts
      * and more are equal: {@link Names#areMore}.
      *
-     * @throws MarshalException if the key cannot be written
+     * @throws MarshalException if the key cannot be written, or is refused
      */
     public Names names(Object key) {
-        byte[] before = standard.marshal(key);
-        if (!(key instanceof String)) {
-            KeyCheck.once(standard, key, before);
+        if (KeyTypes.equalsAsStored(key.getClass())) {
+            byte[] only = standard.marshal(key);
+            return new Names(only, List.of(only), false);
         }
+        KeyVerifier verifier = new KeyVerifier(standard);
+        Names names = names(key, standard.marshal(key, verifier));
+        verifier.verify(key, names.all().get(0));
+        return names;
+    }
+
+    private Names names(Object key, byte[] before) {
         KeyStream.Forms forms = before[0] != Tag.SERIALIZED || KeyTypes.hasOneForm(key.getClass())
                 ? null
                 : KeyStream.read(before, declared);
@@ -130,7 +142,9 @@ public final class KeyMarshaller implements Marshaller {
     /** {@inheritDoc} */
     @Override
     public byte[] marshal(Object key) {
-        return names(key).stored();
+        return key instanceof String || key instanceof Long
+                ? standard.marshal(key)
+                : names(key).stored();
     }
 
     /** {@inheritDoc} */

@@ -36,7 +36,7 @@ final class KeyStream {
     private static final int WRITES_ITSELF = 1;
     private static final int EXTERNALIZABLE = 4;
 
-    private static final int DEPTH = 2 * Limits.DEPTH;
+    private static final int DEPTH = 2 * DepthLimit.CLASSIC.read();
 
     private static final BuiltIn<?> DATES = requireNonNull(BuiltIn.of(Date.class));
 

@@ -1,6 +1,7 @@
 package io.concordcache.raft.marshal;
 
 import java.util.List;
+import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
@@ -12,6 +13,7 @@ import java.util.regex.Pattern;
 final class LibraryClasses {
     private static final ClassPatterns PATTERNS = new ClassPatterns(List.of(
             "com.fasterxml.jackson.databind.node.NodeSerialization", // what all nodes are written as: their text
+            "com.google.protobuf.GeneratedMessageLite$SerializedForm", // a message's class and its bytes
             "io.vavr.collection.*",
             "io.vavr.control.*",
             "kotlin.collections.**",
@@ -37,6 +39,7 @@ final class LibraryClasses {
             "org.springframework.security.oauth2.core.oidc.OidcIdToken",
             "org.springframework.security.oauth2.core.oidc.OidcUserInfo",
             "org.springframework.security.oauth2.core.oidc.user.DefaultOidcUser",
+            "org.springframework.security.oauth2.jwt.Jwt",
             "tools.jackson.databind.node.NodeSerialization"));
 
     /** Those of packages that also have classes which hold functions, and call them. */
@@ -49,8 +52,32 @@ final class LibraryClasses {
             + "|Ordering|NaturalOrdering|ReverseNaturalOrdering|ReverseOrdering|NullsFirstOrdering|NullsLastOrdering)"
             + "(\\$\\w+)?)");
 
+    /** The generated messages of protobuf, which a stream names in their serialized form. */
+    private static final Set<String> MESSAGES = Set.of(
+            "com.google.protobuf.GeneratedMessage",
+            "com.google.protobuf.GeneratedMessageLite",
+            "com.google.protobuf.GeneratedMessageV3");
+
+    /** Guava's; only its own package can extend them. */
+    private static final Set<String> IMMUTABLE_COLLECTIONS =
+            Set.of("com.google.common.collect.ImmutableCollection", "com.google.common.collect.ImmutableMap");
+
     static boolean contains(Class<?> type) {
-        return PATTERNS.matches(type) || NAMES.matcher(type.getName()).matches();
+        return PATTERNS.matches(type) || NAMES.matcher(type.getName()).matches() || extendsAny(type, MESSAGES);
+    }
+
+    /** Whether it is a collection or map that never changes, although it has fields that are not final. */
+    static boolean isImmutableCollection(Class<?> type) {
+        return extendsAny(type, IMMUTABLE_COLLECTIONS);
+    }
+
+    private static boolean extendsAny(Class<?> type, Set<String> names) {
+        for (Class<?> each = type; each != null; each = each.getSuperclass()) {
+            if (names.contains(each.getName())) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private LibraryClasses() {}

@@ -2,13 +2,8 @@ package io.concordcache.raft.marshal;
 
 import java.util.concurrent.TimeUnit;
 
-/** What one key or value may cost, checked when it is written and again when it is read. */
+/** What one key or value may cost, checked when it is written and again when it is read; see also {@link DepthLimit}. */
 final class Limits {
-    /** Objects inside objects. Reading counts class hierarchies too, hence the room above {@link #DEPTH_WRITTEN}. */
-    static final int DEPTH = 100;
-
-    static final int DEPTH_WRITTEN = 90;
-
     /** References in one graph, and references met when its collections are unfolded to a tree. */
     static final int REFERENCES = 1_000_000;
 

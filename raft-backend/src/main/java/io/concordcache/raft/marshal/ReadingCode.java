@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,6 +31,10 @@ import org.jspecify.annotations.Nullable;
  * <p>The class is <em>plain</em> if there is nothing but computing: with methods of the JDK that {@link JdkCalls} knows, with
  * its own, and with those of other objects whose code can be found. Those objects are of admitted classes, so the same was found of
  * what their classes have in its place.
+ *
+ * <p>Class initializers and constructors without arguments get no data from the stream, and applications implement {@code
+ * toString} by libraries that no analysis gets through. From these, calls are followed only within the class's own organization, which the first two parts of
+ * its package name tell: what it asks of another library, such as a JSON mapper or a logger, is trusted.
  */
 final class ReadingCode {
     /** More than the classes of data have; whoever calls more is not judged. */
@@ -47,20 +52,24 @@ final class ReadingCode {
             "java.util.AbstractSequentialList",
             "java.util.AbstractSet");
 
-    /** Helpers for {@code equals}, {@code hashCode} and {@code toString}; some by reflection, but for fields alone. */
+    /** Helpers for {@code equals}, {@code hashCode}, {@code toString} and validation; some by reflection, but for properties alone. */
     private static final List<String> HELPERS = List.of(
             "com/google/common/base/MoreObjects",
+            "com/google/common/base/Preconditions",
+            "com/google/common/base/Verify",
+            "jakarta/validation/",
             "kotlin/jvm/internal/Intrinsics",
             "org/apache/commons/lang/builder/",
             "org/apache/commons/lang3/builder/");
 
-    /** Who has a logger makes it when the class is initialized. */
-    private static final Set<String> LOGGERS = Set.of(
-            "java/util/logging/Logger",
-            "org/apache/commons/logging/LogFactory",
-            "org/apache/logging/log4j/LogManager",
-            "org/jboss/logging/Logger",
-            "org/slf4j/LoggerFactory");
+    /** Loggers, their levels and their factories. */
+    private static final Pattern LOGGING = Pattern.compile("(java/util/logging|org/apache/commons/logging"
+            + "|org/apache/logging/log4j|org/jboss/logging|org/slf4j)/(Log|Logger|LogFactory|LoggerFactory|Level)"
+            + "|org/apache/logging/log4j/LogManager|java/lang/System\\$Logger");
+
+    /** Descriptors of the classes of {@code java.util} that hold state. */
+    private static final Pattern MUTABLE_UTILITY =
+            Pattern.compile("Ljava/util/(?!Comparator;|Currency;|Locale;|UUID;|function/|logging/|regex/Pattern;).*");
 
     private static final List<String> CHANGING = List.of(
             "accumulate",
@@ -100,8 +109,15 @@ final class ReadingCode {
         }
     };
 
-    /** A method whose code is to be looked at, in the class that has it. */
-    private record Step(Class<?> owner, ClassFile.Method method) {}
+    /**
+     * A method whose code is to be looked at, in the class that has it.
+     *
+     * @param organization outside of which its calls are not followed; null to follow all
+     */
+    private record Step(
+            Class<?> owner,
+            ClassFile.Method method,
+            @Nullable String organization) {}
 
     private final Class<?> type;
     private final Set<Class<?>> family;
@@ -259,11 +275,22 @@ final class ReadingCode {
             }
             for (ClassFile.Method method : file.methods()) {
                 if (method.code() != null && (isRunByReader(each, method) || isDeclaredByOthers(each, method))) {
-                    open(each, method);
+                    open(each, method, trustsLibraries(method) ? organization(each.getName()) : null);
                 }
             }
         }
         return true;
+    }
+
+    private static boolean trustsLibraries(ClassFile.Method method) {
+        return (method.name().startsWith("<") && method.descriptor().equals(NO_ARGUMENTS))
+                || method.signature().equals("toString/0");
+    }
+
+    /** {@code com.acme} of {@code com.acme.shop.Order}. */
+    private static String organization(String className) {
+        String[] parts = className.split("[./]", -1);
+        return String.join(".", Arrays.copyOf(parts, Math.min(2, parts.length - 1)));
     }
 
     private boolean isRunByReader(Class<?> owner, ClassFile.Method method) {
@@ -325,9 +352,9 @@ final class ReadingCode {
                 .orElse(null);
     }
 
-    private void open(Class<?> owner, ClassFile.Method method) {
-        if (seen.add(owner.getName() + '.' + method.name() + method.descriptor())) {
-            open.add(new Step(owner, method));
+    private void open(Class<?> owner, ClassFile.Method method, @Nullable String organization) {
+        if (seen.add(owner.getName() + '.' + method.name() + method.descriptor() + organization)) {
+            open.add(new Step(owner, method, organization));
         }
     }
 
@@ -358,9 +385,10 @@ final class ReadingCode {
         return !body.writesStatics().isEmpty()
                 || body.statics().stream().anyMatch(field -> field.startsWith("Ljava/lang/StringBu"))
                 || (body.storesIntoArrays() && body.statics().stream().anyMatch(field -> field.startsWith("[")))
-                || (body.statics().stream().anyMatch(field -> field.startsWith("Ljava/util/"))
+                || (body.statics().stream().anyMatch(MUTABLE_UTILITY.asMatchPredicate())
                         && body.calls().stream()
-                                .anyMatch(call -> CHANGING.stream().anyMatch(call.name()::startsWith)));
+                                .anyMatch(call -> call.owner().startsWith("java/util/")
+                                        && CHANGING.stream().anyMatch(call.name()::startsWith)));
     }
 
     private boolean isComputing(ClassFile.Call call, Step from) {
@@ -368,19 +396,22 @@ final class ReadingCode {
         if (name.startsWith("[") || HELPERS.stream().anyMatch(name::startsWith)) {
             return true;
         }
-        if (LOGGERS.contains(name) && call.name().startsWith("getLog")) {
+        if (LOGGING.matcher(name).matches() && CHANGING.stream().noneMatch(call.name()::startsWith)) {
             return true;
         }
         Class<?> owner = load(name, from.owner());
-        if (JdkClasses.isJdk(owner)) {
-            return JdkCalls.isDataHandling(owner, call);
-        }
         if (!call.exact() && isOfEveryObject(owner, call)) {
             return true; // of whatever class the object is, this was followed for it
         }
+        if (JdkClasses.isJdk(owner)) {
+            return JdkCalls.isDataHandling(owner, call);
+        }
+        if (from.organization() != null && !from.organization().equals(organization(name))) {
+            return true;
+        }
         // Code that calls its own class by its name: on this object, or on one of which the same was found.
         boolean itself = !call.exact() && owner.equals(from.owner()) && owner.isAssignableFrom(type);
-        return follow(itself ? type : owner, call);
+        return follow(itself ? type : owner, call, from.organization());
     }
 
     private static boolean isOfEveryObject(Class<?> owner, ClassFile.Call call) {
@@ -394,13 +425,13 @@ final class ReadingCode {
      * What a type of the JDK declares is judged by that. Where there is no code at all, the object may be anything that was
      * made to be called, and must be given nothing.
      */
-    private boolean follow(Class<?> start, ClassFile.Call call) {
+    private boolean follow(Class<?> start, ClassFile.Call call, @Nullable String organization) {
         Set<Class<?>> all = family(start);
         for (Class<?> each : all) {
             ClassFile file = JdkClasses.isJdk(each) ? null : file(each);
             ClassFile.Method method = file == null ? null : file.method(call.name(), call.descriptor());
             if (method != null) {
-                open(each, method);
+                open(each, method, organization);
                 return true;
             }
         }

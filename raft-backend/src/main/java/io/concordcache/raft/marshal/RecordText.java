@@ -1,11 +1,12 @@
 package io.concordcache.raft.marshal;
 
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records and enums as texts, read from their bytes alone: for people who look at a store without the classes of those who
+ * Records, enums and JSON as texts, read from their bytes alone: for people who look at a store without the classes of those who
  * wrote to it. A record is {@code Name(component=value, ...)}; no class of the stored object is loaded.
  */
 public final class RecordText {
@@ -13,9 +14,9 @@ public final class RecordText {
 
     private RecordText() {}
 
-    /** The text, or null if the bytes are damaged, or neither a record nor an enum. */
+    /** The text, or null if the bytes are damaged, or of another kind. */
     public static @Nullable String of(byte[] bytes) {
-        if (bytes.length == 0 || (bytes[0] != Tag.RECORD && bytes[0] != Tag.ENUM)) {
+        if (bytes.length == 0 || (bytes[0] != Tag.RECORD && bytes[0] != Tag.ENUM && bytes[0] != Tag.JSON)) {
             return null;
         }
         try {
@@ -37,6 +38,10 @@ public final class RecordText {
             case Tag.TRUE -> "true";
             case Tag.ENUM -> simple(string(bytes, body)) + "." + string(bytes, body);
             case Tag.RECORD -> record(bytes, body, depth);
+            case Tag.JSON -> {
+                body.skip(body.readNestedLength());
+                yield new String(body.readRest(), StandardCharsets.UTF_8);
+            }
             default -> {
                 BuiltIn<?> builtIn = BuiltIn.of(tag);
                 yield builtIn == null || builtIn.isArray()

@@ -93,7 +93,7 @@ final class Refusals {
                     if (++objects > MOST_OBJECTS) {
                         throw new IOException("enough");
                     }
-                    Object stored = StoredForm.of(object);
+                    Object stored = StoredForm.of(object, pass);
                     if (!(stored instanceof Serializable)) {
                         pass.collect(stored.getClass(), refused);
                         return "";
@@ -111,10 +111,11 @@ final class Refusals {
         Names(byte[] bytes, Set<String> names) throws IOException {
             super(new ByteArrayInputStream(bytes, 1, bytes.length - 1));
             this.names = names;
-            setObjectInputFilter(info ->
-                    info.depth() > Limits.DEPTH || info.references() > MOST_OBJECTS || info.arrayLength() > bytes.length
-                            ? ObjectInputFilter.Status.REJECTED
-                            : ObjectInputFilter.Status.ALLOWED);
+            setObjectInputFilter(info -> info.depth() > DepthLimit.CLASSIC.read()
+                            || info.references() > MOST_OBJECTS
+                            || info.arrayLength() > bytes.length
+                    ? ObjectInputFilter.Status.REJECTED
+                    : ObjectInputFilter.Status.ALLOWED);
         }
 
         @Override

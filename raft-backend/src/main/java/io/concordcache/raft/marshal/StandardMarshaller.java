@@ -1,10 +1,14 @@
 package io.concordcache.raft.marshal;
 
+import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.NotSerializableException;
 import java.io.ObjectInputFilter;
 import java.util.Arrays;
+import java.util.Collection;
+import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,33 +20,75 @@ import org.jspecify.annotations.Nullable;
  * classes may have different bytes, of which {@link KeyMarshaller} makes one form.
  *
  * <p>Optional values, paths and URLs are written in a {@linkplain StoredForm form} of their own, parts and views of collections
- * as collections. Only classes that the {@link ClassFilter} admits are written or read, within limits: 100 objects deep,
+ * as collections. Only classes that the {@link ClassFilter} admits are written or read, within limits: a depth,
  * 1,000,000 references, 16 Mi elements of one array. For any thread; does not block.
  */
 public final class StandardMarshaller implements Marshaller {
+    /** The default of the setting {@code serialization.max-depth}; it fits on a thread's default stack. */
+    public static final int DEFAULT_MAX_DEPTH = 500;
+
+    private static final ClassFilter UNFILTERED = ClassFilter.of(FilterMode.OFF, List.of());
+
     private final ClassFilter filter;
     private final ClassResolver resolver;
+    private final DepthLimit depthLimit;
 
     /**
+     * Writes objects that are nested up to 90 deep, which every release reads.
+     *
      * @param filter the classes that may be written and read
      * @param loader finds the classes when reading: that of the application whose objects these are
      */
     public StandardMarshaller(ClassFilter filter, ClassLoader loader) {
+        this(filter, loader, DepthLimit.CLASSIC.written());
+    }
+
+    /**
+     * As {@link #StandardMarshaller(ClassFilter, ClassLoader)} with another limit.
+     *
+     * @param maxDepth how many objects may be nested in each other; readers need at least the same
+     * @throws IllegalArgumentException if it is less than 1
+     */
+    public StandardMarshaller(ClassFilter filter, ClassLoader loader, int maxDepth) {
+        this(filter, new ClassResolver(loader, filter.declared()), new DepthLimit(maxDepth));
+    }
+
+    private StandardMarshaller(ClassFilter filter, ClassResolver resolver, DepthLimit depthLimit) {
         this.filter = filter;
-        this.resolver = new ClassResolver(loader, filter.declared());
+        this.resolver = resolver;
+        this.depthLimit = depthLimit;
+    }
+
+    /**
+     * A marshaller like this one whose filter has further declared types.
+     *
+     * @param types not null
+     */
+    public StandardMarshaller declaring(Collection<Class<?>> types) {
+        ClassFilter wider = filter.declaring(types);
+        return new StandardMarshaller(wider, resolver.declaring(wider.declared()), depthLimit);
+    }
+
+    /** For a part of a key that this JVM has made, whose class the filter may admit only within the whole. */
+    StandardMarshaller unfiltered() {
+        return new StandardMarshaller(UNFILTERED, resolver, depthLimit);
     }
 
     /** {@inheritDoc} */
     @Override
     public byte[] marshal(Object value) {
-        if (value instanceof String text) {
-            return StringCodec.encode(text);
-        }
+        return value instanceof String text ? StringCodec.encode(text) : marshal(value, part -> {});
+    }
+
+    /** @param parts is given each record and each serialized object */
+    byte[] marshal(Object value, Consumer<Object> parts) {
         try {
-            return encode(value, filter.pass(), 1);
+            return encode(value, filter.pass(), parts, 1);
         } catch (MarshalException e) {
             throw Refusals.complete(e, value, filter);
-        } catch (RuntimeException | StackOverflowError e) {
+        } catch (StackOverflowError e) {
+            throw new MarshalException(DepthLimit.STACK_OVERFLOW, e);
+        } catch (RuntimeException e) {
             throw new MarshalException("an object of " + value.getClass() + " could not be written: " + e, e);
         }
     }
@@ -63,7 +109,9 @@ public final class StandardMarshaller implements Marshaller {
             throw e.getCause() instanceof ClassNotFoundException
                     ? MarshalException.ofOtherVersion(String.valueOf(e.getMessage()), e.getCause())
                     : Refusals.complete(e, bytes, filter, resolver);
-        } catch (RuntimeException | StackOverflowError | InternalError | LinkageError e) {
+        } catch (StackOverflowError e) {
+            throw MarshalException.ofOtherVersion(DepthLimit.STACK_OVERFLOW, e);
+        } catch (RuntimeException | InternalError | LinkageError e) {
             throw MarshalException.ofOtherVersion(
                     "the bytes are damaged, or of another version of a class: "
                             + MarshalException.printable(e.toString()),
@@ -77,9 +125,9 @@ public final class StandardMarshaller implements Marshaller {
         return ImmutableTypes.contains(type);
     }
 
-    private byte[] encode(Object value, ClassFilter.Pass pass, int depth) {
-        if (depth > Limits.DEPTH_WRITTEN) {
-            throw Limits.exceeded("more levels of nesting", Limits.DEPTH_WRITTEN);
+    private byte[] encode(Object value, ClassFilter.Pass pass, Consumer<Object> parts, int depth) {
+        if (depth > depthLimit.written()) {
+            throw depthLimit.exceeded();
         }
         BuiltIn<?> builtIn = BuiltIn.of(value.getClass());
         if (builtIn != null) {
@@ -100,15 +148,15 @@ public final class StandardMarshaller implements Marshaller {
         if (value instanceof Record) {
             RecordShape shape = RecordShape.of(value.getClass());
             if (shape != null && shape.isPlainData()) {
-                return encodeRecord(value, shape, pass, depth);
+                return encodeRecord(value, shape, pass, parts, depth);
             }
         }
-        return serialize(value, pass);
+        return serialize(value, pass, parts);
     }
 
     private Object decode(byte[] bytes, int from, int end, ClassFilter.Pass pass, int depth) {
-        if (depth > Limits.DEPTH) {
-            throw Limits.exceeded("more levels of nesting", Limits.DEPTH);
+        if (depth > depthLimit.read()) {
+            throw depthLimit.exceeded();
         }
         byte tag = bytes[from];
         EncodingReader body = new EncodingReader(bytes, from + 1, end);
@@ -122,6 +170,10 @@ public final class StandardMarshaller implements Marshaller {
             case Tag.STRINGS -> decodeStrings(bytes, body);
             case Tag.RECORD -> decodeRecord(bytes, body, pass, depth);
             case Tag.SERIALIZED -> deserialize(bytes, from + 1, end, pass);
+            case Tag.JSON ->
+                throw MarshalException.ofOtherVersion(
+                        "the value is JSON, and this node does not have the setting marshaller=json for the cache",
+                        null);
             default -> {
                 BuiltIn<?> builtIn = BuiltIn.of(tag);
                 if (builtIn == null) {
@@ -188,13 +240,15 @@ public final class StandardMarshaller implements Marshaller {
         return texts;
     }
 
-    private byte[] encodeRecord(Object instance, RecordShape shape, ClassFilter.Pass pass, int depth) {
+    private byte[] encodeRecord(
+            Object instance, RecordShape shape, ClassFilter.Pass pass, Consumer<Object> parts, int depth) {
         pass.check(instance.getClass());
+        parts.accept(instance);
         byte[] header = shape.headerBytes();
         EncodingWriter out = new EncodingWriter(Tag.RECORD, header.length + 63).writeBytes(header);
         for (int i = 0; i < shape.size(); i++) {
             Object component = shape.get(instance, i);
-            out.writeNested(component == null ? null : encode(component, pass, depth + 1));
+            out.writeNested(component == null ? null : encode(component, pass, parts, depth + 1));
         }
         return out.toBytes();
     }
@@ -242,12 +296,10 @@ public final class StandardMarshaller implements Marshaller {
         return targets;
     }
 
-    private byte[] serialize(Object value, ClassFilter.Pass pass) {
+    private byte[] serialize(Object value, ClassFilter.Pass pass, Consumer<Object> parts) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream(512);
         bytes.write(Tag.SERIALIZED);
-        try (GraphWriter out = KeyTypes.equalKeysGiveEqualBytes(value.getClass())
-                ? GraphWriter.unifying(bytes, pass)
-                : GraphWriter.plain(bytes, pass)) {
+        try (GraphWriter out = new GraphWriter(bytes, pass, depthLimit, parts)) {
             out.writeGraph(value);
         } catch (NotSerializableException e) {
             String culprit = String.valueOf(e.getMessage());
@@ -272,7 +324,8 @@ public final class StandardMarshaller implements Marshaller {
     }
 
     private Object deserializeGraph(byte[] bytes, int from, int end, ClassFilter.Pass pass) {
-        try (GraphReader in = new GraphReader(bytes, from, end, resolver, pass)) {
+        try (GraphReader in =
+                new GraphReader(new ByteArrayInputStream(bytes, from, end - from), resolver, pass, depthLimit)) {
             Object value = in.readObject();
             if (value == null || in.read() >= 0) {
                 throw new MarshalException("the bytes are damaged: not the stream of one object");
@@ -291,7 +344,7 @@ public final class StandardMarshaller implements Marshaller {
         }
     }
 
-    private static String nestedString(byte[] bytes, EncodingReader body) {
+    static String nestedString(byte[] bytes, EncodingReader body) {
         int length = body.readNestedLength();
         int from = body.skip(length);
         if (length == 0) {

@@ -63,8 +63,10 @@ final class StoredForm implements Serializable {
      * What is written for an object: mostly itself. A part or a view of a collection of the JDK, which has no serialized form
      * and is of a class that no field can name, becomes a collection of what it shows.
      */
-    static Object of(Object object) {
-        if (object instanceof Serializable) {
+    static Object of(Object object, ClassFilter.Pass pass) {
+        if (StoredEntityProxy.isHibernateForm(object)) {
+            return pass.admits(object.getClass()) ? object : StoredEntityProxy.of(object);
+        } else if (object instanceof Serializable) {
             return object instanceof URL url ? StoredUrl.of(url) : object;
         } else if (object instanceof Optional<?> optional) {
             return new StoredForm(OPTIONAL, optional.isPresent() ? optional.get() : null);

@@ -46,5 +46,8 @@ final class Tag {
     /** The rest is a stream of the Java Object Serialization Specification, its header included. */
     static final byte SERIALIZED = 56;
 
+    /** The name of a declared type, then JSON in UTF-8; see {@link JsonMarshaller}. */
+    static final byte JSON = 57;
+
     private Tag() {}
 }

@@ -18,8 +18,13 @@ import org.jspecify.annotations.Nullable;
  */
 final class Unfolding {
     private final IdentityHashMap<Object, Integer> sizes = new IdentityHashMap<>();
+    private final DepthLimit limit;
     private int depth;
     private int measured;
+
+    Unfolding(DepthLimit limit) {
+        this.limit = limit;
+    }
 
     /**
      * Measures an object just read, before anything that holds it is complete.
@@ -68,8 +73,8 @@ final class Unfolding {
         if (known != null) {
             return known;
         }
-        if (++depth > Limits.DEPTH_WRITTEN) {
-            throw Limits.exceeded("more levels of nesting", Limits.DEPTH_WRITTEN);
+        if (++depth > limit.written()) {
+            throw limit.exceeded();
         }
         sizes.put(element, 0);
         int size = sum(element, this::measure);

@@ -5,12 +5,14 @@ import io.concordcache.raft.core.Entry;
 import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.core.HeapLayout;
 import io.concordcache.raft.store.JvmHeap;
+import java.io.File;
 import java.lang.reflect.Array;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.net.URI;
+import java.net.URL;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.LocalTime;
@@ -19,15 +21,18 @@ import java.time.OffsetTime;
 import java.time.ZonedDateTime;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Deque;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.RandomAccess;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -147,19 +152,25 @@ public final class HeapEstimator {
         Class<?> type = object.getClass();
         bytes += shallow(type);
         // Collections of the application may load lazily, so they are not iterated.
-        if (isJdk(type) && object instanceof Collection<?> elements) {
+        boolean isIterable = isJdk(type) || isOfGuava(type);
+        if (isIterable && object instanceof Collection<?> elements) {
             bytes += elements instanceof RandomAccess
                     ? array(elements.size(), LAYOUT.referenceBytes())
                     : hashTable(elements.size());
             elements.forEach(this::add);
-        } else if (isJdk(type) && object instanceof Map<?, ?> map) {
+        } else if (object instanceof Optional<?> optional) {
+            add(optional.orElse(null));
+        } else if (isJdk(type) && object instanceof Map.Entry<?, ?> entry) {
+            add(entry.getKey());
+            add(entry.getValue());
+        } else if (isIterable && object instanceof Map<?, ?> map) {
             bytes += hashTable(map.size());
             map.forEach((key, value) -> {
                 add(key);
                 add(value);
             });
         } else {
-            incomplete |= object instanceof Collection || object instanceof Map || object instanceof CharSequence;
+            incomplete |= object instanceof Collection || object instanceof Map || isOpaque(object);
             for (Field field : REFERENCES.get(type)) {
                 if (field.trySetAccessible()) {
                     add(field.get(object));
@@ -199,9 +210,20 @@ public final class HeapEstimator {
         } else if (object instanceof URI uri) {
             return shallow(type) + 3 * simpleBytes(uri.toString()); // the text and its parts
         }
-        return object instanceof Collection || object instanceof Map || object instanceof CharSequence
-                ? -1
-                : shallow(type);
+        boolean holdsObjects = object instanceof Collection
+                || object instanceof Map
+                || object instanceof Map.Entry
+                || object instanceof Optional;
+        return holdsObjects || isOpaque(object) ? -1 : shallow(type);
+    }
+
+    /** Whether it is a value of the JDK of any size, which its encoded length stands for. */
+    private static boolean isOpaque(Object object) {
+        return object instanceof CharSequence
+                || object instanceof BitSet
+                || object instanceof Pattern
+                || object instanceof File
+                || object instanceof URL;
     }
 
     private static boolean isLatin1(String text) {
@@ -231,6 +253,12 @@ public final class HeapEstimator {
 
     private static boolean isJdk(Class<?> type) {
         return type.getName().startsWith("java.");
+    }
+
+    /** Its immutable collections keep their elements in transient fields. */
+    private static boolean isOfGuava(Class<?> type) {
+        return type.getName().startsWith("com.google.common.collect.")
+                && type.getName().contains("Immutable");
     }
 
     private static List<Field> instanceFields(Class<?> type) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.concordcache.raft.marshal.Compression;
+import io.concordcache.raft.marshal.ValueFormat;
 import io.concordcache.raft.store.ReadLevel;
 import java.time.Duration;
 import java.util.List;
@@ -52,7 +53,17 @@ class SettingTest {
     void theRecordChecksTheSameRanges() {
         CacheSettings.Near near = new CacheSettings.Near(true, 1, Duration.ofMillis(100));
         assertThatThrownBy(() -> new CacheSettings(
-                        0, 1024, null, null, null, ReadLevel.LINEARIZABLE, near, Compression.OFF, 1024, Duration.ZERO))
+                        0,
+                        1024,
+                        null,
+                        null,
+                        null,
+                        ReadLevel.LINEARIZABLE,
+                        near,
+                        Compression.OFF,
+                        1024,
+                        Duration.ZERO,
+                        ValueFormat.JAVA))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("max-entries = 0 is too small");
         assertThatThrownBy(() -> new CacheSettings.Near(true, 0, Duration.ofMillis(100)))

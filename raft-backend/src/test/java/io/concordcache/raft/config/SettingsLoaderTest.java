@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import io.concordcache.raft.marshal.Compression;
+import io.concordcache.raft.marshal.ValueFormat;
 import io.concordcache.raft.settings.ClientSettings;
 import io.concordcache.raft.settings.MemberSettings;
 import io.concordcache.raft.store.Member;
@@ -52,7 +53,8 @@ class SettingsLoaderTest extends LoaderFixture {
                         NEAR,
                         Compression.OFF,
                         1024,
-                        Duration.ZERO));
+                        Duration.ZERO,
+                        ValueFormat.JAVA));
         assertThat(settings.serializationAllow()).isEmpty();
         assertThat(settings.effective()).allMatch(each -> each.origin().equals(Origin.DEFAULT));
     }
@@ -199,6 +201,9 @@ class SettingsLoaderTest extends LoaderFixture {
         values.put("caches.default.compression-threshold", "4KB");
         values.putAll(Map.of("feature-level", "2", "caches.default.refresh-after", "15s"));
         values.put("serialization.filter", "strict");
+        values.put("serialization.single-node", "reject");
+        values.put("serialization.max-depth", "200");
+        values.put("caches.default.marshaller", "json");
         values.putAll(Map.of("members.file", "none", "lost-majority", "wait"));
         values.putAll(Map.of(
                 "access.file", "/a",
@@ -318,7 +323,8 @@ class SettingsLoaderTest extends LoaderFixture {
                         NEAR,
                         Compression.OFF,
                         1024,
-                        Duration.ZERO));
+                        Duration.ZERO,
+                        ValueFormat.JAVA));
         assertThat(settings.cacheSettings("orders.us"))
                 .isEqualTo(new CacheSettings(
                         3,
@@ -330,7 +336,8 @@ class SettingsLoaderTest extends LoaderFixture {
                         NEAR,
                         Compression.OFF,
                         1024,
-                        Duration.ZERO));
+                        Duration.ZERO,
+                        ValueFormat.JAVA));
         assertThat(settings.cacheSettings("orders.archive").maxEntries()).isEqualTo(4);
         assertThat(settings.cacheSettings("users").maxEntries()).isEqualTo(2);
         assertThat(settings.cacheSettings("default").maxEntries()).isEqualTo(2);
@@ -361,7 +368,7 @@ class SettingsLoaderTest extends LoaderFixture {
 
     private static void assertMatches(String pattern, boolean expected, String... names) {
         CacheLayer layer =
-                new CacheLayer(pattern, null, null, null, null, null, null, null, null, null, null, null, null);
+                new CacheLayer(pattern, null, null, null, null, null, null, null, null, null, null, null, null, null);
         assertThat(names).allMatch(name -> layer.matches(name) == expected);
     }
 
@@ -385,7 +392,7 @@ class SettingsLoaderTest extends LoaderFixture {
                         "caches.default.max-entries = 10000  (default)",
                         "caches.default.statistics = not set  (default)",
                         "caches.users.max-entries = unlimited  (" + path + ":4)")
-                .hasSize(58);
+                .hasSize(61);
     }
 
     @Test

@@ -9,7 +9,9 @@ import java.io.ObjectInputStream;
 import java.io.ObjectOutput;
 import java.io.Serializable;
 import java.math.BigDecimal;
+import java.net.URI;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -218,6 +220,25 @@ class ReadingCodeTest {
         }
     }
 
+    static class ByView implements Serializable {
+        private Object readResolve() {
+            return SEEN.subList(0, 1).remove(0) + Collections.addAll(SEEN, "a");
+        }
+    }
+
+    static class ByUrl implements Serializable {
+        private Object readResolve() throws IOException {
+            return URI.create("file:/a").toURL().hashCode();
+        }
+    }
+
+    static class ByHelperOfToString implements Serializable {
+        @Override
+        public String toString() {
+            return "" + Helper.help();
+        }
+    }
+
     static class ByCompareTo implements Comparable<ByCompareTo>, Serializable {
         @Override
         public int compareTo(ByCompareTo other) {
@@ -325,6 +346,9 @@ class ReadingCodeTest {
                 ByHashCode.class,
                 ByToString.class,
                 ByCompareTo.class,
+                ByView.class,
+                ByUrl.class,
+                ByHelperOfToString.class,
                 ByHelper.class,
                 ByLambda.class,
                 ByConstructorOfItsParent.class,

@@ -3,6 +3,7 @@ package io.concordcache.raft.marshal;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.io.ByteArrayInputStream;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -103,11 +104,10 @@ class StringListsTest {
     private static Object graph(byte[] bytes) {
         ClassFilter filter = ClassFilter.forTypes();
         try (GraphReader in = new GraphReader(
-                bytes,
-                1,
-                bytes.length,
+                new ByteArrayInputStream(bytes, 1, bytes.length - 1),
                 new ClassResolver(StringListsTest.class.getClassLoader(), List.of()),
-                filter.pass())) {
+                filter.pass(),
+                DepthLimit.CLASSIC)) {
             Object read = in.readObject();
             assertThat(in.read()).isNegative();
             return read;

@@ -6,6 +6,7 @@ import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.cache.Cache;
+import org.springframework.cache.interceptor.CacheEvictOperation;
 import org.springframework.cache.interceptor.CacheInterceptor;
 import org.springframework.cache.interceptor.CacheOperation;
 import org.springframework.cache.interceptor.CacheOperationInvocationContext;
@@ -44,13 +45,17 @@ final class GuardedCacheInterceptor extends CacheInterceptor {
     @Override
     protected Collection<? extends Cache> getCaches(
             CacheOperationInvocationContext<CacheOperation> context, CacheResolver resolver) {
-        return OperationCache.viewsOf(
+        Collection<? extends Cache> views = OperationCache.viewsOf(
                 super.getCaches(context, resolver),
                 context.getOperation() instanceof CacheableOperation
                         ? OperationCache.Kind.LOAD
                         : OperationCache.Kind.CHANGE,
                 errors,
                 RESOLVING.get());
+        if (!(context.getOperation() instanceof CacheEvictOperation)) {
+            OperationCache.declare(views, context, CachedTypes::ofResult);
+        }
+        return views;
     }
 
     @Override

@@ -1,7 +1,10 @@
 package io.concordcache.spring.cache;
 
+import java.util.Collection;
+import javax.cache.annotation.CachePut;
 import javax.cache.annotation.CacheResult;
 import org.springframework.beans.factory.BeanFactory;
+import org.springframework.cache.Cache;
 import org.springframework.cache.interceptor.CacheResolver;
 import org.springframework.cache.jcache.interceptor.DefaultJCacheOperationSource;
 import org.springframework.cache.jcache.interceptor.JCacheOperation;
@@ -36,11 +39,17 @@ final class GuardedJCacheOperationSource extends DefaultJCacheOperationSource {
             boolean isLoad = context.getOperation() instanceof JCacheOperation<?> operation
                     && operation.getCacheAnnotation() instanceof CacheResult result
                     && !result.skipGet();
-            return OperationCache.viewsOf(
+            Collection<? extends Cache> views = OperationCache.viewsOf(
                     resolver.resolveCaches(context),
                     isLoad ? OperationCache.Kind.LOAD : OperationCache.Kind.CHANGE,
                     errors,
                     null);
+            if (context.getOperation() instanceof JCacheOperation<?> operation
+                    && (operation.getCacheAnnotation() instanceof CacheResult
+                            || operation.getCacheAnnotation() instanceof CachePut)) {
+                OperationCache.declare(views, context, CachedTypes::ofJsr107);
+            }
+            return views;
         };
     }
 }

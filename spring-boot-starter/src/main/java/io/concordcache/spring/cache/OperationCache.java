@@ -1,17 +1,21 @@
 package io.concordcache.spring.cache;
 
 import io.concordcache.jcache.LoadMark;
+import java.lang.reflect.Method;
+import java.lang.reflect.Type;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.cache.Cache;
+import org.springframework.cache.interceptor.CacheOperationInvocationContext;
 import org.springframework.cache.transaction.TransactionAwareCacheDecorator;
 
 /**
@@ -64,6 +68,18 @@ final class OperationCache implements Cache {
             views.add(target instanceof SpringCache ours ? new OperationCache(ours, kind, errors, invocation) : each);
         }
         return views;
+    }
+
+    /** As {@link SpringCache#declare}, for each view among the caches. */
+    static void declare(
+            Collection<? extends Cache> caches,
+            CacheOperationInvocationContext<?> context,
+            BiFunction<Method, Class<?>, Type> valueType) {
+        for (Cache each : caches) {
+            if (each instanceof OperationCache view) {
+                view.cache.declare(context.getMethod(), context.getTarget().getClass(), valueType);
+            }
+        }
     }
 
     @Override

@@ -7,12 +7,17 @@ import io.concordcache.jcache.ConcordConfiguration;
 import io.concordcache.jcache.DeferredInvalidations;
 import io.concordcache.jcache.LoadMark;
 import io.concordcache.jcache.Versioned;
+import java.lang.reflect.Method;
+import java.lang.reflect.Type;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -33,6 +38,9 @@ final class SpringCache extends JCacheCache {
     private final AsyncLoads asyncLoads;
     private final LongAdder fallbacks = new LongAdder();
 
+    /** The annotated methods whose value types were declared, each with the class of its last target. */
+    private final Map<Method, Class<?>> declaredFor = new ConcurrentHashMap<>();
+
     /** @param pool for steps that block, on behalf of callers that must not */
     SpringCache(ReopeningCache cache, boolean allowNullValues, Transactions transactions, Executor pool) {
         super(cache, allowNullValues);
@@ -46,6 +54,14 @@ final class SpringCache extends JCacheCache {
     /** Calls that went on without this cache: in an outage, or because a full store had no room to create it. */
     LongAdder fallbacks() {
         return fallbacks;
+    }
+
+    /** Declares the type of what a method caches, once. Does not block. */
+    void declare(Method method, Class<?> targetClass, BiFunction<Method, Class<?>, Type> valueType) {
+        if (declaredFor.get(method) != targetClass) {
+            manager.declareValueType(getName(), valueType.apply(method, targetClass));
+            declaredFor.put(method, targetClass);
+        }
     }
 
     Executor pool() {

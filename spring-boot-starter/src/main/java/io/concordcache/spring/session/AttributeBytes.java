@@ -7,7 +7,12 @@ import io.concordcache.raft.marshal.FilterMode;
 import io.concordcache.raft.marshal.MarshalException;
 import io.concordcache.raft.marshal.Marshaller;
 import io.concordcache.raft.marshal.StandardMarshaller;
+import io.concordcache.raft.marshal.ValueTemplate;
+import io.concordcache.raft.near.HeapEstimator;
+import io.concordcache.raft.near.NearMap;
+import io.concordcache.raft.store.NearCachePool;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -19,14 +24,46 @@ final class AttributeBytes {
     private static final Logger LOG = Log.of(AttributeBytes.class);
     private static final int MAX_WARNINGS = 1_000;
 
+    private static final int MAX_TEMPLATES = 10_000;
+
+    /** @param template null if each request must decode the attribute */
+    private record Decoded(@Nullable ValueTemplate template, long heapBytes) {}
+
     private final Marshaller marshaller;
+
+    /** By the bytes of an attribute, so never stale; null until {@link #keepTemplatesIn}. */
+    private volatile @Nullable NearMap<Bytes, Decoded> templates;
+
     private final Set<String> warned = ConcurrentHashMap.newKeySet();
 
     /** @param allowed patterns of the application's classes, as {@code concord.serialization.allow} has them */
     AttributeBytes(FilterMode mode, List<String> allowed, ClassLoader loader) {
+        this(mode, allowed, loader, StandardMarshaller.DEFAULT_MAX_DEPTH);
+    }
+
+    /** @param maxDepth as {@code concord.serialization.max-depth} */
+    AttributeBytes(FilterMode mode, List<String> allowed, ClassLoader loader, int maxDepth) {
         List<String> all = new ArrayList<>(SpringAttributes.CLASSES);
         all.addAll(allowed);
-        marshaller = new StandardMarshaller(ClassFilter.of(mode, all), loader);
+        marshaller = new StandardMarshaller(ClassFilter.of(mode, all), loader, maxDepth);
+    }
+
+    /** From now on, attributes that were read before are copied instead of decoded. Only the first call counts. */
+    void keepTemplatesIn(NearCachePool pool) {
+        if (templates == null) {
+            synchronized (this) {
+                if (templates == null) {
+                    templates = new NearMap<>(pool, MAX_TEMPLATES, (bytes, decoded) -> decoded.heapBytes);
+                }
+            }
+        }
+    }
+
+    void close() {
+        NearMap<Bytes, Decoded> known = templates;
+        if (known != null) {
+            known.close();
+        }
     }
 
     /**
@@ -52,12 +89,49 @@ final class AttributeBytes {
     @Nullable
     Object read(String name, Bytes bytes) {
         try {
-            return marshaller.unmarshal(bytes.unwrap());
+            return copyOrDecode(bytes);
         } catch (MarshalException e) {
             if (warned.size() < MAX_WARNINGS && warned.add(name + e.getMessage())) {
                 LOG.warn("The session attribute '{}' cannot be read and is taken as absent: {}", name, e.getMessage());
             }
             return null;
+        }
+    }
+
+    private Object copyOrDecode(Bytes bytes) {
+        NearMap<Bytes, Decoded> near = templates;
+        if (near == null || !ValueTemplate.isWorthKeeping(bytes.unwrap())) {
+            return marshaller.unmarshal(bytes.unwrap());
+        }
+        Decoded known = near.get(bytes);
+        Object copy = known == null || known.template == null ? null : known.template.instance();
+        if (copy != null) {
+            return copy;
+        }
+        Object value = marshaller.unmarshal(bytes.unwrap());
+        if (known == null) {
+            ValueTemplate template = templateOf(value, bytes);
+            long heapBytes = HeapEstimator.of(bytes, bytes.length())
+                    + (template == null ? 0 : HeapEstimator.of(value, bytes.length()) + template.overheadBytes());
+            near.put(bytes, new Decoded(template, heapBytes));
+        }
+        return value;
+    }
+
+    /** Null also if a copy would be written differently from a decoded value: a request that only reads it would then save it. */
+    private @Nullable ValueTemplate templateOf(Object value, Bytes bytes) {
+        ValueTemplate template = ValueTemplate.of(marshaller, value);
+        Object copy = template == null ? null : template.instance();
+        if (copy == null || template == null || template.shared() != null) {
+            return template;
+        }
+        try {
+            byte[] written = marshaller.marshal(copy);
+            return Arrays.equals(written, bytes.unwrap()) || Arrays.equals(written, marshaller.marshal(value))
+                    ? template
+                    : null;
+        } catch (MarshalException e) {
+            return null; // another node, with other limits, wrote it
         }
     }
 }

@@ -3,6 +3,7 @@ package io.concordcache.spring.session;
 import io.concordcache.jcache.ConcordCacheManager;
 import io.concordcache.raft.config.ConcordSettings;
 import io.concordcache.raft.marshal.FilterMode;
+import io.concordcache.raft.marshal.StandardMarshaller;
 import io.concordcache.spring.ConcordAutoConfiguration;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
@@ -68,9 +69,10 @@ public class ConcordSessionAutoConfiguration {
         ConcordSettings known = settings.getIfAvailable(); // not there for a manager of the application's own
         FilterMode mode = known == null ? FilterMode.DEFAULT : known.filterMode();
         List<String> allowed = known == null ? List.of() : known.serializationAllow();
+        int maxDepth = known == null ? StandardMarshaller.DEFAULT_MAX_DEPTH : known.maxDepth();
         ConcordSessionRepository repository = new ConcordSessionRepository(
                 manager::store,
-                new AttributeBytes(mode, allowed, manager.getClassLoader()),
+                new AttributeBytes(mode, allowed, manager.getClassLoader(), maxDepth),
                 SessionSettings.of(environment, known),
                 manager.getClassLoader(),
                 publisher);

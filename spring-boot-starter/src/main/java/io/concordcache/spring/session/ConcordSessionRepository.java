@@ -61,7 +61,14 @@ public final class ConcordSessionRepository implements FindByIndexNameSessionRep
         this.bytes = bytes;
         Semaphore checks = new Semaphore(0);
         this.events = new SessionEvents(this::publish, checks::release, loader);
-        this.entries = new SessionEntries(store, settings, events);
+        this.entries = new SessionEntries(
+                () -> {
+                    CacheStore serving = store.get();
+                    bytes.keepTemplatesIn(serving.memory().nearCaches());
+                    return serving;
+                },
+                settings,
+                events);
         this.indexes = new SessionIndexes(entries);
         this.writer = new SessionWriter(entries, indexes);
         this.monitor = new SessionCacheMonitor(entries, new ApplicationRegistry(entries, settings), checks);
@@ -181,5 +188,6 @@ public final class ConcordSessionRepository implements FindByIndexNameSessionRep
         monitor.close();
         entries.close();
         events.close();
+        bytes.close();
     }
 }

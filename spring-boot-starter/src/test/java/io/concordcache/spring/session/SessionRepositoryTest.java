@@ -105,6 +105,23 @@ class SessionRepositoryTest {
         return new SecurityContextImpl(authentication);
     }
 
+    @Test
+    void eachRequestGetsItsOwnCopyOfAnAttribute() {
+        ConcordSession session = repository.createSession();
+        session.setAttribute("login", login("ann"));
+        repository.save(session);
+        SecurityContext first = found(session).getAttribute("login");
+        for (int i = 0; i < 3; i++) {
+            SecurityContext read = found(session).getAttribute("login");
+            assertThat(read).isEqualTo(login("ann"));
+            assertThat(read.getAuthentication().getName())
+                    .as("is not decoded again")
+                    .isSameAs(first.getAuthentication().getName());
+            ((User) read.getAuthentication().getPrincipal()).eraseCredentials();
+            read.setAuthentication(null);
+        }
+    }
+
     // Create, save, find, delete
 
     @Test

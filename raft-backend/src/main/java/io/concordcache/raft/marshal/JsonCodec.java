@@ -1,0 +1,18 @@
+package io.concordcache.raft.marshal;
+
+import java.io.IOException;
+import java.lang.reflect.Type;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One major version of Jackson. All versions write the same: fields of any visibility and getters, dates in ISO 8601 with their zones.
+ * They ignore unknown properties, and keep the order of sets. Thread-safe.
+ */
+interface JsonCodec {
+    /** UTF-8. */
+    byte[] write(Object value, Type type) throws IOException;
+
+    /** Reads the bytes from this index to the end. */
+    @Nullable
+    Object read(byte[] bytes, int from, Type type) throws IOException;
+}

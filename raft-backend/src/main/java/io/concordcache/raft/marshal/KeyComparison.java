@@ -1,0 +1,172 @@
+package io.concordcache.raft.marshal;
+
+import java.lang.reflect.Field;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds out why a key is not equal to its stored copy: because a part has lost state, or only because a part compares identity, as arrays
+ * and classes without an {@code equals} do. Those are compared by their content. An instance serves one key.
+ */
+final class KeyComparison {
+    private static final int MAX_STEPS = Limits.REFERENCES;
+
+    private static final ClassValue<Boolean> COMPARES_IDENTITY = new ClassValue<>() {
+        @Override
+        protected Boolean computeValue(Class<?> type) {
+            try {
+                return type.getMethod("equals", Object.class).getDeclaringClass() == Object.class;
+            } catch (NoSuchMethodException | LinkageError e) {
+                return false;
+            }
+        }
+    };
+
+    /** From the best to the worst. */
+    private enum Result {
+        EQUAL,
+        SAME_CONTENT,
+        DIFFERENT;
+
+        Result and(Result other) {
+            return compareTo(other) >= 0 ? this : other;
+        }
+    }
+
+    private final boolean holdsUrl;
+    private final Set<Object> path = Collections.newSetFromMap(new IdentityHashMap<>());
+    private int steps;
+
+    /** The innermost application object that differs. */
+    private @Nullable Object culprit;
+
+    private KeyComparison(boolean holdsUrl) {
+        this.holdsUrl = holdsUrl;
+    }
+
+    /**
+     * The part of a key that has lost state; null if none has.
+     *
+     * @param holdsUrl if so, {@code equals} would query DNS, and all is compared by content
+     */
+    static @Nullable Object findLoss(Object key, Object copy, boolean holdsUrl) {
+        KeyComparison comparison = new KeyComparison(holdsUrl);
+        try {
+            return comparison.compare(key, copy) == Result.DIFFERENT
+                    ? Objects.requireNonNullElse(comparison.culprit, key)
+                    : null;
+        } catch (RuntimeException | StackOverflowError e) {
+            return key; // a collection of the application cannot be iterated
+        }
+    }
+
+    /** False also if {@code equals} fails for what the other lacks. */
+    static boolean areEqual(Object one, @Nullable Object other) {
+        try {
+            return other != null && one.equals(other);
+        } catch (RuntimeException | StackOverflowError e) {
+            return false;
+        }
+    }
+
+    private Result compare(@Nullable Object part, @Nullable Object copy) {
+        if (part == null || copy == null || ++steps > MAX_STEPS) {
+            return part == null && copy == null ? Result.EQUAL : Result.DIFFERENT;
+        }
+        if (holdsUrl && ImmutableTypes.isLeaf(part)) {
+            return part.toString().equals(copy.toString()) ? Result.EQUAL : Result.DIFFERENT;
+        }
+        if ((!holdsUrl && areEqual(part, copy)) || !path.add(part)) {
+            return Result.EQUAL;
+        }
+        Result result = compareContent(part, copy);
+        path.remove(part);
+        if (result == Result.EQUAL) {
+            result = holdsUrl || COMPARES_IDENTITY.get(part.getClass()) ? Result.SAME_CONTENT : Result.DIFFERENT;
+        }
+        if (result == Result.DIFFERENT && culprit == null && !isOfJdk(part)) {
+            culprit = part;
+        }
+        return result;
+    }
+
+    private static boolean isOfJdk(Object part) {
+        return part.getClass().isArray() || JdkClasses.isJdk(part.getClass());
+    }
+
+    private Result compareContent(Object part, Object copy) {
+        List<@Nullable Object> elements = elements(part);
+        List<@Nullable Object> copies = elements(copy);
+        if (elements != null && copies != null) {
+            Result ofElements = part instanceof Set || part instanceof Map
+                    ? compareUnordered(elements, copies)
+                    : compareInOrder(elements, copies);
+            return isOfJdk(part) || part.getClass() != copy.getClass()
+                    ? ofElements
+                    : ofElements.and(compareFields(
+                            part, copy, FieldLayout.of(part.getClass()).serialized()));
+        } else if (part.getClass() != copy.getClass()) {
+            return Result.DIFFERENT;
+        } else if (isOfJdk(part)) {
+            return Result.EQUAL; // the JDK stores all state of its values
+        }
+        FieldLayout layout = FieldLayout.of(part.getClass());
+        Result result = compareFields(part, copy, layout.serialized());
+        boolean ignoresTransients =
+                layout.transients().isEmpty() || areEqual(part, FieldCopier.copyWithout(part, layout.transients()));
+        return ignoresTransients ? result : result.and(compareFields(part, copy, layout.transients()));
+    }
+
+    private Result compareFields(Object part, Object copy, List<Field> fields) {
+        Result result = Result.EQUAL;
+        for (Field field : fields) {
+            result = result.and(compare(FieldLayout.get(field, part), FieldLayout.get(field, copy)));
+        }
+        return result;
+    }
+
+    /** Null for what is no container. */
+    private static @Nullable List<@Nullable Object> elements(Object part) {
+        if (part instanceof Object[] array) {
+            return Arrays.asList(array);
+        } else if (part instanceof Collection<?> collection) {
+            return new ArrayList<>(collection);
+        } else if (part instanceof Map<?, ?> map) {
+            return new ArrayList<>(map.entrySet());
+        } else if (part instanceof Map.Entry<?, ?> entry) {
+            return Arrays.asList(entry.getKey(), entry.getValue());
+        }
+        return part instanceof Optional<?> optional ? Arrays.asList(optional.orElse(null), null) : null;
+    }
+
+    private Result compareInOrder(List<@Nullable Object> elements, List<@Nullable Object> copies) {
+        Result result = elements.size() == copies.size() ? Result.EQUAL : Result.DIFFERENT;
+        for (int i = 0; result != Result.DIFFERENT && i < elements.size(); i++) {
+            result = result.and(compare(elements.get(i), copies.get(i)));
+        }
+        return result;
+    }
+
+    private Result compareUnordered(List<@Nullable Object> elements, List<@Nullable Object> copies) {
+        Result result = elements.size() == copies.size() ? Result.EQUAL : Result.DIFFERENT;
+        for (int i = 0; result != Result.DIFFERENT && i < elements.size(); i++) {
+            Object culpritBefore = culprit;
+            Result match = Result.DIFFERENT;
+            for (int j = 0; match == Result.DIFFERENT && j < copies.size(); j++) {
+                culprit = culpritBefore;
+                match = compare(elements.get(i), copies.get(j));
+            }
+            result = result.and(match);
+        }
+        return result;
+    }
+}

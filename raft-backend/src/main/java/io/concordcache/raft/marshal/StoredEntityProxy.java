@@ -1,0 +1,102 @@
+package io.concordcache.raft.marshal;
+
+import java.io.Serializable;
+import java.lang.reflect.Constructor;
+import java.lang.reflect.Field;
+import java.lang.reflect.Method;
+import java.util.Arrays;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Stands in a stream for an uninitialized lazy association of Hibernate: the entity's class and id. It is read as a detached proxy,
+ * which knows its id and throws {@code LazyInitializationException} for the rest. Hibernate's own form also lets the bytes choose
+ * interfaces, a type with accessors and a session factory to load from. Its name and fields are part of what is stored.
+ */
+final class StoredEntityProxy implements Serializable {
+    private static final long serialVersionUID = 1;
+
+    private static final String HIBERNATE_FORM = "org.hibernate.proxy.pojo.bytebuddy.SerializableProxy";
+    private static final String PROXY_INTERFACE = "org.hibernate.proxy.HibernateProxy";
+
+    /** Matches no session factory. */
+    private static final String NO_FACTORY = "";
+
+    private final String entityName;
+    private final Class<?> entityClass;
+
+    @SuppressWarnings("serial") // as Hibernate has it
+    private final Object id;
+
+    private final @Nullable String idGetter;
+
+    private StoredEntityProxy(String entityName, Class<?> entityClass, Object id, @Nullable String idGetter) {
+        this.entityName = entityName;
+        this.entityClass = entityClass;
+        this.id = id;
+        this.idGetter = idGetter;
+    }
+
+    /** Whether this is what a proxy of Hibernate replaces itself with. */
+    static boolean isHibernateForm(Object object) {
+        return object.getClass().getName().equals(HIBERNATE_FORM);
+    }
+
+    /** The stand-in; the argument itself if it is not of an annotated entity, or of an unknown version of Hibernate. */
+    static Object of(Object form) {
+        return field(form, "entityName") instanceof String name
+                        && field(form, "persistentClass") instanceof Class<?> type
+                        && isEntity(type)
+                        && field(form, "id") instanceof Serializable id
+                ? new StoredEntityProxy(name, type, id, (String) field(form, "identifierGetterMethodName"))
+                : form;
+    }
+
+    private static @Nullable Object field(Object owner, String name) {
+        for (Field field : FieldLayout.of(owner.getClass()).all()) {
+            if (field.getName().equals(name)) {
+                return FieldLayout.get(field, owner);
+            }
+        }
+        return null;
+    }
+
+    private static boolean isEntity(Class<?> type) {
+        return Arrays.stream(type.getAnnotations())
+                .anyMatch(each -> each.annotationType().getName().equals("jakarta.persistence.Entity"));
+    }
+
+    private @Nullable Method getter() {
+        for (Class<?> each = entityClass; each != null; each = each.getSuperclass()) {
+            for (Method method : each.getDeclaredMethods()) {
+                if (method.getName().equals(idGetter) && method.getParameterCount() == 0 && !method.isBridge()) {
+                    return method;
+                }
+            }
+        }
+        return null;
+    }
+
+    private Object readResolve() {
+        if (!isEntity(entityClass)) {
+            throw MarshalException.ofOtherVersion(
+                    "a lazy association was stored, but here " + entityClass + " is no entity", null);
+        }
+        try {
+            ClassLoader loader = entityClass.getClassLoader();
+            Class<?> form = Class.forName(HIBERNATE_FORM, true, loader);
+            Class<?>[] interfaces = {Class.forName(PROXY_INTERFACE, false, loader)};
+            Constructor<?> constructor = form.getConstructors()[0];
+            Method resolve = form.getDeclaredMethod("readResolve");
+            resolve.setAccessible(true);
+            return Objects.requireNonNull(resolve.invoke(constructor.newInstance(
+                    entityName, entityClass, interfaces, id, null, NO_FACTORY, null, false, getter(), null, null)));
+        } catch (ReflectiveOperationException e) {
+            throw MarshalException.ofOtherVersion(
+                    "a lazy association to " + entityClass.getName()
+                            + " cannot be read with this version of Hibernate: "
+                            + MarshalException.printable(String.valueOf(e.getCause() == null ? e : e.getCause())),
+                    e);
+        }
+    }
+}

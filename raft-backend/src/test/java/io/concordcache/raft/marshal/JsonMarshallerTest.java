@@ -1,0 +1,137 @@
+package io.concordcache.raft.marshal;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.lang.reflect.Type;
+import java.math.BigDecimal;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.ZonedDateTime;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.FieldSource;
+
+class JsonMarshallerTest {
+    static final List<JsonCodec> CODECS = List.of(new Jackson2Codec(), new Jackson3Codec());
+
+    private static final StandardMarshaller STANDARD = new StandardMarshaller(
+            ClassFilter.of(FilterMode.DEFAULT, List.of()), JsonMarshallerTest.class.getClassLoader());
+
+    static class Customer {
+        private String name = "";
+        private ZonedDateTime since;
+        private Duration term;
+        private final List<BigDecimal> payments = new ArrayList<>();
+        private transient String scratch = "fresh";
+
+        public int getPaymentCount() {
+            return payments.size();
+        }
+    }
+
+    static class Premium extends Customer {
+        int level = 3;
+    }
+
+    record Label(String text) {}
+
+    record Declarations(
+            List<Customer> customers, List<Label> labels, Map<String, Object> any, Set<List<Customer>> groups) {}
+
+    private static Type declared(int component) {
+        return Declarations.class.getRecordComponents()[component].getGenericType();
+    }
+
+    private static JsonMarshaller json(JsonCodec codec, Type... types) {
+        return new JsonMarshaller(codec, STANDARD, List.of(types));
+    }
+
+    @ParameterizedTest
+    @FieldSource("CODECS")
+    void eachVersionOfJacksonReadsWhatEitherWrote(JsonCodec writer) {
+        Customer customer = new Customer();
+        customer.name = "Zoë";
+        customer.since = ZonedDateTime.parse("2026-03-01T10:00+01:00[Europe/Paris]");
+        customer.term = Duration.ofDays(30);
+        customer.payments.add(new BigDecimal("1.50"));
+        byte[] bytes = json(writer, Customer.class).marshal(customer);
+        for (JsonCodec reader : CODECS) {
+            assertThat(json(reader, Customer.class).unmarshal(bytes))
+                    .usingRecursiveComparison()
+                    .isEqualTo(customer);
+        }
+        assertThat(RecordText.of(bytes))
+                .startsWith("{")
+                .contains("\"name\":\"Zoë\"")
+                .doesNotContain("scratch");
+    }
+
+    @ParameterizedTest
+    @FieldSource("CODECS")
+    void ofSeveralDeclaredTypesTheOneThatFitsIsTaken(JsonCodec codec) {
+        JsonMarshaller json = json(codec, List.class, declared(0), declared(1));
+        assertThat(json.unmarshal(json.marshal(List.of(new Label("a"))))).isEqualTo(List.of(new Label("a")));
+        assertThat((List<?>) json.unmarshal(json.marshal(List.of(new Customer()))))
+                .hasOnlyElementsOfType(Customer.class);
+    }
+
+    @ParameterizedTest
+    @FieldSource("CODECS")
+    void whatWouldComeBackAsAnotherClassIsRefused(JsonCodec codec) {
+        JsonMarshaller json = json(codec, Object.class, Customer.class, declared(0), declared(2), declared(3));
+        for (Object value : List.of(
+                new Premium(),
+                List.of(new Premium()),
+                Map.of("a", new Label("a")),
+                Map.of("a", 5L),
+                Map.of("a", Set.of(1)),
+                Set.of(List.of(new Premium())))) {
+            assertThatThrownBy(() -> json.marshal(value))
+                    .isInstanceOf(MarshalException.class)
+                    .hasMessageContaining("would be read as");
+        }
+        assertThatThrownBy(() -> json.marshal(new Label("a"))).hasMessageContaining("not declared");
+    }
+
+    @Test
+    void bytesCannotChooseATypeThatIsNotDeclared() {
+        byte[] bytes = json(CODECS.get(0), Label.class).marshal(new Label("a"));
+        for (Marshaller reader : List.of(json(CODECS.get(0), Customer.class, Object.class), STANDARD)) {
+            assertThatThrownBy(() -> reader.unmarshal(bytes))
+                    .isInstanceOfSatisfying(
+                            MarshalException.class,
+                            e -> assertThat(e.isOfOtherVersion()).isTrue());
+        }
+    }
+
+    @ParameterizedTest
+    @FieldSource("CODECS")
+    void truncatedBytesAreAMarshalException(JsonCodec codec) {
+        JsonMarshaller json = json(codec, Label.class);
+        byte[] bytes = json.marshal(new Label("a"));
+        for (int length = 0; length < bytes.length; length++) {
+            byte[] cut = Arrays.copyOf(bytes, length);
+            assertThatThrownBy(() -> json.unmarshal(cut)).isInstanceOf(MarshalException.class);
+        }
+    }
+
+    @Test
+    void simpleValuesAndOlderEntriesKeepTheStandardForm() {
+        JsonMarshaller json = json(CODECS.get(1), Label.class, String.class);
+        assertThat(json.marshal("text")).isEqualTo(STANDARD.marshal("text"));
+        assertThat(json.unmarshal(STANDARD.marshal(new Label("a")))).isEqualTo(new Label("a"));
+    }
+
+    @Test
+    void theStoredFormIsATagTheTypeAndTheText() {
+        String name = Label.class.getName();
+        assertThat(new String(json(CODECS.get(1), Label.class).marshal(new Label("a")), StandardCharsets.ISO_8859_1))
+                .isEqualTo("9" + (char) (name.length() + 1) + '\1' + name + "{\"text\":\"a\"}");
+    }
+}

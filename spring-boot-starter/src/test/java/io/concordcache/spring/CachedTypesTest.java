@@ -1,0 +1,131 @@
+package io.concordcache.spring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.concordcache.jcache.CacheRejectedException;
+import java.io.IOException;
+import java.io.ObjectInputStream;
+import java.io.Serializable;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
+import javax.cache.annotation.CacheResult;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.cache.annotation.Cacheable;
+import org.springframework.cache.annotation.EnableCaching;
+import org.springframework.context.annotation.Configuration;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+
+/** The return type of a cached method counts as declared, for the class filter and for JSON. */
+@Timeout(60)
+class CachedTypesTest {
+    /** The default filter refuses it. */
+    static class Report implements Serializable {
+        static int reads;
+        String title = "sales";
+
+        private void readObject(ObjectInputStream in) throws IOException, ClassNotFoundException {
+            in.defaultReadObject();
+            reads++;
+        }
+    }
+
+    static class Reports {
+        private final AtomicInteger calls = new AtomicInteger();
+
+        public int calls() {
+            return calls.get();
+        }
+
+        private Report make() {
+            calls.incrementAndGet();
+            return new Report();
+        }
+
+        @Cacheable("list")
+        public List<Report> list() {
+            return List.of(make());
+        }
+
+        @Cacheable("optional")
+        public Optional<Report> optional(boolean isPresent) {
+            return Optional.of(make()).filter(report -> isPresent);
+        }
+
+        @Cacheable("future")
+        public CompletableFuture<Report> future() {
+            return CompletableFuture.completedFuture(make());
+        }
+
+        @Cacheable("mono")
+        public Mono<Report> mono() {
+            return Mono.just(make());
+        }
+
+        @Cacheable("flux")
+        public Flux<Report> flux() {
+            return Flux.just(make());
+        }
+
+        @CacheResult(cacheName = "jsr107")
+        public Report jsr107() {
+            return make();
+        }
+
+        @Cacheable("untyped")
+        public Object untyped() {
+            return make();
+        }
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @EnableCaching
+    static class Application {}
+
+    private final ApplicationContextRunner application = Boot.with()
+            .withUserConfiguration(Application.class, Reports.class)
+            .withPropertyValues("concord.serialization.single-node=reject");
+
+    private static void assertAllAreCached(Reports reports) {
+        List<Supplier<Report>> methods = List.of(
+                () -> reports.list().get(0),
+                () -> reports.optional(true).orElseThrow(),
+                () -> reports.optional(false).orElseGet(Report::new),
+                () -> reports.future().join(),
+                () -> reports.mono().block(),
+                () -> reports.flux().blockLast(),
+                reports::jsr107);
+        for (Supplier<Report> method : methods) {
+            assertThat(List.of(method.get(), method.get())).allMatch(report -> report.title.equals("sales"));
+        }
+        assertThat(reports.calls()).isEqualTo(methods.size());
+    }
+
+    @Test
+    void theFilterAdmitsIt() {
+        application.run(context -> {
+            Reports reports = context.getBean(Reports.class);
+            assertAllAreCached(reports);
+            assertThatThrownBy(reports::untyped)
+                    .isInstanceOf(CacheRejectedException.class)
+                    .hasMessageContaining("Report is not allowed");
+        });
+    }
+
+    @Test
+    void itIsStoredAsJson() {
+        application.withPropertyValues("concord.caches.default.marshaller=json").run(context -> {
+            Report.reads = 0;
+            Reports reports = context.getBean(Reports.class);
+            assertAllAreCached(reports);
+            assertThat(Report.reads).isZero();
+            assertThatThrownBy(reports::untyped).hasMessageContaining("not declared");
+        });
+    }
+}
