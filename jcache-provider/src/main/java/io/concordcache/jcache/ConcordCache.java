@@ -486,7 +486,7 @@ public sealed class ConcordCache<K, V> implements Cache<K, V> permits TracedCach
     public Load<V> beginLoadSince(K key, LoadMark mark) {
         long now = open.client.loadStamp();
         // Both are safe. A client's stamp may lag by seconds, and the clock has only milliseconds.
-        long then = Math.max(mark.stampOf(manager.node().store()), open.client.backdated(now, mark.age()));
+        long then = Math.max(mark.stampOf(manager.node().store()), open.client.backdated(now, mark::age));
         return beginLoadAt(key, Math.min(now, Math.max(then, createdStamp)));
     }
 

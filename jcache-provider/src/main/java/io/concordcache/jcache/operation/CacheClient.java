@@ -111,10 +111,16 @@ public final class CacheClient {
         if (age.isNegative()) {
             throw new IllegalArgumentException("the age of a source must not be negative: " + age);
         }
-        if (age.isZero() || stamp == Stamp.ZERO) {
+        return age.isZero() ? stamp : backdated(stamp, () -> age);
+    }
+
+    /** As {@link #backdated(long, Duration)} for an age that grows. It is taken after the time, so a pause in between only adds to it. */
+    public long backdated(long stamp, Supplier<Duration> growingAge) {
+        if (stamp == Stamp.ZERO) {
             return stamp;
         }
         long now = nowMillis();
+        Duration age = growingAge.get();
         long began = age.compareTo(Duration.ofMillis(now)) < 0 ? now - age.toMillis() - 1 : 0;
         return Math.min(stamp, Stamp.next(Stamp.ZERO, began));
     }
