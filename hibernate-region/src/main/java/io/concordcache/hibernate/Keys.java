@@ -2,6 +2,7 @@ package io.concordcache.hibernate;
 
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.marshal.EncodingWriter;
+import io.concordcache.raft.marshal.MarshalException;
 import io.concordcache.raft.marshal.Marshaller;
 import java.io.Serializable;
 import java.lang.reflect.Field;
@@ -140,7 +141,14 @@ final class Keys {
     }
 
     private void part(EncodingWriter out, @Nullable Object part) {
-        Parts.write(out, marshaller.get(), plain(part));
+        try {
+            Parts.write(out, marshaller.get(), plain(part));
+        } catch (MarshalException e) {
+            throw new CacheException(
+                    "an id, natural id or query parameter cannot be part of a key of the second-level cache: "
+                            + e.getMessage(),
+                    e);
+        }
     }
 
     /** Arrays as arrays of objects, whatever they were of: Java serialization of the others would tell them apart. */

@@ -11,8 +11,12 @@ import jakarta.persistence.EntityManager;
 import jakarta.persistence.EntityManagerFactory;
 import jakarta.persistence.FetchType;
 import jakarta.persistence.Id;
+import jakarta.persistence.ManyToMany;
 import jakarta.persistence.ManyToOne;
 import java.io.Serializable;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
 import java.util.UUID;
 import java.util.function.Function;
 import org.hibernate.Hibernate;
@@ -25,6 +29,7 @@ import org.springframework.boot.autoconfigure.AutoConfigurationPackage;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.cache.Cache;
 import org.springframework.cache.CacheManager;
+import org.springframework.cache.interceptor.SimpleKey;
 import org.springframework.context.annotation.Configuration;
 
 /** The second-level cache by one property. */
@@ -63,6 +68,33 @@ class HibernateTest {
 
         @ManyToOne(fetch = FetchType.LAZY)
         Author author;
+
+        @ManyToMany
+        List<Author> editors = new ArrayList<>();
+    }
+
+    static class TenantScoped {
+        String tenant;
+    }
+
+    @org.hibernate.annotations.Immutable
+    static final class LedgerId extends TenantScoped implements Serializable {
+        @Override
+        public boolean equals(Object other) {
+            return other instanceof LedgerId that && Objects.equals(tenant, that.tenant);
+        }
+
+        @Override
+        public int hashCode() {
+            return Objects.hashCode(tenant);
+        }
+    }
+
+    @Entity
+    @Cacheable
+    static class Ledger {
+        @Id
+        LedgerId id;
     }
 
     @Configuration(proxyBeanMethods = false)
@@ -138,7 +170,27 @@ class HibernateTest {
                     String name = inTransaction(
                             factory, manager -> manager.merge(cached).author.getName());
                     assertThat(name).isEqualTo("Ann");
+
+                    Book asKey = inTransaction(factory, manager -> {
+                        Book book = manager.find(Book.class, 2L);
+                        cache.put(new SimpleKey(book, 1), "of the book");
+                        return book;
+                    });
+                    assertThat(Hibernate.isInitialized(asKey.editors) || Hibernate.isInitialized(asKey.author))
+                            .isFalse();
                 });
+    }
+
+    @Test
+    void anIdThatLosesItsTenantIsRefused() {
+        application.withPropertyValues("concord.hibernate.enabled=true").run(context -> {
+            LedgerId id = new LedgerId();
+            id.tenant = "acme";
+            assertThatThrownBy(() -> inTransaction(
+                            context.getBean(EntityManagerFactory.class), manager -> manager.find(Ledger.class, id)))
+                    .hasStackTraceContaining("key of the second-level cache")
+                    .hasStackTraceContaining("field tenant");
+        });
     }
 
     @Test

@@ -6,7 +6,9 @@ import java.lang.invoke.MethodType;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -116,7 +118,6 @@ final class FieldCopier {
         @Override
         protected Optional<Constructor<?>> computeValue(Class<?> type) {
             try {
-                requireSettable(FieldLayout.of(type).all());
                 return Optional.of(serializationConstructor(type, Object.class.getConstructor()));
             } catch (ReflectiveOperationException | RuntimeException | LinkageError e) {
                 return Optional.empty();
@@ -124,21 +125,44 @@ final class FieldCopier {
         }
     };
 
-    /** A new instance, made without any constructor, with the source's fields but for these. Null if that is impossible here. */
+    /** A constructor that runs no code of the class or its superclasses; null if there can be none. */
+    static @Nullable Constructor<?> blankConstructor(Class<?> type) {
+        return type.isRecord() || Modifier.isAbstract(type.getModifiers()) || JdkClasses.isJdk(type)
+                ? null
+                : BLANK.get(type).orElse(null);
+    }
+
+    static Object newInstance(Constructor<?> blank) {
+        try {
+            return blank.newInstance();
+        } catch (ReflectiveOperationException e) {
+            throw new MarshalException("an object could not be created: " + e, e);
+        }
+    }
+
+    /** As {@link #copyWith}, with these fields left at null, zero or false. */
     static @Nullable Object copyWithout(Object source, List<Field> omitted) {
-        Constructor<?> blank = BLANK.get(source.getClass()).orElse(null);
+        Map<Field, @Nullable Object> cleared = new HashMap<>();
+        omitted.forEach(field -> cleared.put(field, null));
+        return copyWith(source, cleared);
+    }
+
+    /** A shallow copy of all fields but for these, made without any constructor. Null if that is impossible, as for a record. */
+    static @Nullable Object copyWith(Object source, Map<Field, @Nullable Object> replaced) {
+        Constructor<?> blank = blankConstructor(source.getClass());
         if (blank == null) {
             return null;
         }
         try {
-            Object copy = blank.newInstance();
+            Object copy = newInstance(blank);
             for (Field field : FieldLayout.of(source.getClass()).all()) {
-                if (!omitted.contains(field)) {
-                    field.set(copy, field.get(source));
+                Object value = replaced.containsKey(field) ? replaced.get(field) : field.get(source);
+                if (value != null) {
+                    field.set(copy, value);
                 }
             }
             return copy;
-        } catch (ReflectiveOperationException e) {
+        } catch (IllegalAccessException e) {
             return null;
         }
     }

@@ -2,13 +2,19 @@ package io.concordcache.raft.marshal;
 
 import com.fasterxml.jackson.annotation.JsonAutoDetect.Visibility;
 import com.fasterxml.jackson.annotation.PropertyAccessor;
+import com.fasterxml.jackson.databind.BeanDescription;
+import com.fasterxml.jackson.databind.DeserializationConfig;
+import com.fasterxml.jackson.databind.DeserializationContext;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.MapperFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.SerializationFeature;
+import com.fasterxml.jackson.databind.deser.ValueInstantiator;
+import com.fasterxml.jackson.databind.deser.ValueInstantiators;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.module.SimpleModule;
 import java.io.IOException;
+import java.lang.reflect.Constructor;
 import java.lang.reflect.Type;
 import java.util.LinkedHashSet;
 import java.util.Set;
@@ -18,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 final class Jackson2Codec implements JsonCodec {
     private final ObjectMapper mapper = JsonMapper.builder()
             .findAndAddModules()
-            .addModule(new SimpleModule("concord").addAbstractTypeMapping(Set.class, LinkedHashSet.class))
+            .addModule(new Defaults())
             .visibility(PropertyAccessor.FIELD, Visibility.ANY)
             .enable(MapperFeature.PROPAGATE_TRANSIENT_MARKER)
             .disable(MapperFeature.USE_GETTERS_AS_SETTERS)
@@ -40,5 +46,47 @@ final class Jackson2Codec implements JsonCodec {
     @Override
     public @Nullable Object read(byte[] bytes, int from, Type type) throws IOException {
         return mapper.readValue(bytes, from, bytes.length - from, mapper.constructType(type));
+    }
+
+    @SuppressWarnings("serial") // never serialized
+    private static final class Defaults extends SimpleModule {
+        Defaults() {
+            super("concord");
+            addAbstractTypeMapping(Set.class, LinkedHashSet.class);
+        }
+
+        @Override
+        public void setupModule(SetupContext context) {
+            super.setupModule(context);
+            context.addValueInstantiators(new ValueInstantiators.Base() {
+                @Override
+                public ValueInstantiator findValueInstantiator(
+                        DeserializationConfig config, BeanDescription bean, ValueInstantiator found) {
+                    Class<?> type = bean.getBeanClass();
+                    Constructor<?> blank = found.canInstantiate() ? null : JsonCodec.blankConstructor(type);
+                    return blank == null ? found : new BlankInstantiator(type, blank);
+                }
+            });
+        }
+    }
+
+    @SuppressWarnings("serial") // never serialized
+    private static final class BlankInstantiator extends ValueInstantiator.Base {
+        private final Constructor<?> blank;
+
+        BlankInstantiator(Class<?> type, Constructor<?> blank) {
+            super(type);
+            this.blank = blank;
+        }
+
+        @Override
+        public boolean canCreateUsingDefault() {
+            return true;
+        }
+
+        @Override
+        public Object createUsingDefault(DeserializationContext context) {
+            return FieldCopier.newInstance(blank);
+        }
     }
 }

@@ -6,6 +6,7 @@ import java.lang.reflect.Field;
 import java.lang.reflect.InaccessibleObjectException;
 import java.lang.reflect.Modifier;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
@@ -35,8 +36,7 @@ final class KeyCheck {
         }
         String problem;
         try {
-            StandardMarshaller unfiltered = marshaller.unfiltered();
-            problem = problem(key, unfiltered.unmarshal(unfiltered.marshal(key)));
+            problem = examine(marshaller.unfiltered(), key);
         } catch (RuntimeException | LinkageError | StackOverflowError e) {
             LOG.debug("Whether keys of {} can be found by their bytes was not tried", key.getClass(), e);
             return;
@@ -47,6 +47,18 @@ final class KeyCheck {
                     key.getClass().getName(),
                     problem);
         }
+    }
+
+    /** Only copies are compared, because {@code equals} may fill a lazy field of the application's key. */
+    private static @Nullable String examine(StandardMarshaller marshaller, Object key) {
+        byte[] bytes = marshaller.marshal(key);
+        Object copy = marshaller.unmarshal(bytes);
+        byte[] before = marshaller.marshal(copy);
+        String problem = problem(copy, marshaller.unmarshal(bytes));
+        return problem != null || Arrays.equals(before, marshaller.marshal(copy))
+                ? problem
+                : "equals changes a field, as a lazy getter does. Equal keys that differ there are different entries."
+                        + " Leave that field out of the key class.";
     }
 
     private static @Nullable String problem(Object key, Object copy) {

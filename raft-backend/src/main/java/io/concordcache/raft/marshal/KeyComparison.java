@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
@@ -44,6 +45,10 @@ final class KeyComparison {
 
     private final boolean holdsUrl;
     private final Set<Object> path = Collections.newSetFromMap(new IdentityHashMap<>());
+
+    /** The parts that have the same content as a copy, each with that copy. */
+    private final IdentityHashMap<Object, Object> matched = new IdentityHashMap<>();
+
     private int steps;
 
     /** The innermost application object that differs. */
@@ -78,6 +83,7 @@ final class KeyComparison {
         }
     }
 
+    @SuppressWarnings("ReferenceEquality") // the very copy
     private Result compare(@Nullable Object part, @Nullable Object copy) {
         if (part == null || copy == null || ++steps > MAX_STEPS) {
             return part == null && copy == null ? Result.EQUAL : Result.DIFFERENT;
@@ -85,18 +91,30 @@ final class KeyComparison {
         if (holdsUrl && ImmutableTypes.isLeaf(part)) {
             return part.toString().equals(copy.toString()) ? Result.EQUAL : Result.DIFFERENT;
         }
-        if ((!holdsUrl && areEqual(part, copy)) || !path.add(part)) {
+        if (isLazy(part) || path.contains(part) || matched.get(part) == copy) {
+            return Result.SAME_CONTENT;
+        } else if (!holdsUrl && areEqual(part, copy)) {
             return Result.EQUAL;
         }
+        path.add(part);
         Result result = compareContent(part, copy);
         path.remove(part);
         if (result == Result.EQUAL) {
             result = holdsUrl || COMPARES_IDENTITY.get(part.getClass()) ? Result.SAME_CONTENT : Result.DIFFERENT;
         }
+        if (result == Result.SAME_CONTENT) {
+            matched.put(part, copy);
+        }
         if (result == Result.DIFFERENT && culprit == null && !isOfJdk(part)) {
             culprit = part;
         }
         return result;
+    }
+
+    /** Hibernate's collections and proxies, which would query the database to be compared. */
+    private static boolean isLazy(Object part) {
+        String name = part.getClass().getName();
+        return name.startsWith("org.hibernate.collection.") || name.contains("$HibernateProxy");
     }
 
     private static boolean isOfJdk(Object part) {
@@ -121,14 +139,35 @@ final class KeyComparison {
         }
         FieldLayout layout = FieldLayout.of(part.getClass());
         Result result = compareFields(part, copy, layout.serialized());
+        if (result == Result.SAME_CONTENT && !isExplainedByIdentity(part, copy)) {
+            return Result.DIFFERENT;
+        }
         boolean ignoresTransients =
                 layout.transients().isEmpty() || areEqual(part, FieldCopier.copyWithout(part, layout.transients()));
         return ignoresTransients ? result : result.and(compareFields(part, copy, layout.transients()));
     }
 
+    /** Whether {@code equals} holds once the copy has the original's own parts wherever those are not equal. */
+    private boolean isExplainedByIdentity(Object part, Object copy) {
+        FieldLayout layout = FieldLayout.of(part.getClass());
+        if (holdsUrl || layout.isOpaque() || COMPARES_IDENTITY.get(part.getClass())) {
+            return true;
+        }
+        Map<Field, @Nullable Object> originals = new HashMap<>();
+        for (Field field : layout.serialized()) {
+            Object value = FieldLayout.get(field, part);
+            if (value != null && (isLazy(value) || !areEqual(value, FieldLayout.get(field, copy)))) {
+                originals.put(field, value);
+            }
+        }
+        Object patched = FieldCopier.copyWith(copy, originals);
+        return patched == null || areEqual(part, patched);
+    }
+
     private Result compareFields(Object part, Object copy, List<Field> fields) {
         Result result = Result.EQUAL;
-        for (Field field : fields) {
+        for (int i = 0; result != Result.DIFFERENT && i < fields.size(); i++) {
+            Field field = fields.get(i);
             result = result.and(compare(FieldLayout.get(field, part), FieldLayout.get(field, copy)));
         }
         return result;

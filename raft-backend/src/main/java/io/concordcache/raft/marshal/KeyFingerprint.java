@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Currency;
 import java.util.Date;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
@@ -156,8 +157,11 @@ public final class KeyFingerprint {
                 return add(part);
             } else if (part instanceof URI) {
                 return add(part.toString());
-            } else if (type == Date.class) {
-                return add(((Date) part).getTime());
+            } else if (part instanceof Date date) {
+                // Only a Timestamp has nanoseconds, and the other classes of java.sql have no instant.
+                return add(date.getTime()) && (!type.getName().equals("java.sql.Timestamp") || add(date.toInstant()));
+            } else if (part instanceof EnumSet<?> constants) {
+                return visitAll(constants.toArray(), depth);
             } else if (part instanceof byte[] bytes) {
                 return add(new String(bytes, StandardCharsets.ISO_8859_1));
             } else if (type.isArray()) {

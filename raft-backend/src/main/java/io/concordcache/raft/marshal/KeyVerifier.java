@@ -20,6 +20,18 @@ import org.jspecify.annotations.Nullable;
  * equals} of its own is compared by its fields. An instance serves one key, and is given each part as it is written.
  */
 final class KeyVerifier implements Consumer<Object> {
+    /** Whether a warning about the class helps: it is no constant, no stand-in, and not of a library. */
+    private static final ClassValue<Boolean> IS_APPLICATION_DATA = new ClassValue<>() {
+        @Override
+        protected Boolean computeValue(Class<?> type) {
+            FieldLayout layout = FieldLayout.of(type);
+            return !layout.all().isEmpty()
+                    && !layout.hasReadResolve()
+                    && !LibraryClasses.contains(type)
+                    && !type.getName().startsWith("kotlin.");
+        }
+    };
+
     private final StandardMarshaller marshaller;
 
     /** The parts that are not of the JDK. */
@@ -61,8 +73,7 @@ final class KeyVerifier implements Consumer<Object> {
         }
         KeyCheck.once(marshaller, key);
         for (Object part : parts) {
-            FieldLayout layout = FieldLayout.of(part.getClass());
-            if (!layout.all().isEmpty() && !layout.hasReadResolve()) { // else a constant or a stand-in
+            if (IS_APPLICATION_DATA.get(part.getClass())) {
                 KeyCheck.once(marshaller, part);
             }
         }

@@ -34,7 +34,10 @@ final class LostFields {
     }
 
     private static String lost(Class<?> type) {
-        if (type.isArray() || Externalizable.class.isAssignableFrom(type) || LibraryClasses.contains(type)) {
+        if (type.isArray()
+                || !Serializable.class.isAssignableFrom(type)
+                || Externalizable.class.isAssignableFrom(type)
+                || LibraryClasses.contains(type)) {
             return "";
         }
         Class<?> parent = type;

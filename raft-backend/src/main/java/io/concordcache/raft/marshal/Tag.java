@@ -2,7 +2,7 @@ package io.concordcache.raft.marshal;
 
 /**
  * The first byte of every encoding. A number is never given a second meaning: a changed form gets a new
- * tag and the old one stays readable. From 64 on they are those of {@link CompressingMarshaller}.
+ * tag and the old one stays readable. 57 is that of {@link JsonMarshaller}, and from 64 on they are those of {@link CompressingMarshaller}.
  */
 final class Tag {
     static final byte STRING_LATIN1 = 1;
@@ -45,9 +45,6 @@ final class Tag {
 
     /** The rest is a stream of the Java Object Serialization Specification, its header included. */
     static final byte SERIALIZED = 56;
-
-    /** The name of a declared type, then JSON in UTF-8; see {@link JsonMarshaller}. */
-    static final byte JSON = 57;
 
     private Tag() {}
 }

@@ -3,6 +3,9 @@ package io.concordcache.raft.marshal;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.annotation.JsonFormat;
+import com.fasterxml.jackson.annotation.JsonIgnore;
+import com.fasterxml.jackson.annotation.JsonInclude;
 import java.lang.reflect.Type;
 import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
@@ -10,6 +13,7 @@ import java.time.Duration;
 import java.time.ZonedDateTime;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Date;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -97,6 +101,53 @@ class JsonMarshallerTest {
                     .hasMessageContaining("would be read as");
         }
         assertThatThrownBy(() -> json.marshal(new Label("a"))).hasMessageContaining("not declared");
+    }
+
+    @JsonInclude(JsonInclude.Include.NON_NULL)
+    static class Annotated {
+        String status = "new";
+        int attempts;
+
+        @JsonFormat(pattern = "yyyy-MM-dd")
+        Date day = new Date(0);
+
+        @JsonIgnore
+        public int getAttempts() {
+            return attempts;
+        }
+    }
+
+    @ParameterizedTest
+    @FieldSource("CODECS")
+    void whatWouldComeBackChangedIsRefusedUnlessItIsIgnored(JsonCodec codec) {
+        JsonMarshaller json = json(codec, Annotated.class);
+        Annotated value = new Annotated();
+        value.attempts = 3;
+        assertThat(((Annotated) json.unmarshal(json.marshal(value))).attempts).isZero();
+        value.day = new Date(1000);
+        assertThatThrownBy(() -> json.marshal(value)).hasMessageContaining("another value (in day)");
+        value.status = null;
+        assertThatThrownBy(() -> json.marshal(value)).hasMessageContaining("default value (in status)");
+    }
+
+    /** As Lombok's {@code @Value} and Kotlin's data classes are. */
+    static final class Immutable {
+        private final String name;
+        private final List<Label> labels;
+
+        Immutable(String name, List<Label> labels) {
+            this.name = name;
+            this.labels = labels;
+        }
+    }
+
+    @ParameterizedTest
+    @FieldSource("CODECS")
+    void aClassNeedsNoConstructorThatJacksonKnows(JsonCodec codec) {
+        JsonMarshaller json = json(codec, Immutable.class);
+        Immutable read = (Immutable) json.unmarshal(json.marshal(new Immutable("a", List.of(new Label("b")))));
+        assertThat(read.name).isEqualTo("a");
+        assertThat(read.labels).containsExactly(new Label("b"));
     }
 
     @Test

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.io.ObjectInputStream;
 import java.io.ObjectOutputStream;
 import java.io.Serializable;
+import java.sql.Timestamp;
 import java.time.DayOfWeek;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -132,6 +133,23 @@ class KeyVerifierTest {
         }
     }
 
+    /** The array is never equal to its copy, which must not excuse the lost order. */
+    static final class OrderedWithArray extends Compared implements Serializable {
+        final Set<String> columns = new Ordered().columns;
+        final String[] tags = {"new"};
+
+        @Override
+        Object state() {
+            return List.of(new ArrayList<>(columns), List.of(tags));
+        }
+    }
+
+    /** Has no equals, and its list leads back to it. */
+    static final class Cyclic implements Serializable {
+        final String tenant = TENANT.get();
+        final List<Object> siblings = new ArrayList<>(List.of(this));
+    }
+
     static final class Restored extends Compared implements Serializable {
         transient String tenant = TENANT.get();
 
@@ -200,6 +218,7 @@ class KeyVerifierTest {
                 tenant -> new Inherited(),
                 tenant -> new Resolving(),
                 tenant -> new Outer(),
+                tenant -> new OrderedWithArray(),
                 tenant -> new Transient(),
                 tenant -> new WithoutEquals(),
                 tenant -> new Replaced(),
@@ -225,6 +244,7 @@ class KeyVerifierTest {
         for (Function<String, Object> make : List.<Function<String, Object>>of(
                 tenant -> new Restored(),
                 tenant -> new Sound(),
+                tenant -> new Cyclic(),
                 tenant -> List.of(new Constant(), new LinkedHashSet<>(List.of(tenant, "0"))),
                 tenant -> new Digest(new byte[] {(byte) tenant.charAt(0)}, EnumSet.of(DayOfWeek.MONDAY)),
                 tenant -> List.of(new Restored(), new ComparesIdentity()))) {
@@ -268,6 +288,26 @@ class KeyVerifierTest {
         }
     }
 
+    /** As with Lombok's {@code @Getter(lazy = true)}. */
+    static final class Lazy extends Compared implements Serializable {
+        String text;
+
+        @Override
+        Object state() {
+            text = text == null ? "computed" : text;
+            return text;
+        }
+    }
+
+    @Test
+    void aKeyWithALazyFieldIsNotChangedButWarnedOf() {
+        Lazy key = new Lazy();
+        try (LogLines log = new LogLines(KeyMarshaller.class.getName())) {
+            assertThat(bytes(key)).isEqualTo(bytes(key));
+            assertThat(log.all()).singleElement().asString().contains("$Lazy", "lazy getter");
+        }
+    }
+
     @Test
     void equalFingerprintsMeanEqualBytes() {
         Map<KeyFingerprint, String> seen = new HashMap<>();
@@ -283,6 +323,15 @@ class KeyVerifierTest {
             }
         }
         assertThat(repeated).isGreaterThan(300);
+    }
+
+    @Test
+    void timestampsDifferInTheirNanoseconds() {
+        Timestamp later = new Timestamp(0);
+        later.setNanos(1);
+        assertThat(KeyFingerprint.of(List.of(new Timestamp(0), EnumSet.of(DayOfWeek.MONDAY))))
+                .isNotNull()
+                .isNotEqualTo(KeyFingerprint.of(List.of(later, EnumSet.of(DayOfWeek.MONDAY))));
     }
 
     @Test

@@ -1,6 +1,7 @@
 package io.concordcache.raft.marshal;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.concordcache.raft.log.LogLines;
 import java.io.IOException;
@@ -58,6 +59,14 @@ class LostFieldsTest {
                     .asString()
                     .contains("Order come out of a cache without their field id")
                     .contains("superclass " + Base.class.getName(), "java.io.Serializable");
+        }
+    }
+
+    @Test
+    void anObjectThatIsNotStoredAtAllIsNotWarnedOf() {
+        try (LogLines log = new LogLines("io.concordcache")) {
+            assertThatThrownBy(() -> marshaller.marshal(new Base())).isInstanceOf(MarshalException.class);
+            assertThat(log.all()).isEmpty();
         }
     }
 
