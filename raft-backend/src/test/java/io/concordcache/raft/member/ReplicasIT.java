@@ -9,6 +9,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.concordcache.raft.client.ClientStore;
 import io.concordcache.raft.core.Bytes;
+import io.concordcache.raft.core.Entry;
 import io.concordcache.raft.settings.ClientSettings;
 import io.concordcache.raft.settings.ClusterSettings;
 import io.concordcache.raft.settings.Durability;
@@ -20,6 +21,7 @@ import io.concordcache.raft.store.EntryReader;
 import io.concordcache.raft.store.Health;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.ReadLevel;
+import io.concordcache.raft.store.StoreUnavailableException;
 import io.concordcache.raft.tls.Authority;
 import io.concordcache.raft.tls.Security;
 import java.io.IOException;
@@ -313,9 +315,11 @@ class ReplicasIT {
                     .doesNotContain(before);
             put(fourth, cache, "k7", "after");
             await().atMost(PATIENCE).untilAsserted(() -> assertThat(heard).contains(Texts.bytes("k7")));
-            assertThat(Objects.requireNonNull(reader.get(Texts.bytes("k7"), ReadLevel.LINEARIZABLE))
-                            .value())
-                    .isEqualTo(Texts.bytes("after"));
+            // It applies the log a moment before it serves again.
+            Entry read = await().atMost(PATIENCE)
+                    .ignoreException(StoreUnavailableException.class)
+                    .until(() -> reader.get(Texts.bytes("k7"), ReadLevel.LINEARIZABLE), any -> true);
+            assertThat(Objects.requireNonNull(read).value()).isEqualTo(Texts.bytes("after"));
             put(m1, cache, "k7", "v7");
             assertServes(m1);
         }
