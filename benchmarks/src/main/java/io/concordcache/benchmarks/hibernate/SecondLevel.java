@@ -29,7 +29,7 @@ final class SecondLevel implements AutoCloseable {
         LogManager.getLogManager().reset();
         String url = "jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1";
         if (CacheKind.MEMBERS.contains(kind)) {
-            open(url, Map.of(), "create").close();
+            open(url, settings(CacheKind.NONE), "create").close();
             // All at once: a member waits for a majority.
             members().stream()
                     .map(uri -> CompletableFuture.supplyAsync(() -> open(url, concord(uri), "none")))
