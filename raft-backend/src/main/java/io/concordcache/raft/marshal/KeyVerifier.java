@@ -10,7 +10,12 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -65,6 +70,7 @@ final class KeyVerifier implements Consumer<Object> {
     void verify(Object key, byte[] canonical) {
         if (canonical[0] == Tag.SERIALIZED) {
             parts.forEach(this::verifyInheritedFields);
+            parts.forEach(this::verifyRestoredFields);
             if ((losesOrder && !parts.isEmpty())
                     || parts.stream().anyMatch(part -> mayLoseState(part, key))
                     || !KeyFingerprint.isTransparent(key)) {
@@ -92,6 +98,43 @@ final class KeyVerifier implements Consumer<Object> {
         throw new MarshalException(refusal(part) + "its field " + names(inherited) + " is not stored, because "
                 + inherited.get(0).getDeclaringClass().getName()
                 + " does not implement java.io.Serializable. Let that class implement it");
+    }
+
+    /** A hook may derive unwritten fields from written ones, but not take them from the calling thread. */
+    private void verifyRestoredFields(Object part) {
+        FieldLayout layout = FieldLayout.of(part.getClass());
+        if (!layout.hasHooks() || layout.isOpaque() || holdsUrl || !needsTransients(part)) {
+            return;
+        }
+        Object without = FieldCopier.copyWithout(part, layout.transients());
+        if (without == null || !haveSameBytes(part, without)) {
+            return;
+        }
+        StandardMarshaller unfiltered = marshaller.unfiltered();
+        byte[] bytes = unfiltered.marshal(part);
+        Supplier<Object> read = () -> unfiltered.unmarshal(bytes);
+        if (KeyComparison.areEqual(part, resultOrNull(read, Runnable::run))
+                && !KeyComparison.areEqual(part, resultOrNull(read, KeyVerifier::startWithoutThreadLocals))) {
+            throw notEqualToCopy(part);
+        }
+    }
+
+    private static void startWithoutThreadLocals(Runnable task) {
+        Thread thread = new Thread(null, task, "concord-key-check", 0, false);
+        thread.setContextClassLoader(Thread.currentThread().getContextClassLoader());
+        thread.setDaemon(true);
+        thread.start();
+    }
+
+    /** Null if it fails, or takes longer than reading may. An interrupt does not end the wait. */
+    private static @Nullable Object resultOrNull(Supplier<Object> read, Executor executor) {
+        try {
+            return CompletableFuture.supplyAsync(read, executor)
+                    .orTimeout(Limits.READING_NANOS, TimeUnit.NANOSECONDS)
+                    .join();
+        } catch (CompletionException e) {
+            return null;
+        }
     }
 
     private boolean haveSameBytes(Object one, Object other) {

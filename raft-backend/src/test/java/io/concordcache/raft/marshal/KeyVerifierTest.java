@@ -106,6 +106,37 @@ class KeyVerifierTest {
         }
     }
 
+    /** Equals its deserialized copy on the same thread. */
+    static final class Refilled extends Compared implements Serializable {
+        transient String tenant = TENANT.get();
+
+        @Override
+        Object state() {
+            return tenant;
+        }
+
+        private void readObject(ObjectInputStream in) throws IOException, ClassNotFoundException {
+            in.defaultReadObject();
+            tenant = TENANT.get();
+        }
+    }
+
+    /** Its transient field is a function of a written one. */
+    static final class Derived extends Compared implements Serializable {
+        final String tenant = TENANT.get();
+        transient String label = "of " + tenant;
+
+        @Override
+        Object state() {
+            return label;
+        }
+
+        private void readObject(ObjectInputStream in) throws IOException, ClassNotFoundException {
+            in.defaultReadObject();
+            label = "of " + tenant;
+        }
+    }
+
     static final class WithoutEquals implements Serializable {
         final transient String tenant = TENANT.get();
     }
@@ -218,6 +249,7 @@ class KeyVerifierTest {
                 tenant -> new Inherited(),
                 tenant -> new Resolving(),
                 tenant -> new Outer(),
+                tenant -> new Refilled(),
                 tenant -> new OrderedWithArray(),
                 tenant -> new Transient(),
                 tenant -> new WithoutEquals(),
@@ -244,6 +276,7 @@ class KeyVerifierTest {
         for (Function<String, Object> make : List.<Function<String, Object>>of(
                 tenant -> new Restored(),
                 tenant -> new Sound(),
+                tenant -> new Derived(),
                 tenant -> new Cyclic(),
                 tenant -> List.of(new Constant(), new LinkedHashSet<>(List.of(tenant, "0"))),
                 tenant -> new Digest(new byte[] {(byte) tenant.charAt(0)}, EnumSet.of(DayOfWeek.MONDAY)),
