@@ -21,6 +21,7 @@ import java.util.concurrent.TimeUnit;
  */
 public final class Fuzz<T> {
     private static final long INPUTS = SampleSize.of("fuzz.inputs", 20_000);
+    private static final long MIN_IF_ONE_SIDED = 1_000;
     private static final long FIRST = Long.getLong("fuzz.first", 0);
     private static final long MOST_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final int MOST_FAILURES = 20;
@@ -106,18 +107,25 @@ public final class Fuzz<T> {
         List<byte[]> all = new ArrayList<>(valid);
         all.addAll(invalid);
         Mutator mutator = new Mutator(all, words);
-        for (long number = FIRST; number < FIRST + inputs && failures.size() < MOST_FAILURES; number++) {
-            judge(number, mutator.input(number));
+        long tried = 0;
+        // A small sample of a random original, such as a new certificate, may have only one outcome.
+        while ((tried < inputs || (isOneSided() && tried < MIN_IF_ONE_SIDED)) && failures.size() < MOST_FAILURES) {
+            judge(FIRST + tried, mutator.input(FIRST + tried));
+            tried++;
         }
         System.out.printf(
                 "%s: %d inputs, %d decoded, %d refused, at most %.0f bytes allocated for one and %d ms%n",
-                name, inputs, decoded, refused, mostPerByte, TimeUnit.NANOSECONDS.toMillis(slowestNanos));
+                name, tried, decoded, refused, mostPerByte, TimeUnit.NANOSECONDS.toMillis(slowestNanos));
         if (!failures.isEmpty()) {
             throw new AssertionError(name + ": " + String.join("\n", failures.values()));
         }
-        if (!valid.isEmpty() && (decoded == 0 || refused == 0)) {
+        if (isOneSided()) {
             throw new AssertionError(name + ": " + decoded + " decoded, " + refused + " refused; this tests nothing");
         }
+    }
+
+    private boolean isOneSided() {
+        return !valid.isEmpty() && (decoded == 0 || refused == 0);
     }
 
     /** What came of one input, and what it cost. */
