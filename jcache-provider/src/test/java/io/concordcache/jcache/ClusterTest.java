@@ -155,7 +155,10 @@ class ClusterTest {
         ConcordCache<String, Integer> concord = (ConcordCache<String, Integer>) cache;
         assertThat(concord.get("a", ReadLevel.SESSION)).isEqualTo(1);
         assertThat(concord.get("a", ReadLevel.EVENTUAL)).isEqualTo(1);
-        assertThatThrownBy(() -> cache.get("a")).isInstanceOf(CacheUnavailableException.class);
+        // Its read lease may outlast the others.
+        await().atMost(PATIENCE)
+                .untilAsserted(
+                        () -> assertThatThrownBy(() -> cache.get("a")).isInstanceOf(CacheUnavailableException.class));
         // A leader that has not noticed yet takes the write, and nobody knows then what comes of it.
         await().untilAsserted(() ->
                 assertThatThrownBy(() -> cache.put("a", 2)).isInstanceOf(CacheUnavailableException.class));
