@@ -11,7 +11,6 @@ import io.concordcache.benchmarks.member.Work;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -37,7 +36,6 @@ final class Clients {
     /** One thread alone puts too seldom for the compilers of so many JVMs. */
     private static final int MANY = 64;
 
-    private static final int WARM_UP_SLICES = 4;
     private static final int ROUNDS = 3;
     /** How much longer than the others the puts take that wait for a crowd to read before each. */
     private static final int HELD_TIMES = 6;
@@ -151,7 +149,9 @@ final class Clients {
                 cluster.await();
             }
             Map<Kind, Node> clients = clients(clusters);
-            warmUp(clients.values());
+            for (Map.Entry<Candidate, Cluster> each : clusters.entrySet()) {
+                warmUp(each.getKey(), each.getValue(), clients);
+            }
             figures.addAll(figures(alone(clients)));
             for (Map.Entry<Kind, Node> client : clients.entrySet()) {
                 Kind kind = client.getKey();
@@ -186,13 +186,27 @@ final class Clients {
         return clients;
     }
 
-    private void warmUp(Collection<Node> clients) throws FailedException, InterruptedException {
-        for (int slice = 0; slice < WARM_UP_SLICES; slice++) {
-            for (Node client : clients) {
-                Done puts = run(client, Row.PUT.task(MANY, 4 * seconds));
-                Done gets = run(client, Row.FIRST_READS.task(MANY, 2 * seconds));
-                progress.accept("warm-up: %d puts, %d gets".formatted(puts.operations(), gets.operations()));
+    private void warmUp(Candidate system, Cluster cluster, Map<Kind, Node> clients)
+            throws FailedException, InterruptedException {
+        List<Node> own = clients.entrySet().stream()
+                .filter(client -> client.getKey().system == system)
+                .map(Map.Entry::getValue)
+                .toList();
+        WarmUp.Workload workload = slice -> {
+            double share = slice / own.size();
+            for (Node client : own) {
+                for (Task task : List.of(
+                        Row.PUT.task(MANY, share / 8),
+                        Row.FIRST_READS.task(MANY, share / 8),
+                        Row.PUT.task(share * 3 / 4))) {
+                    Done unused = run(client, task);
+                }
             }
+        };
+        if (seconds < 1) {
+            workload.run(seconds); // a smoke test
+        } else {
+            progress.accept("%s is warm after %.0f s".formatted(system.title(), WarmUp.run(cluster, workload)));
         }
     }
 

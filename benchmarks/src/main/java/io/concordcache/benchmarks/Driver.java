@@ -110,14 +110,29 @@ final class Driver implements AutoCloseable {
         for (Cluster cluster : List.copyOf(clusters)) {
             if (!cluster.candidate().isLocal()) {
                 say("warming up " + cluster.candidate().title() + " with many threads");
-                warmUp(
-                        cluster,
-                        List.of(Step.MANY_PUTS, Step.MANY_PUTS_OF_CLIENT),
-                        MANY_PUTS_WARM_UP * options.warmUp());
+                warmUpPuts(cluster);
             }
         }
         measure(steps);
         close();
+    }
+
+    /** A full run waits for the JIT compilers; others take a fixed time. */
+    private void warmUpPuts(Cluster cluster) throws InterruptedException {
+        List<Step> many = List.of(Step.MANY_PUTS, Step.MANY_PUTS_OF_CLIENT);
+        if (!options.isFull()) {
+            warmUp(cluster, many, MANY_PUTS_WARM_UP * options.warmUp());
+            return;
+        }
+        try {
+            double seconds = WarmUp.run(cluster, slice -> {
+                runEverywhere(cluster, many, slice / 8);
+                runEverywhere(cluster, List.of(Step.PUT), slice / 4);
+            });
+            say("%s is warm after %.0f s".formatted(cluster.candidate().title(), seconds));
+        } catch (FailedException e) {
+            failed(cluster.candidate(), e);
+        }
     }
 
     private void alone() throws InterruptedException {
@@ -225,13 +240,18 @@ final class Driver implements AutoCloseable {
 
     private void warmUp(Cluster cluster, List<Step> steps, double seconds) throws InterruptedException {
         try {
-            for (Step step : steps) {
-                for (Place place : places(cluster, step)) {
-                    cluster.run(place, step.task(seconds));
-                }
-            }
+            runEverywhere(cluster, steps, seconds);
         } catch (FailedException e) {
             failed(cluster.candidate(), e);
+        }
+    }
+
+    private static void runEverywhere(Cluster cluster, List<Step> steps, double seconds)
+            throws FailedException, InterruptedException {
+        for (Step step : steps) {
+            for (Place place : places(cluster, step)) {
+                cluster.run(place, step.task(seconds));
+            }
         }
     }
 
@@ -240,6 +260,10 @@ final class Driver implements AutoCloseable {
         List<String> said = new ArrayList<>();
         try {
             for (Place place : places(cluster, step)) {
+                if (place == Place.CLIENT && step.work() == Work.GET) {
+                    // The puts of the previous round have invalidated the client's copies.
+                    cluster.run(place, step.withThreads(FULL_LOAD).task(2 * options.seconds()));
+                }
                 cluster.pauses();
                 Done done = cluster.run(place, step.task(options.seconds()));
                 Series series = new Series(

@@ -33,7 +33,7 @@ record Step(Work work, ValueType type, int valueBytes, int threads, Where where)
 
     private static final Step GET = new Step(Work.GET, ValueType.STRING, VALUE_BYTES, 1, Where.EACH_ROLE_AND_CLIENT);
     private static final Step GET_LIST = new Step(Work.GET, ValueType.LIST, VALUE_BYTES, 1, Where.EACH_ROLE);
-    private static final Step PUT = new Step(Work.PUT, ValueType.STRING, VALUE_BYTES, 1, Where.EACH_ROLE_AND_CLIENT);
+    static final Step PUT = new Step(Work.PUT, ValueType.STRING, VALUE_BYTES, 1, Where.EACH_ROLE_AND_CLIENT);
     private static final Step PUT_64 =
             new Step(Work.PUT, ValueType.STRING, VALUE_BYTES, 64, Where.EACH_ROLE_AND_CLIENT);
 
@@ -89,6 +89,10 @@ record Step(Work work, ValueType type, int valueBytes, int threads, Where where)
 
     private static List<Place> client(Candidate candidate) {
         return candidate.client().isEmpty() ? List.of() : List.of(Place.CLIENT);
+    }
+
+    Step withThreads(int count) {
+        return new Step(work, type, valueBytes, count, where);
     }
 
     /** Fewer keys of large values, so that they fit into small heaps. */

@@ -15,13 +15,25 @@ final class WarmUp {
 
     private WarmUp() {}
 
+    /** Loads a cluster for about the given time. */
+    interface Workload {
+        void run(double seconds) throws FailedException, InterruptedException;
+    }
+
     /** Runs these loads in turn, each at this place, until it is quiet or has taken a few minutes. Returns the seconds. */
     static double run(Cluster cluster, Place place, List<Step> steps) throws FailedException, InterruptedException {
+        return run(cluster, seconds -> {
+            for (Step step : steps) {
+                cluster.run(place, step.task(seconds / steps.size()));
+            }
+        });
+    }
+
+    /** Repeats this load in the same way. */
+    static double run(Cluster cluster, Workload workload) throws FailedException, InterruptedException {
         long before = cluster.compiledMillis();
         for (int slice = 1; slice <= MOST_SLICES; slice++) {
-            for (Step step : steps) {
-                cluster.run(place, step.task(SLICE_SECONDS / steps.size()));
-            }
+            workload.run(SLICE_SECONDS);
             long now = cluster.compiledMillis();
             if (now - before < QUIET * SLICE_SECONDS * 1000) {
                 return slice * SLICE_SECONDS;
