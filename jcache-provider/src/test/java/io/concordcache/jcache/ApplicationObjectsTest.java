@@ -2,6 +2,7 @@ package io.concordcache.jcache;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import com.google.common.collect.ImmutableList;
 import io.concordcache.raft.log.LogLines;
@@ -10,6 +11,8 @@ import java.io.ObjectInputStream;
 import java.io.Serializable;
 import java.math.BigDecimal;
 import java.net.URI;
+import java.nio.file.Path;
+import java.time.Duration;
 import java.time.LocalDate;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -21,10 +24,13 @@ import java.util.stream.IntStream;
 import javax.cache.Cache;
 import javax.cache.CacheManager;
 import javax.cache.configuration.MutableConfiguration;
+import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.springframework.cache.interceptor.SimpleKey;
@@ -284,5 +290,42 @@ class ApplicationObjectsTest {
         cache.put("k", List.of(invoice));
         cache.get("k").get(0).number = "changed";
         assertThat(cache.get("k").get(0).number).isEqualTo("17");
+    }
+
+    @Test
+    @Tag("slow")
+    void nothingIsServedInAnOutageAndEverythingAfterARestart(@TempDir Path directory) throws IOException {
+        String address = RolesFixture.freeAddresses().get(0);
+        URI server = URI.create("concord:local?durability=disk&members=" + address + "&directory=" + directory);
+        try (ConcordCachingProvider provider = new ConcordCachingProvider()) {
+            CacheManager first = provider.getCacheManager(server, null);
+            CacheManager client =
+                    provider.getCacheManager(URI.create("concord://" + address + "?operation-timeout=2s" + JSON), null);
+            Cache<Object, Object> carts = cache(client);
+            Cache<Object, Invoice> invoices =
+                    client.createCache("json-invoices", new MutableConfiguration<Object, Invoice>() {});
+            Cart cart = new Cart();
+            cart.lines.add(new Line("tea", BigDecimal.TEN));
+            Invoice invoice = new Invoice();
+            invoice.number = "17";
+            SimpleKey key = new SimpleKey("eu", 7L);
+            carts.put(key, cart);
+            invoices.put(key, invoice);
+            ThrowingRunnable bothAreRead = () -> assertThat(List.of(carts.get(key), carts.get(key), invoices.get(key)))
+                    .usingRecursiveComparison()
+                    .isEqualTo(List.of(cart, cart, invoice));
+            await().untilAsserted(bothAreRead);
+
+            first.close();
+            for (Cache<Object, ?> cache : List.of(carts, invoices)) {
+                await().untilAsserted(() ->
+                        assertThatThrownBy(() -> cache.get(key)).isInstanceOf(CacheUnavailableException.class));
+            }
+
+            provider.getCacheManager(server, null);
+            await().atMost(Duration.ofSeconds(30))
+                    .ignoreException(CacheUnavailableException.class)
+                    .untilAsserted(bothAreRead);
+        }
     }
 }

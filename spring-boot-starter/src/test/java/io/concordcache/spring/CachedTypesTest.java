@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.concordcache.jcache.CacheRejectedException;
+import io.concordcache.spring.contract.Role;
 import java.io.IOException;
 import java.io.ObjectInputStream;
 import java.io.Serializable;
@@ -13,8 +14,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import javax.cache.annotation.CacheResult;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.cache.annotation.Cacheable;
 import org.springframework.cache.annotation.EnableCaching;
@@ -88,9 +92,7 @@ class CachedTypesTest {
     @EnableCaching
     static class Application {}
 
-    private final ApplicationContextRunner application = Boot.with()
-            .withUserConfiguration(Application.class, Reports.class)
-            .withPropertyValues("concord.serialization.single-node=reject");
+    private final ApplicationContextRunner runner = Boot.with().withUserConfiguration(Application.class, Reports.class);
 
     private static void assertAllAreCached(Reports reports) {
         List<Supplier<Report>> methods = List.of(
@@ -108,7 +110,21 @@ class CachedTypesTest {
     }
 
     @Test
-    void theFilterAdmitsIt() {
+    void onASingleNode() {
+        theFilterAdmitsIt(runner.withPropertyValues("concord.serialization.single-node=reject"));
+        itIsStoredAsJson(runner);
+    }
+
+    @Tag("slow")
+    @Tag("long")
+    @ParameterizedTest
+    @EnumSource
+    void inACluster(Role role) throws IOException {
+        role.run(runner, CachedTypesTest::theFilterAdmitsIt);
+        role.run(runner, CachedTypesTest::itIsStoredAsJson);
+    }
+
+    private static void theFilterAdmitsIt(ApplicationContextRunner application) {
         application.run(context -> {
             Reports reports = context.getBean(Reports.class);
             assertAllAreCached(reports);
@@ -118,8 +134,7 @@ class CachedTypesTest {
         });
     }
 
-    @Test
-    void itIsStoredAsJson() {
+    private static void itIsStoredAsJson(ApplicationContextRunner application) {
         application.withPropertyValues("concord.caches.default.marshaller=json").run(context -> {
             Report.reads = 0;
             Reports reports = context.getBean(Reports.class);

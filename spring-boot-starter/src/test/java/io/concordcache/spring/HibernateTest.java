@@ -5,6 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.concordcache.jcache.ConcordCacheManager;
 import io.concordcache.raft.core.CacheInfo;
+import io.concordcache.raft.marshal.ClassFilter;
+import io.concordcache.raft.marshal.FilterMode;
+import io.concordcache.raft.marshal.Marshaller;
+import io.concordcache.raft.marshal.StandardMarshaller;
+import io.concordcache.spring.contract.Role;
 import jakarta.persistence.Cacheable;
 import jakarta.persistence.Entity;
 import jakarta.persistence.EntityManager;
@@ -13,8 +18,11 @@ import jakarta.persistence.FetchType;
 import jakarta.persistence.Id;
 import jakarta.persistence.ManyToMany;
 import jakarta.persistence.ManyToOne;
+import java.io.IOException;
 import java.io.Serializable;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
@@ -23,14 +31,18 @@ import org.hibernate.Hibernate;
 import org.hibernate.LazyInitializationException;
 import org.hibernate.SessionFactory;
 import org.hibernate.stat.Statistics;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.springframework.boot.autoconfigure.AutoConfigurationPackage;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.cache.Cache;
 import org.springframework.cache.CacheManager;
 import org.springframework.cache.interceptor.SimpleKey;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.core.io.ClassPathResource;
 
 /** The second-level cache by one property. */
 @Timeout(120)
@@ -45,12 +57,16 @@ class HibernateTest {
         String name = "";
     }
 
+    /** Its serialized fields are part of the golden bytes. */
     @Entity
     static class Author implements Serializable {
+        private static final long serialVersionUID = 1;
+
         @Id
         Long id = 1L;
 
         String name = "Ann";
+        transient String tenant;
 
         public Long getId() {
             return id;
@@ -150,35 +166,86 @@ class HibernateTest {
 
     @Test
     void anEntityWithAnUnloadedAssociationPassesTheFilterOfACluster() {
-        application
-                .withPropertyValues("concord.serialization.single-node=reject")
-                .run(context -> {
-                    EntityManagerFactory factory = context.getBean(EntityManagerFactory.class);
-                    inTransaction(factory, manager -> {
-                        Book book = new Book();
-                        book.author = manager.merge(new Author());
-                        return manager.merge(book);
-                    });
-                    Cache cache = context.getBean(CacheManager.class).getCache("books");
-                    cache.put(1, inTransaction(factory, manager -> manager.find(Book.class, 2L)));
-                    cache.put(2, cache.get(1, Book.class));
+        checkUnloadedAssociation(application.withPropertyValues("concord.serialization.single-node=reject"));
+    }
 
-                    Book cached = cache.get(2, Book.class);
-                    assertThat(Hibernate.isInitialized(cached.author)).isFalse();
-                    assertThat(cached.author.getId()).isEqualTo(1);
-                    assertThatThrownBy(cached.author::getName).isInstanceOf(LazyInitializationException.class);
-                    String name = inTransaction(
-                            factory, manager -> manager.merge(cached).author.getName());
-                    assertThat(name).isEqualTo("Ann");
+    @Tag("slow")
+    @Tag("long")
+    @ParameterizedTest
+    @EnumSource
+    void anEntityWithAnUnloadedAssociationIsCachedInACluster(Role role) throws IOException {
+        role.run(application, HibernateTest::checkUnloadedAssociation);
+    }
 
-                    Book asKey = inTransaction(factory, manager -> {
-                        Book book = manager.find(Book.class, 2L);
-                        cache.put(new SimpleKey(book, 1), "of the book");
-                        return book;
-                    });
-                    assertThat(Hibernate.isInitialized(asKey.editors) || Hibernate.isInitialized(asKey.author))
-                            .isFalse();
+    private static void checkUnloadedAssociation(ApplicationContextRunner application) {
+        application.run(context -> {
+            EntityManagerFactory factory = context.getBean(EntityManagerFactory.class);
+            inTransaction(factory, manager -> {
+                Book book = new Book();
+                book.author = manager.merge(new Author());
+                return manager.merge(book);
+            });
+            Cache cache = context.getBean(CacheManager.class).getCache("books");
+            cache.put(1, inTransaction(factory, manager -> manager.find(Book.class, 2L)));
+            cache.put(2, cache.get(1, Book.class));
+
+            Book cached = cache.get(2, Book.class);
+            assertThat(Hibernate.isInitialized(cached.author)).isFalse();
+            assertThat(cached.author.getId()).isEqualTo(1);
+            assertThatThrownBy(cached.author::getName).isInstanceOf(LazyInitializationException.class);
+            String name = inTransaction(
+                    factory, manager -> manager.merge(cached).author.getName());
+            assertThat(name).isEqualTo("Ann");
+            assertStoredFormIsStable(cached.author);
+
+            Book asKey = inTransaction(factory, manager -> {
+                Book book = manager.find(Book.class, 2L);
+                cache.put(new SimpleKey(book, 1), "of the book");
+                return book;
+            });
+            assertThat(Hibernate.isInitialized(asKey.editors) || Hibernate.isInitialized(asKey.author))
+                    .isFalse();
+        });
+    }
+
+    private static void assertStoredFormIsStable(Author unloaded) throws IOException {
+        Marshaller marshaller =
+                new StandardMarshaller(ClassFilter.of(FilterMode.DEFAULT, List.of()), Author.class.getClassLoader());
+        String golden = new ClassPathResource("golden/lazy-association-0.3.0.hex")
+                .getContentAsString(StandardCharsets.US_ASCII)
+                .strip();
+        assertThat(HexFormat.of().formatHex(marshaller.marshal(unloaded))).isEqualTo(golden);
+        Author read = (Author) marshaller.unmarshal(HexFormat.of().parseHex(golden));
+        assertThat(read.getId()).isEqualTo(1);
+    }
+
+    @Test
+    void aKeyThatLosesItsTenantBehindALoadedAssociationIsRefused() {
+        application.run(context -> {
+            EntityManagerFactory factory = context.getBean(EntityManagerFactory.class);
+            inTransaction(factory, manager -> {
+                Book book = new Book();
+                book.author = manager.merge(new Author());
+                book.editors.add(book.author);
+                return manager.merge(book);
+            });
+            Cache cache = context.getBean(CacheManager.class).getCache("books");
+            for (Function<Book, Author> load :
+                    List.<Function<Book, Author>>of(book -> book.author, book -> book.editors.get(0))) {
+                inTransaction(factory, manager -> {
+                    Book book = manager.find(Book.class, 2L);
+                    Author author = load.apply(book);
+                    author.getName();
+                    Object part = Hibernate.isInitialized(book.editors) ? book.editors : book.author;
+                    cache.put(new SimpleKey(part, 1), "of nobody");
+                    assertThat(cache.get(new SimpleKey(part, 1), String.class)).isEqualTo("of nobody");
+                    ((Author) Hibernate.unproxy(author)).tenant = "acme";
+                    assertThatThrownBy(() -> cache.get(new SimpleKey(part, 1)))
+                            .hasMessageContaining("transient: tenant");
+                    return book;
                 });
+            }
+        });
     }
 
     @Test

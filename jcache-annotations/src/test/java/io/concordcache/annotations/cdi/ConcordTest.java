@@ -10,6 +10,7 @@ import io.concordcache.raft.store.StoreHolder;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.inject.Produces;
 import jakarta.enterprise.inject.se.SeContainer;
+import java.io.IOException;
 import java.io.Serializable;
 import java.net.URI;
 import java.util.List;
@@ -25,7 +26,10 @@ import javax.cache.annotation.GeneratedCacheKey;
 import javax.cache.configuration.MutableConfiguration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Over a provider that keeps bytes, and admits no class that is not declared. */
 class ConcordTest {
@@ -124,8 +128,19 @@ class ConcordTest {
 
     @Test
     void theReturnTypeCountsAsDeclaredInACacheWithoutTypes() {
-        CacheManager strict = provider.getCacheManager(
-                URI.create("concord:local?cluster.name=strict&serialization.filter=strict"), null);
+        assertReturnTypeIsDeclared(provider.getCacheManager(
+                URI.create("concord:local?cluster.name=strict&serialization.filter=strict"), null));
+    }
+
+    @Tag("slow")
+    @Tag("long")
+    @ParameterizedTest
+    @EnumSource
+    void theReturnTypeCountsAsDeclaredInACluster(Role role) throws IOException {
+        assertReturnTypeIsDeclared(role.start(provider, "serialization.filter=strict"));
+    }
+
+    private static void assertReturnTypeIsDeclared(CacheManager strict) {
         strict.createCache("untyped", new MutableConfiguration<>());
         Managers.use(strict);
         try (SeContainer other = Container.WELD.start(Orders.class, Managers.class)) {

@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Annotated methods while the store has reached its budget, with the strictest policy for outages. */
 @Timeout(120)
@@ -104,22 +104,9 @@ class FullStoreTest {
     @Tag("slow")
     @Tag("long")
     @ParameterizedTest
-    @ValueSource(strings = {"member", "client"})
-    void inACluster(String role) throws Exception {
-        List<String> addresses = OutageTest.freeAddresses();
-        String all = String.join(",", addresses);
-        List<CacheManager> members = addresses.stream()
-                .map(address -> URI.create("concord:local?members=" + all + "&member=" + address + "&" + SETTINGS))
-                .map(uri -> CompletableFuture.supplyAsync(
-                        () -> provider.getCacheManager(uri, null), task -> new Thread(task).start()))
-                .toList()
-                .stream()
-                .map(CompletableFuture::join)
-                .toList();
-        check(
-                role.equals("member")
-                        ? members.get(0)
-                        : provider.getCacheManager(URI.create("concord://" + all + "?" + SETTINGS), null));
+    @EnumSource
+    void inACluster(Role role) throws Exception {
+        check(role.start(provider, SETTINGS));
     }
 
     private static void check(CacheManager manager) throws Exception {

@@ -131,7 +131,7 @@ public final class JsonMarshaller implements Marshaller, ValueTemplate.Factory {
         if (difference != null) {
             throw new MarshalException(refusal + ": " + difference
                     + ". Declare the exact type with its type arguments, annotate a base type with @JsonTypeInfo,"
-                    + " or make the field transient");
+                    + " or exclude the field by transient or @JsonIgnore");
         }
         return new EncodingWriter(TAG, json.length + 63)
                 .writeNested(StringCodec.encode(type.getTypeName()))

@@ -74,6 +74,11 @@ final class KeyComparison {
         }
     }
 
+    /** Whether the class has no {@code equals} of its own. Attaches nothing to a class of the JDK. */
+    static boolean comparesIdentity(Class<?> type) {
+        return type.isArray() || (!JdkClasses.isJdk(type) && COMPARES_IDENTITY.get(type));
+    }
+
     /** False also if {@code equals} fails for what the other lacks. */
     static boolean areEqual(Object one, @Nullable Object other) {
         try {
@@ -91,8 +96,10 @@ final class KeyComparison {
         if (holdsUrl && ImmutableTypes.isLeaf(part)) {
             return part.toString().equals(copy.toString()) ? Result.EQUAL : Result.DIFFERENT;
         }
-        if (isLazy(part) || path.contains(part) || matched.get(part) == copy) {
+        if (path.contains(part) || matched.get(part) == copy) {
             return Result.SAME_CONTENT;
+        } else if (HibernateObjects.isLazy(part)) {
+            return Result.SAME_CONTENT.and(compareLoaded(part, copy));
         } else if (!holdsUrl && areEqual(part, copy)) {
             return Result.EQUAL;
         }
@@ -111,10 +118,27 @@ final class KeyComparison {
         return result;
     }
 
-    /** Hibernate's collections and proxies, which would query the database to be compared. */
-    private static boolean isLazy(Object part) {
-        String name = part.getClass().getName();
-        return name.startsWith("org.hibernate.collection.") || name.contains("$HibernateProxy");
+    /** What is not loaded is stored as its id. Hibernate's own fields and {@code equals} say nothing about the rest. */
+    private Result compareLoaded(Object lazy, Object copy) {
+        Object entity = HibernateObjects.loadedEntity(lazy);
+        if (entity != null) {
+            return compare(entity, copy);
+        }
+        List<@Nullable Object> elements = HibernateObjects.isLoadedCollection(lazy) ? elements(lazy) : null;
+        List<@Nullable Object> copies = elements == null ? null : elements(copy);
+        if (elements == null || copies == null) {
+            return Result.SAME_CONTENT;
+        }
+        path.add(lazy);
+        Result result = compareElements(lazy, elements, copies);
+        path.remove(lazy);
+        return result;
+    }
+
+    private Result compareElements(Object part, List<@Nullable Object> elements, List<@Nullable Object> copies) {
+        return part instanceof Set || part instanceof Map
+                ? compareUnordered(elements, copies)
+                : compareInOrder(elements, copies);
     }
 
     private static boolean isOfJdk(Object part) {
@@ -125,9 +149,7 @@ final class KeyComparison {
         List<@Nullable Object> elements = elements(part);
         List<@Nullable Object> copies = elements(copy);
         if (elements != null && copies != null) {
-            Result ofElements = part instanceof Set || part instanceof Map
-                    ? compareUnordered(elements, copies)
-                    : compareInOrder(elements, copies);
+            Result ofElements = compareElements(part, elements, copies);
             return isOfJdk(part) || part.getClass() != copy.getClass()
                     ? ofElements
                     : ofElements.and(compareFields(
@@ -156,7 +178,7 @@ final class KeyComparison {
         Map<Field, @Nullable Object> originals = new HashMap<>();
         for (Field field : layout.serialized()) {
             Object value = FieldLayout.get(field, part);
-            if (value != null && (isLazy(value) || !areEqual(value, FieldLayout.get(field, copy)))) {
+            if (value != null && (HibernateObjects.isLazy(value) || !areEqual(value, FieldLayout.get(field, copy)))) {
                 originals.put(field, value);
             }
         }

@@ -1,6 +1,5 @@
 package io.concordcache.raft.marshal;
 
-import io.concordcache.raft.log.Log;
 import java.io.Externalizable;
 import java.io.ObjectOutputStream;
 import java.io.Serializable;
@@ -16,7 +15,6 @@ import java.util.HashSet;
 import java.util.Set;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
 
 /**
  * Tells which classes can serve as keys: those of which {@link StandardMarshaller} gives equal bytes for
@@ -26,8 +24,6 @@ import org.slf4j.Logger;
  * method that was written by hand does. For any thread; judged once per class.
  */
 public final class KeyTypes {
-    private static final Logger LOG = Log.of(KeyTypes.class);
-
     /** What may be written as a back reference without the bytes telling who was the same instance as whom. */
     private static final Set<Class<?>> UNIFIABLE = Set.of(
             String.class,
@@ -50,20 +46,6 @@ public final class KeyTypes {
         }
     };
 
-    private static final ClassValue<Boolean> WARNED_IF_UNSTABLE = new ClassValue<>() {
-        @Override
-        protected Boolean computeValue(Class<?> type) {
-            if (!STABLE.get(type)) {
-                LOG.warn(
-                        "Keys of class {} may be equal and yet have different bytes; such keys are different entries,"
-                                + " so that a value is not found again. Use a String, a number, a UUID, an enum or a"
-                                + " record of these as key, or configure a marshaller that writes equal keys equally.",
-                        type.getName());
-            }
-            return true;
-        }
-    };
-
     /**
      * Whether any two equal instances of exactly this class have the same bytes. Strings, boxed types,
      * numbers, {@code java.time}, enums: yes. Records of these, and classes with plain default serialization
@@ -72,14 +54,6 @@ public final class KeyTypes {
      */
     public static boolean equalKeysGiveEqualBytes(Class<?> type) {
         return STABLE.get(type);
-    }
-
-    /**
-     * Logs a warning, once per class and process, if {@link #equalKeysGiveEqualBytes} is false. Cheap. Caches whose keys
-     * become bytes by {@link KeyMarshaller} have no need of it.
-     */
-    public static void warnIfUnstable(Class<?> type) {
-        WARNED_IF_UNSTABLE.get(type);
     }
 
     private static final ClassValue<Boolean> EQUAL_AS_STORED = new ClassValue<>() {

@@ -103,7 +103,7 @@ final class KeyVerifier implements Consumer<Object> {
     /** A hook may derive unwritten fields from written ones, but not take them from the calling thread. */
     private void verifyRestoredFields(Object part) {
         FieldLayout layout = FieldLayout.of(part.getClass());
-        if (!layout.hasHooks() || layout.isOpaque() || holdsUrl || !needsTransients(part)) {
+        if (!layout.hasHooks() || layout.isOpaque() || !needsTransients(part)) {
             return;
         }
         Object without = FieldCopier.copyWithout(part, layout.transients());
@@ -165,8 +165,9 @@ final class KeyVerifier implements Consumer<Object> {
 
     private void verifyByRoundTrip(Object key, byte[] canonical) {
         Object lossy;
+        // Only equals can tell whether a lost order counts, even if it queries DNS for a URL.
         try {
-            lossy = KeyComparison.findLoss(key, marshaller.unmarshal(canonical), holdsUrl);
+            lossy = KeyComparison.findLoss(key, marshaller.unmarshal(canonical), holdsUrl && !losesOrder);
         } catch (MarshalException unreadable) {
             lossy = parts.stream()
                     .filter(KeyVerifier::needsTransients)

@@ -1,8 +1,9 @@
 package io.concordcache.raft.marshal;
 
+import static io.concordcache.raft.marshal.HibernateObjects.field;
+
 import java.io.Serializable;
 import java.lang.reflect.Constructor;
-import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.util.Arrays;
 import java.util.Objects;
@@ -50,15 +51,6 @@ final class StoredEntityProxy implements Serializable {
                         && field(form, "id") instanceof Serializable id
                 ? new StoredEntityProxy(name, type, id, (String) field(form, "identifierGetterMethodName"))
                 : form;
-    }
-
-    private static @Nullable Object field(Object owner, String name) {
-        for (Field field : FieldLayout.of(owner.getClass()).all()) {
-            if (field.getName().equals(name)) {
-                return FieldLayout.get(field, owner);
-            }
-        }
-        return null;
     }
 
     private static boolean isEntity(Class<?> type) {

@@ -5,7 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.annotation.JsonIgnore;
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonIgnoreType;
 import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonProperty;
 import java.lang.reflect.Type;
 import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
@@ -13,10 +16,13 @@ import java.time.Duration;
 import java.time.ZonedDateTime;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.Date;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
@@ -128,6 +134,87 @@ class JsonMarshallerTest {
         assertThatThrownBy(() -> json.marshal(value)).hasMessageContaining("another value (in day)");
         value.status = null;
         assertThatThrownBy(() -> json.marshal(value)).hasMessageContaining("default value (in status)");
+    }
+
+    static class Lossy {
+        @JsonProperty(access = JsonProperty.Access.WRITE_ONLY)
+        String password;
+
+        @JsonInclude(JsonInclude.Include.NON_EMPTY)
+        List<String> roles;
+
+        @JsonInclude(content = JsonInclude.Include.NON_NULL)
+        Map<String, String> settings;
+
+        HashSet<Lossy> friends;
+        byte[] salt;
+
+        public void setSalt(byte[] salt) {
+            this.salt = salt == null ? null : Arrays.copyOf(salt, 2);
+        }
+
+        @Override
+        public boolean equals(Object other) {
+            return other instanceof Lossy;
+        }
+
+        @Override
+        public int hashCode() {
+            return 1;
+        }
+    }
+
+    @ParameterizedTest
+    @FieldSource("CODECS")
+    void aPartThatWouldBeLostIsRefused(JsonCodec codec) {
+        JsonMarshaller json = json(codec, Lossy.class);
+        Lossy friend = new Lossy();
+        friend.password = "secret";
+        Map<String, Consumer<Lossy>> losses = Map.of(
+                "password", value -> value.password = "secret",
+                "roles", value -> value.roles = List.of(),
+                "settings", value -> value.settings = Collections.singletonMap("theme", null),
+                "friends", value -> value.friends = new HashSet<>(Set.of(friend)),
+                "salt", value -> value.salt = new byte[] {1, 2, 3});
+        assertThat(json.unmarshal(json.marshal(new Lossy()))).isInstanceOf(Lossy.class);
+        assertThat(losses).allSatisfy((field, change) -> {
+            Lossy value = new Lossy();
+            change.accept(value);
+            assertThatThrownBy(() -> json.marshal(value)).hasMessageContaining("(in " + field + ")");
+        });
+    }
+
+    @JsonIgnoreType
+    static class Connection {}
+
+    @JsonIgnoreProperties("note")
+    static class Base {
+        String note;
+    }
+
+    static class Team extends Base {
+        Connection connection;
+
+        @JsonIgnoreProperties(value = "team", allowSetters = true)
+        List<Player> players = new ArrayList<>();
+    }
+
+    static class Player {
+        Team team;
+    }
+
+    @ParameterizedTest
+    @FieldSource("CODECS")
+    void aPartThatAnAnnotationIgnoresMayBeLost(JsonCodec codec) {
+        Team team = new Team();
+        team.note = "internal";
+        team.connection = new Connection();
+        team.players.add(new Player());
+        team.players.get(0).team = team;
+        JsonMarshaller json = json(codec, Team.class);
+        Team read = (Team) json.unmarshal(json.marshal(team));
+        assertThat(read).hasAllNullFieldsOrPropertiesExcept("players");
+        assertThat(read.players).singleElement().hasAllNullFieldsOrProperties();
     }
 
     /** As Lombok's {@code @Value} and Kotlin's data classes are. */

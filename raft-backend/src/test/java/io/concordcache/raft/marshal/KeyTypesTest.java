@@ -3,7 +3,6 @@ package io.concordcache.raft.marshal;
 import static io.concordcache.raft.marshal.Samples.marshaller;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.concordcache.raft.log.LogLines;
 import io.concordcache.raft.marshal.Samples.Basket;
 import io.concordcache.raft.marshal.Samples.Chain;
 import io.concordcache.raft.marshal.Samples.Colour;
@@ -138,20 +137,6 @@ class KeyTypesTest {
         assertThat(marshaller.marshal(new BigDecimal(new BigInteger("150"), 2)))
                 .isEqualTo(marshaller.marshal(new BigDecimal("1.50")));
         assertThat(marshaller.marshal(0.0)).isNotEqualTo(marshaller.marshal(-0.0));
-    }
-
-    @Test
-    void warnsOncePerClass() {
-        List<String> logged;
-        try (LogLines lines = new LogLines(KeyTypes.class.getName())) {
-            KeyTypes.warnIfUnstable(Unstable.class);
-            KeyTypes.warnIfUnstable(Unstable.class);
-            KeyTypes.warnIfUnstable(Point.class);
-            logged = lines.all();
-        }
-        assertThat(logged)
-                .singleElement()
-                .satisfies(message -> assertThat(message).contains("Unstable", "record"));
     }
 
     static final class Unstable implements Serializable {

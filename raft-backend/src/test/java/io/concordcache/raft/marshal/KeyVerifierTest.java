@@ -8,6 +8,8 @@ import java.io.IOException;
 import java.io.ObjectInputStream;
 import java.io.ObjectOutputStream;
 import java.io.Serializable;
+import java.net.URI;
+import java.net.URL;
 import java.sql.Timestamp;
 import java.time.DayOfWeek;
 import java.util.ArrayList;
@@ -175,6 +177,15 @@ class KeyVerifierTest {
         }
     }
 
+    /** Without a host, so that comparing it needs no DNS. */
+    private static URL url() {
+        try {
+            return URI.create("file:/report").toURL();
+        } catch (IOException e) {
+            throw new AssertionError(e);
+        }
+    }
+
     /** Has no equals, and its list leads back to it. */
     static final class Cyclic implements Serializable {
         final String tenant = TENANT.get();
@@ -254,6 +265,8 @@ class KeyVerifierTest {
                 tenant -> new Transient(),
                 tenant -> new WithoutEquals(),
                 tenant -> new Replaced(),
+                tenant -> List.of(url(), new Ordered()),
+                tenant -> List.of(url(), new Refilled()),
                 tenant -> new Ordered());
         for (Function<String, Object> make : losing) {
             for (UnaryOperator<Object> place : PLACES) {
@@ -278,6 +291,7 @@ class KeyVerifierTest {
                 tenant -> new Sound(),
                 tenant -> new Derived(),
                 tenant -> new Cyclic(),
+                tenant -> List.of(url(), new Derived(), new LinkedHashSet<>(List.of(tenant, "0"))),
                 tenant -> List.of(new Constant(), new LinkedHashSet<>(List.of(tenant, "0"))),
                 tenant -> new Digest(new byte[] {(byte) tenant.charAt(0)}, EnumSet.of(DayOfWeek.MONDAY)),
                 tenant -> List.of(new Restored(), new ComparesIdentity()))) {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.local.LocalStore;
 import io.concordcache.raft.marshal.FilterMode;
+import io.concordcache.raft.member.SmallStores;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.OutcomeUnknownException;
 import java.io.IOException;
@@ -24,8 +25,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.springframework.beans.factory.support.DefaultListableBeanFactory;
 import org.springframework.beans.factory.support.RootBeanDefinition;
 import org.springframework.context.ApplicationEventPublisher;
@@ -107,12 +111,27 @@ class SessionRepositoryTest {
 
     @Test
     void eachRequestGetsItsOwnCopyOfAnAttribute() {
-        ConcordSession session = repository.createSession();
+        assertAttributesAreCopied(repository);
+    }
+
+    @Tag("slow")
+    @Tag("long")
+    @ParameterizedTest
+    @EnumSource
+    void eachRequestGetsItsOwnCopyInEveryRole(SmallStores.Role role) throws IOException {
+        try (SmallStores stores = new SmallStores(role);
+                ConcordSessionRepository sessions = Repositories.open(stores.store(), event -> {})) {
+            assertAttributesAreCopied(sessions);
+        }
+    }
+
+    private static void assertAttributesAreCopied(ConcordSessionRepository sessions) {
+        ConcordSession session = sessions.createSession();
         session.setAttribute("login", login("ann"));
-        repository.save(session);
-        SecurityContext first = found(session).getAttribute("login");
+        sessions.save(session);
+        SecurityContext first = sessions.findById(session.getId()).getAttribute("login");
         for (int i = 0; i < 3; i++) {
-            SecurityContext read = found(session).getAttribute("login");
+            SecurityContext read = sessions.findById(session.getId()).getAttribute("login");
             assertThat(read).isEqualTo(login("ann"));
             assertThat(read.getAuthentication().getName())
                     .as("is not decoded again")
