@@ -11,6 +11,7 @@ import io.concordcache.raft.marshal.Marshaller;
 import io.concordcache.raft.marshal.StandardMarshaller;
 import io.concordcache.spring.contract.Role;
 import jakarta.persistence.Cacheable;
+import jakarta.persistence.ElementCollection;
 import jakarta.persistence.Entity;
 import jakarta.persistence.EntityManager;
 import jakarta.persistence.EntityManagerFactory;
@@ -22,9 +23,11 @@ import java.io.IOException;
 import java.io.Serializable;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.UUID;
 import java.util.function.Function;
 import org.hibernate.Hibernate;
@@ -87,6 +90,9 @@ class HibernateTest {
 
         @ManyToMany
         List<Author> editors = new ArrayList<>();
+
+        @ElementCollection
+        Set<String> tags = new HashSet<>();
     }
 
     static class TenantScoped {
@@ -245,6 +251,18 @@ class HibernateTest {
                     return book;
                 });
             }
+        });
+    }
+
+    @Test
+    void aKeyWhoseEqualsLoadsACollectionIsAccepted() {
+        application.run(context -> {
+            EntityManagerFactory factory = context.getBean(EntityManagerFactory.class);
+            inTransaction(factory, manager -> manager.merge(new Book()));
+            Cache cache = context.getBean(CacheManager.class).getCache("books");
+            Cache.ValueWrapper found =
+                    inTransaction(factory, manager -> cache.get(List.of(manager.find(Book.class, 2L).tags, 1)));
+            assertThat(found).isNull();
         });
     }
 

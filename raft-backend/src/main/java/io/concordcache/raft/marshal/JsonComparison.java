@@ -1,9 +1,5 @@
 package io.concordcache.raft.marshal;
 
-import com.fasterxml.jackson.annotation.JsonIgnore;
-import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
-import com.fasterxml.jackson.annotation.JsonIgnoreType;
-import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.util.Arrays;
@@ -16,14 +12,12 @@ import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,10 +25,11 @@ import org.jspecify.annotations.Nullable;
  * object in a field of type {@code Object} read as a map, or a truncated time. An instance serves one comparison.
  */
 final class JsonComparison {
+    /** The copies that were compared; an original that occurs twice has two. */
     private final Set<Object> visited = Collections.newSetFromMap(new IdentityHashMap<>());
 
     /** The properties that the field being compared ignores in the objects that it holds. */
-    private List<String> ignoredByHolder = List.of();
+    private Set<String> ignoredByHolder = Set.of();
 
     private JsonComparison() {}
 
@@ -52,28 +47,31 @@ final class JsonComparison {
             return "a " + original.getClass().getName() + (hasComparator(original) ? " with a comparator" : "")
                     + " would be read as " + copy.getClass().getName();
         } else if (original instanceof Collection<?> elements && copy instanceof Collection<?> copies) {
-            return compareCollections(elements, copies);
+            String difference = compareCollections(elements, copies);
+            return difference != null ? difference : compareAddedFields(original, copy);
         } else if (original instanceof Object[] elements && copy instanceof Object[] copies) {
             return compareCollections(Arrays.asList(elements), Arrays.asList(copies));
         } else if (original instanceof Map<?, ?> map && copy instanceof Map<?, ?> copies) {
-            return compareMaps(map, copies);
+            String difference = compareMaps(withoutIgnored(map), withoutIgnored(copies));
+            return difference != null ? difference : compareAddedFields(original, copy);
         } else if (original instanceof Optional<?> optional && copy instanceof Optional<?> other) {
             return compare(optional.orElse(null), other.orElse(null));
         } else if (original.getClass().isArray()) {
             return Objects.deepEquals(original, copy) ? null : "an array would be read with other elements";
-        } else if (ImmutableTypes.isLeaf(original) || original instanceof Date || original instanceof Calendar) {
+        } else if (original instanceof Calendar calendar && copy instanceof Calendar other) {
+            return calendar.compareTo(other) == 0 && calendar.getTimeZone().hasSameRules(other.getTimeZone())
+                    ? null
+                    : "a Calendar would be read with another time or zone";
+        } else if (ImmutableTypes.isLeaf(original) || original instanceof Date) {
             return textOf(original).equals(textOf(copy))
                     ? null
                     : "a " + original.getClass().getName() + " would be read as another value";
         }
-        return JdkClasses.isJdk(original.getClass()) || !visited.add(original) ? null : compareFields(original, copy);
+        return compareFields(original, copy);
     }
 
     @SuppressWarnings("JavaUtilDate") // applications have them
     private static String textOf(Object value) {
-        if (value instanceof Calendar calendar) {
-            return calendar.getTimeInMillis() + " " + calendar.getTimeZone().getRawOffset();
-        }
         return value instanceof Date date ? Long.toString(date.getTime()) : value.toString();
     }
 
@@ -83,16 +81,19 @@ final class JsonComparison {
     }
 
     private @Nullable String compareFields(Object original, Object copy) {
-        List<String> ignored = ignoredByHolder;
+        if (JdkClasses.isJdk(original.getClass()) || !visited.add(copy)) {
+            return null;
+        }
+        Set<String> ignored = ignoredByHolder;
         try {
-            for (Field field : FieldLayout.of(original.getClass()).all()) {
-                if (Modifier.isTransient(field.getModifiers()) || ignored.contains(field.getName())) {
-                    continue;
-                }
-                ignoredByHolder = ignoredProperties(field);
-                String difference = compare(FieldLayout.get(field, original), FieldLayout.get(field, copy));
-                if (difference != null && !isIgnored(field, original.getClass())) {
-                    return difference + " (in " + field.getName() + ")";
+            for (JsonField each : JsonField.of(original.getClass())) {
+                if (Collections.disjoint(ignored, each.names())) {
+                    Field field = each.field();
+                    ignoredByHolder = each.ignoredWithin();
+                    String difference = compare(FieldLayout.get(field, original), FieldLayout.get(field, copy));
+                    if (difference != null) {
+                        return difference + " (in " + field.getName() + ")";
+                    }
                 }
             }
             return null;
@@ -101,22 +102,22 @@ final class JsonComparison {
         }
     }
 
-    private static List<String> ignoredProperties(AnnotatedElement element) {
-        JsonIgnoreProperties listed = element.getAnnotation(JsonIgnoreProperties.class);
-        return listed == null ? List.of() : List.of(listed.value());
-    }
-
-    private static boolean isIgnored(Field field, Class<?> owner) {
-        String accessor = "(?i)(get|is|set)?" + Pattern.quote(field.getName());
-        for (Class<?> type = owner; type != null; type = type.getSuperclass()) {
-            if (ignoredProperties(type).contains(field.getName())
-                    || Arrays.stream(type.getDeclaredMethods())
-                            .anyMatch(method -> method.isAnnotationPresent(JsonIgnore.class)
-                                    && method.getName().matches(accessor))) {
-                return true;
-            }
+    /** Jackson writes only the elements of a collection, but a subclass of {@code ArrayList} or the like may add state. */
+    private @Nullable String compareAddedFields(Object original, Object copy) {
+        Class<?> type = original.getClass();
+        Class<?> base = type;
+        while (!JdkClasses.isJdk(base)) {
+            base = Objects.requireNonNull(base.getSuperclass());
         }
-        return field.isAnnotationPresent(JsonIgnore.class) || field.getType().isAnnotationPresent(JsonIgnoreType.class);
+        if (base == type
+                || base == Object.class
+                || Modifier.isAbstract(base.getModifiers())
+                || JsonField.of(type).isEmpty()) {
+            return null;
+        }
+        return type == copy.getClass()
+                ? compareFields(original, copy)
+                : "a " + type.getName() + " would be read as " + copy.getClass().getName() + ", without its fields";
     }
 
     private @Nullable String compareCollections(Collection<?> elements, Collection<?> copies) {
@@ -168,6 +169,15 @@ final class JsonComparison {
             }
         }
         return element == null ? Void.class : element.getClass();
+    }
+
+    private Map<?, ?> withoutIgnored(Map<?, ?> map) {
+        if (ignoredByHolder.isEmpty()) {
+            return map;
+        }
+        Map<?, ?> rest = new HashMap<>(map);
+        rest.keySet().removeAll(ignoredByHolder);
+        return rest;
     }
 
     private @Nullable String compareMaps(Map<?, ?> map, Map<?, ?> copies) {

@@ -120,6 +120,9 @@ final class KeyComparison {
 
     /** What is not loaded is stored as its id. Hibernate's own fields and {@code equals} say nothing about the rest. */
     private Result compareLoaded(Object lazy, Object copy) {
+        if (HibernateObjects.isLazy(copy) && !HibernateObjects.isLoadedCollection(copy)) {
+            return Result.SAME_CONTENT; // equals may have loaded the original since it was written
+        }
         Object entity = HibernateObjects.loadedEntity(lazy);
         if (entity != null) {
             return compare(entity, copy);
@@ -218,16 +221,51 @@ final class KeyComparison {
     }
 
     private Result compareUnordered(List<@Nullable Object> elements, List<@Nullable Object> copies) {
+        Map<Integer, List<@Nullable Object>> byHash = new HashMap<>();
+        copies.forEach(copy -> byHash.computeIfAbsent(shallowHash(copy), hash -> new ArrayList<>())
+                .add(copy));
         Result result = elements.size() == copies.size() ? Result.EQUAL : Result.DIFFERENT;
         for (int i = 0; result != Result.DIFFERENT && i < elements.size(); i++) {
+            Object element = elements.get(i);
+            List<@Nullable Object> likely = byHash.getOrDefault(shallowHash(element), new ArrayList<>());
             Object culpritBefore = culprit;
-            Result match = Result.DIFFERENT;
-            for (int j = 0; match == Result.DIFFERENT && j < copies.size(); j++) {
+            Result match = removeMatch(element, likely);
+            if (match == Result.DIFFERENT) {
                 culprit = culpritBefore;
-                match = compare(elements.get(i), copies.get(j));
+                match = removeMatch(element, new ArrayList<>(copies)); // a hook may have changed the fields
             }
             result = result.and(match);
         }
         return result;
+    }
+
+    private Result removeMatch(@Nullable Object element, List<@Nullable Object> copies) {
+        Object culpritBefore = culprit;
+        for (int i = copies.size() - 1; i >= 0; i--) {
+            culprit = culpritBefore;
+            Result match = compare(element, copies.get(i));
+            if (match != Result.DIFFERENT) {
+                copies.remove(i);
+                return match;
+            }
+        }
+        return Result.DIFFERENT;
+    }
+
+    /** Of the texts and numbers that an object holds directly. Runs no code of the application. */
+    private static int shallowHash(@Nullable Object part) {
+        Object loaded = part != null && HibernateObjects.isLazy(part) ? HibernateObjects.loadedEntity(part) : part;
+        if (loaded == null || isOfJdk(loaded)) {
+            return loaded instanceof Map.Entry<?, ?> entry ? shallowHash(entry.getKey()) : leafHash(loaded);
+        }
+        int hash = 0;
+        for (Field field : FieldLayout.of(loaded.getClass()).serialized()) {
+            hash = 31 * hash + leafHash(FieldLayout.get(field, loaded));
+        }
+        return hash;
+    }
+
+    private static int leafHash(@Nullable Object value) {
+        return value != null && KeyTypes.equalsAsStored(value.getClass()) ? value.hashCode() : 0;
     }
 }

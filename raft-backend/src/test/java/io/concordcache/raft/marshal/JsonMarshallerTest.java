@@ -3,6 +3,7 @@ package io.concordcache.raft.marshal;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.annotation.JsonBackReference;
 import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
@@ -16,12 +17,14 @@ import java.time.Duration;
 import java.time.ZonedDateTime;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Calendar;
 import java.util.Collections;
 import java.util.Date;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TimeZone;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -215,6 +218,73 @@ class JsonMarshallerTest {
         Team read = (Team) json.unmarshal(json.marshal(team));
         assertThat(read).hasAllNullFieldsOrPropertiesExcept("players");
         assertThat(read.players).singleElement().hasAllNullFieldsOrProperties();
+    }
+
+    interface Secretive {
+        @JsonIgnore
+        String getSecret();
+    }
+
+    @JsonIgnoreProperties("internal_note")
+    static class Employee implements Secretive {
+        String secret;
+
+        @JsonProperty("internal_note")
+        String note;
+
+        @JsonBackReference
+        Team team;
+
+        @JsonIgnoreProperties("token")
+        Map<String, String> attributes;
+
+        @JsonIgnore
+        List<String> lazy = new ArrayList<>();
+
+        @Override
+        public String getSecret() {
+            return secret;
+        }
+    }
+
+    @ParameterizedTest
+    @FieldSource("CODECS")
+    void anIgnoredPartIsNotRead(JsonCodec codec) {
+        Employee employee = new Employee();
+        employee.secret = "secret";
+        employee.note = "note";
+        employee.team = new Team();
+        employee.attributes = Map.of("token", "t", "floor", "2");
+        List<String> source = new ArrayList<>();
+        employee.lazy = source.subList(0, 0);
+        source.add("from now on each use of the sublist throws");
+        JsonMarshaller json = json(codec, Employee.class);
+        assertThat(((Employee) json.unmarshal(json.marshal(employee))).attributes)
+                .containsOnlyKeys("floor");
+    }
+
+    static class Paged extends ArrayList<String> {
+        long total;
+    }
+
+    record Box<T>(T content) {}
+
+    record Boxes(Box<Long> typed, Box<Object> untyped) {}
+
+    record Meeting(Calendar start) {}
+
+    @ParameterizedTest
+    @FieldSource("CODECS")
+    @SuppressWarnings({"unchecked", "rawtypes"}) // one instance under two types
+    void stateOutsideTheWrittenPropertiesIsNotLostInSilence(JsonCodec codec) {
+        Paged paged = new Paged();
+        paged.total = 500;
+        Box shared = new Box<>(5L);
+        Meeting meeting = new Meeting(Calendar.getInstance(TimeZone.getTimeZone("Europe/London")));
+        JsonMarshaller json = json(codec, Paged.class, List.class, Boxes.class, Meeting.class);
+        assertThat(List.of(paged, new Boxes(shared, shared), meeting))
+                .allSatisfy(
+                        value -> assertThatThrownBy(() -> json.marshal(value)).hasMessageContaining("would be read"));
     }
 
     /** As Lombok's {@code @Value} and Kotlin's data classes are. */

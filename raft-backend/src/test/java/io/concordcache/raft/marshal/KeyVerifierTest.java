@@ -305,6 +305,17 @@ class KeyVerifierTest {
     }
 
     @Test
+    void aLargeSetOfPartsWithoutEqualsIsAccepted() {
+        Set<ComparesIdentity> parts = new LinkedHashSet<>();
+        for (int i = 0; i < 5_000; i++) {
+            ComparesIdentity part = new ComparesIdentity();
+            part.number = i;
+            parts.add(part);
+        }
+        assertThat(bytes(new Holder(parts))).isNotNull();
+    }
+
+    @Test
     void theRefusalNamesTheFieldAndTheRemedy() {
         TENANT.set("a");
         assertThatThrownBy(() -> keys.marshal(List.of(new Inherited())))
