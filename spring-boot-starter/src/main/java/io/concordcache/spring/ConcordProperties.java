@@ -4,21 +4,23 @@ import io.concordcache.raft.config.ConcordSettings;
 import io.concordcache.raft.config.ConfigurationException;
 import io.concordcache.raft.config.KnownSetting;
 import io.concordcache.raft.config.SettingsLoader;
+import io.concordcache.raft.log.Log;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Properties;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.source.ConfigurationProperty;
@@ -27,7 +29,11 @@ import org.springframework.boot.context.properties.source.ConfigurationPropertyN
 import org.springframework.boot.context.properties.source.ConfigurationPropertySource;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
 import org.springframework.boot.context.properties.source.IterableConfigurationPropertySource;
+import org.springframework.boot.origin.Origin;
+import org.springframework.boot.origin.PropertySourceOrigin;
 import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.core.env.EnumerablePropertySource;
+import org.springframework.core.env.PropertySource;
 import org.springframework.core.env.SystemEnvironmentPropertySource;
 import org.springframework.core.io.Resource;
 
@@ -36,8 +42,8 @@ import org.springframework.core.io.Resource;
  * come from, and in which forms a name may be written.
  */
 final class ConcordProperties {
+    private static final String PREFIX = "concord.";
     private static final ConfigurationPropertyName ROOT = ConfigurationPropertyName.of("concord");
-    private static final ConfigurationPropertyName CACHES = ROOT.append("caches");
 
     /** What is for this starter, and no setting. */
     static final List<String> OF_STARTER =
@@ -46,15 +52,15 @@ final class ConcordProperties {
     private static final Map<ConfigurationPropertyName, KnownSetting> OF_NODE =
             KnownSetting.ofNode().stream().collect(Collectors.toMap(each -> ROOT.append(each.key()), each -> each));
 
-    /** By the form in which all ways to write a name are the same. */
-    private static final Map<String, KnownSetting> OF_CACHES = KnownSetting.ofCaches().stream()
-            .collect(Collectors.toMap(each -> each.key().replace("-", ""), Function.identity()));
+    private static final Logger LOG = Log.of(ConcordProperties.class);
 
+    private final ConfigurableEnvironment environment;
     private final Binder binder;
     private final List<ConfigurationPropertySource> sources;
     private final Properties found = new Properties();
 
     ConcordProperties(ConfigurableEnvironment environment) {
+        this.environment = environment;
         binder = Binder.get(environment);
         sources = new ArrayList<>();
         ConfigurationPropertySources.from(environment.getPropertySources()).forEach(sources::add);
@@ -67,11 +73,13 @@ final class ConcordProperties {
      * @throws ConfigurationException if one is unknown or wrong, or if they contradict each other; the message says what to do
      */
     ConcordSettings settings(ClassLoader loader, Consumer<Properties> customizer) {
-        OF_NODE.forEach((name, setting) -> take(name, setting, setting.key()));
+        OF_NODE.forEach(this::takeOfNode);
         for (ConfigurationPropertySource source : sources) {
-            if (source instanceof IterableConfigurationPropertySource known) {
-                boolean isEnvironment = source.getUnderlyingSource() instanceof SystemEnvironmentPropertySource;
-                known.stream().filter(ROOT::isAncestorOf).forEach(name -> take(name, isEnvironment));
+            if (source instanceof IterableConfigurationPropertySource listed
+                    && source.getUnderlyingSource() instanceof SystemEnvironmentPropertySource) {
+                listed.stream().filter(ROOT::isAncestorOf).forEach(name -> takeVariable(source, name));
+            } else {
+                writtenNames(source).forEach(name -> takeProperty(source, name));
             }
         }
         customizer.accept(found);
@@ -88,25 +96,92 @@ final class ConcordProperties {
         }
     }
 
-    /** Takes a setting of a cache; reports what is no setting at all. */
-    private void take(ConfigurationPropertyName name, boolean isEnvironment) {
-        if (CACHES.isAncestorOf(name)) {
-            int elements = name.getNumberOfElements();
-            // Variables have a new element where a key has a dash.
-            for (int first = CACHES.getNumberOfElements() + 1; first < elements; first++) {
-                KnownSetting setting = OF_CACHES.get(text(name, first, elements, Form.UNIFORM, ""));
-                if (setting != null) {
-                    String cache = text(name, CACHES.getNumberOfElements(), first, Form.ORIGINAL, ".");
-                    take(name, setting, "caches." + cache + "." + setting.key());
-                    return;
-                }
-            }
+    /** The names under {@code concord.}, as the source has them. */
+    private static Stream<String> writtenNames(ConfigurationPropertySource source) {
+        return source instanceof IterableConfigurationPropertySource
+                        && source.getUnderlyingSource() instanceof EnumerablePropertySource<?> listed
+                ? Arrays.stream(listed.getPropertyNames())
+                        .filter(name -> name.regionMatches(true, 0, PREFIX, 0, PREFIX.length()))
+                : Stream.empty();
+    }
+
+    private void takeProperty(ConfigurationPropertySource source, String name) {
+        CacheProperty property = CacheProperty.parse(name);
+        ConfigurationPropertyName parsed = ConfigurationPropertyName.adapt(name, '.');
+        if (property != null && source.getUnderlyingSource() instanceof PropertySource<?> written) {
+            takeOfCache(property, written.getProperty(name), PropertySourceOrigin.get(written, name));
+        } else if (isKnown(parsed)) {
+            checkList(parsed);
+        } else {
+            found.setProperty(parsed.toString(), ""); // the loader names the nearest setting
         }
-        // Others have variables that begin so, too: Kubernetes, for each service.
-        if (!isEnvironment && !isKnown(name)) {
-            found.setProperty(name.toString(), "");
-        } else if (name.isLastElementIndexed() && OF_NODE.containsKey(name.getParent())) {
-            var unused = list(name.getParent()); // the binder reports one that has no first element
+    }
+
+    /** A variable has no case and no punctuation, so it counts for each spelling of its cache that a property has. */
+    private void takeVariable(ConfigurationPropertySource source, ConfigurationPropertyName name) {
+        ConfigurationProperty variable = source.getConfigurationProperty(name);
+        if (variable == null) {
+            return;
+        }
+        CacheProperty property = CacheProperty.parse(joined(name, "."));
+        if (property != null) {
+            Stream.concat(Stream.of(property.cache()), cacheNames())
+                    .filter(cache -> CacheProperty.uniform(cache).equals(CacheProperty.uniform(property.cache())))
+                    .forEach(cache -> takeOfCache(
+                            new CacheProperty(cache, property.setting()), variable.getValue(), variable.getOrigin()));
+        } else if (isKnown(name)) {
+            checkList(name);
+        } else if (!isKnownVariable(name)) {
+            warnOfVariable(
+                    joined(name, "_").toUpperCase(Locale.ROOT),
+                    variable.getValue().toString());
+        }
+    }
+
+    private Stream<String> cacheNames() {
+        return Stream.concat(
+                binder.bind("spring.cache.cache-names", Bindable.listOf(String.class)).orElse(List.of()).stream(),
+                sources.stream()
+                        .flatMap(ConcordProperties::writtenNames)
+                        .map(CacheProperty::parse)
+                        .filter(Objects::nonNull)
+                        .map(CacheProperty::cache));
+    }
+
+    /** The first source that has it counts. */
+    private void takeOfCache(CacheProperty property, @Nullable Object value, @Nullable Origin origin) {
+        if (value != null && !found.containsKey(PREFIX + property.key())) {
+            put(property.key(), property.setting(), environment.resolvePlaceholders(value.toString()), origin);
+        }
+    }
+
+    /** The binder reports a list that has no first element. */
+    private void checkList(ConfigurationPropertyName name) {
+        if (name.isLastElementIndexed() && OF_NODE.containsKey(name.getParent())) {
+            var unused = list(name.getParent());
+        }
+    }
+
+    private static String joined(ConfigurationPropertyName name, String separator) {
+        return IntStream.range(0, name.getNumberOfElements())
+                .mapToObj(i -> name.getElement(i, Form.ORIGINAL))
+                .collect(Collectors.joining(separator));
+    }
+
+    /** Spring also reads an underscore for a dash. */
+    private static boolean isKnownVariable(ConfigurationPropertyName name) {
+        String whole = joined(name.isLastElementIndexed() ? name.getParent() : name, ".");
+        return Stream.concat(OF_NODE.values().stream().map(KnownSetting::key), OF_STARTER.stream())
+                .anyMatch(key -> whole.equals(PREFIX + key.replace('-', '.')));
+    }
+
+    /** No error, because other programs may own the variable. The loader knows those of Kubernetes, and the nearest setting. */
+    private static void warnOfVariable(String name, String value) {
+        try {
+            var unused = new SettingsLoader(Map.of(name, value), Map.of())
+                    .load(null, ConcordProperties.class.getClassLoader(), null);
+        } catch (ConfigurationException e) {
+            LOG.warn("Ignoring {}", e.getMessage());
         }
     }
 
@@ -116,27 +191,30 @@ final class ConcordProperties {
                 || OF_STARTER.stream().anyMatch(each -> ROOT.append(each).equals(whole));
     }
 
-    private static String text(ConfigurationPropertyName name, int from, int to, Form form, String between) {
-        return IntStream.range(from, to).mapToObj(i -> name.getElement(i, form)).collect(Collectors.joining(between));
-    }
-
-    private void take(ConfigurationPropertyName name, KnownSetting setting, String key) {
-        if (properties(name).findAny().isEmpty()) {
-            return; // most are not set, and the binder takes long to find that out
-        }
-        String text = binder.bind(name, Bindable.of(String.class)).orElseGet(() -> list(name));
-        if (text == null) {
+    private void takeOfNode(ConfigurationPropertyName name, KnownSetting setting) {
+        // Most are not set, and the binder takes long to find that out. The first source decides between text and list.
+        ConfigurationProperty first = properties(name).findFirst().orElse(null);
+        if (first == null) {
             return;
         }
+        String text = first.getName().isLastElementIndexed()
+                ? list(name)
+                : binder.bind(name, Bindable.of(String.class)).orElse(null);
+        if (text != null) {
+            put(setting.key(), setting, text, first.getOrigin());
+        }
+    }
+
+    /** @param origin a file and a line, if Spring knows */
+    private void put(String key, KnownSetting setting, String text, @Nullable Origin origin) {
         String problem = setting.problem(text);
         String word = problem == null ? null : word(text);
-        if (word != null && setting.problem(word) == null) {
-            text = word;
-        } else if (problem != null) {
-            throw new ConfigurationException("concord." + key + " = "
-                    + (setting.isSecret() ? "********" : "'" + text + "'") + " (" + origin(name) + ") " + problem);
+        boolean isWord = word != null && setting.problem(word) == null;
+        if (problem != null && !isWord) {
+            throw new ConfigurationException(PREFIX + key + " = " + (setting.isSecret() ? "********" : "'" + text + "'")
+                    + " (" + Objects.toString(origin, "property") + ") " + problem);
         }
-        found.setProperty("concord." + key, text);
+        found.setProperty(PREFIX + key, isWord ? word : text);
     }
 
     private @Nullable String list(ConfigurationPropertyName name) {
@@ -160,15 +238,5 @@ final class ConcordProperties {
         return sources.stream()
                 .flatMap(source -> Stream.of(name, first).map(source::getConfigurationProperty))
                 .filter(Objects::nonNull);
-    }
-
-    /** Where a value comes from: a file and a line, if Spring knows. */
-    private String origin(ConfigurationPropertyName name) {
-        return properties(name)
-                .map(ConfigurationProperty::getOrigin)
-                .filter(Objects::nonNull)
-                .map(String::valueOf)
-                .findFirst()
-                .orElse("property");
     }
 }

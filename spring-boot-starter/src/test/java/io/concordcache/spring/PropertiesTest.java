@@ -4,11 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.concordcache.raft.config.ConcordSettings;
+import io.concordcache.spring.contract.StarterWarnings;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Properties;
@@ -96,12 +98,76 @@ class PropertiesTest {
     }
 
     @Test
+    void namesOfCachesKeepTheirPunctuationAndCase() throws IOException {
+        ConcordSettings settings = settings("""
+                ten: 10
+                concord.caches:
+                  "orders.*": {max-entries: 1}
+                  "report-*": {max-entries: 2}
+                  "shop:prices": {max-entries: 3}
+                  größen: {max-entries: 4}
+                  userProfiles: {max-entries: 5}
+                  user-profiles: {max-entries: 6}
+                  "[a.max-entries]": {MAX_ENTRIES: "${ten}"}
+                """, Map.of());
+        assertThat(List.of(
+                        "orders.eu",
+                        "report-1",
+                        "shop:prices",
+                        "größen",
+                        "userProfiles",
+                        "user-profiles",
+                        "a.max-entries",
+                        "orders"))
+                .map(cache -> settings.cacheSettings(cache).maxEntries())
+                .containsExactly(1L, 2L, 3L, 4L, 5L, 6L, 10L, 10_000L);
+    }
+
+    @Test
+    void aVariableCountsForEachSpellingThatAPropertyNames() throws IOException {
+        ConcordSettings settings = settings("""
+                spring.cache.cache-names: user-profiles
+                concord.caches.userProfiles.max-entries: 5
+                """, Map.of("CONCORD_CACHES_USERPROFILES_MAX_ENTRIES", "7"));
+        assertThat(List.of("userProfiles", "user-profiles", "userprofiles"))
+                .map(cache -> settings.cacheSettings(cache).maxEntries())
+                .containsOnly(7L);
+    }
+
+    @Test
+    void aListOverridesATextOfALowerSource() throws IOException {
+        assertThat(settings(
+                                "concord.servers: base:7800",
+                                Map.of("CONCORD_SERVERS_0", "a:7800", "CONCORD_SERVERS_1_", "b:7800"))
+                        .describe())
+                .contains("servers = a:7800,b:7800 ");
+    }
+
+    @Test
+    void aMistypedVariableIsWarnedOf() throws IOException {
+        try (StarterWarnings log = new StarterWarnings()) {
+            settings(
+                    "",
+                    Map.of(
+                            "CONCORD_SERVER", "a:7800",
+                            "CONCORD_SERVICE_HOST", "10.0.0.1",
+                            "CONCORD_PORT", "tcp://10.0.0.1:7800",
+                            "CONCORD_READ_LEASE", "2s",
+                            "CONCORD_OPERATIONTIMEOUT", "7s",
+                            "CONCORD_ANNOTATIONS_ON_UNAVAILABLE", "fail"));
+            assertThat(log.messages()).singleElement().asString().contains("'CONCORD_SERVER'", "CONCORD_SERVERS");
+        }
+    }
+
+    @Test
     void aWrongValueIsNamedWithItsPlaceAndTheRemedy() {
         assertThat(catchThrowable(() -> described("concord:\n  operation-timeout: soon")))
                 .hasMessageContainingAll(
                         "concord.operation-timeout = 'soon'", " - 2:22) is not a duration", "allowed: 100ms to 1d");
         assertThat(catchThrowable(() -> described("concord:\n  servers:\n  - a")))
                 .hasMessageContainingAll("concord.servers = 'a'", "write a:7800");
+        assertThat(catchThrowable(() -> described("concord.caches:\n  \"a*\":\n    max-entries: many")))
+                .hasMessageContainingAll("concord.caches.a*.max-entries = 'many'", " - 3:18)");
         assertThat(catchThrowable(() -> described("concord.servers[1]: a:7800")))
                 .hasMessageContaining("concord.servers");
         assertThat(catchThrowable(() -> described("concord.memebrs: a:7800")))

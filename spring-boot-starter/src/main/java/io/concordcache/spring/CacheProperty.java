@@ -1,0 +1,41 @@
+package io.concordcache.spring;
+
+import io.concordcache.raft.config.KnownSetting;
+import java.util.Locale;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The name of a property {@code concord.caches.NAME.SETTING}, parsed from the text in its source. Spring's own parser drops punctuation and
+ * ignores case, which would confuse the names of caches.
+ *
+ * @param cache a name or a pattern, as it was written
+ */
+record CacheProperty(String cache, KnownSetting setting) {
+    private static final Pattern PREFIX = Pattern.compile("(?i)concord\\.caches(?:\\.?\\[(.+)]|\\.(.+))");
+
+    /** Null if it is no setting of a cache. */
+    static @Nullable CacheProperty parse(String name) {
+        for (int end = name.indexOf('.'); end >= 0; end = name.indexOf('.', end + 1)) {
+            Matcher start = PREFIX.matcher(name.substring(0, end));
+            String rest = uniform(name.substring(end));
+            for (KnownSetting setting : KnownSetting.ofCaches()) {
+                if (start.matches() && uniform(setting.key()).equals(rest)) {
+                    return new CacheProperty(start.group(1) != null ? start.group(1) : start.group(2), setting);
+                }
+            }
+        }
+        return null;
+    }
+
+    /** The form in which all spellings of a name are the same. */
+    static String uniform(String name) {
+        return name.toLowerCase(Locale.ROOT).replaceAll("[^\\p{L}\\p{N}*]", "");
+    }
+
+    /** Without the prefix {@code concord.}. */
+    String key() {
+        return "caches." + cache + "." + setting.key();
+    }
+}
