@@ -1,5 +1,6 @@
 package io.concordcache.admin;
 
+import io.concordcache.raft.config.CacheResolver;
 import com.google.gson.JsonObject;
 import io.concordcache.raft.core.Amendment;
 import io.concordcache.raft.core.CacheDefinition;
@@ -118,13 +119,14 @@ final class CacheRoutes {
     private Answer create(HttpRequest request) throws IOException {
         JsonObject body = Json.object(request.jsonBody(), Set.of("name", "maxEntries", "maxBytes", "ttl"));
         String ttl = Json.optional(body, "ttl");
-        CacheDefinition definition = CacheText.definition(
+        CacheDefinition given = CacheText.definition(
                 Json.string(body, "name"),
                 Json.number(body, "maxEntries"),
                 Json.number(body, "maxBytes"),
                 ttl == null ? null : CacheText.duration(ttl));
-        request.note(definition.name());
-        request.caller().require(needs -> needs.role(Role.ADMIN, definition.name()));
+        request.note(given.name());
+        request.caller().require(needs -> needs.role(Role.ADMIN, given.name()));
+        CacheDefinition definition = CacheResolver.merge(given, store.serverDefinition(given.name()));
         Outcome created = store.execute(new Command.CreateCache(definition));
         if (!created.held()) {
             throw Problem.of(409, "cache-exists", "there is a cache '" + definition.name() + "' already");

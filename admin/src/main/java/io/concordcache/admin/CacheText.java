@@ -1,5 +1,7 @@
 package io.concordcache.admin;
 
+import io.concordcache.raft.store.CacheProperty;
+import io.concordcache.raft.config.CacheResolver;
 import io.concordcache.raft.config.CacheNames;
 import io.concordcache.raft.config.Durations;
 import io.concordcache.raft.core.CacheDefinition;
@@ -28,13 +30,20 @@ public final class CacheText {
                 ? ExpiryRule.ETERNAL
                 : new ExpiryRule(
                         Expiry.after(timeToLive.toMillis()), Expiry.UNCHANGED, Expiry.after(timeToLive.toMillis()));
-        return new CacheDefinition(
+        CacheDefinition definition = new CacheDefinition(
                 CacheNames.check(name),
                 rule,
                 maxEntries == null ? CacheDefinition.UNBOUNDED : maxEntries,
                 maxBytes == null ? CacheDefinition.UNBOUNDED : maxBytes,
                 new TreeMap<>(
                         Map.of("key-type", "java.lang.Object", "value-type", "java.lang.Object", "expiry", "by rule")));
+        definition = source(maxEntries).mark(CacheProperty.MAX_ENTRIES, definition);
+        definition = source(maxBytes).mark(CacheProperty.MAX_BYTES, definition);
+        return source(timeToLive).mark(CacheProperty.TIME_TO_LIVE, definition);
+    }
+
+    private static CacheResolver.Source source(@Nullable Object given) {
+        return given == null ? CacheResolver.Source.DEFAULT : CacheResolver.Source.COMMAND;
     }
 
     /**

@@ -1,5 +1,7 @@
 package io.concordcache.jcache;
 
+import io.concordcache.raft.store.CacheProperty;
+import io.concordcache.raft.config.CacheResolver;
 import io.concordcache.raft.core.Amendment;
 import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.CacheInfo;
@@ -38,7 +40,8 @@ final class CacheCreation {
      * @throws CacheException if it exists with other types
      * @throws StoreException if the store refuses, or does not answer
      */
-    CacheInfo create(Wish wish) {
+    CacheInfo create(Wish own) {
+        Wish wish = own.withServerSettings(store);
         String name = wish.definition().name();
         for (int i = 0; i < ATTEMPTS; i++) {
             CacheInfo existing;
@@ -51,13 +54,34 @@ final class CacheCreation {
             } catch (RequestRejectedException e) {
                 existing = existing(name, e);
             }
-            CacheInfo now = existing == null ? null : change(existing, wish);
+            if (existing == null) {
+                continue;
+            }
+            wish.refuseOtherTypes(existing.definition());
+            CacheInfo now = change(existing, wish);
             if (now != null) { // else it was destroyed meanwhile
                 return now;
             }
         }
         throw new StoreUnavailableException(
                 "not created: others create and destroy the cache '" + name + "' all the time; call again");
+    }
+
+    /**
+     * Applies the settings to a cache that is opened without a configuration. Sessions and Hibernate's regions, which have no key type,
+     * are left alone.
+     *
+     * @return null if there is no such cache
+     * @throws StoreException if the store does not answer
+     */
+    @Nullable
+    CacheInfo open(Wish own) {
+        CacheInfo existing = store.cache(own.definition().name());
+        if (existing == null || !existing.definition().attributes().containsKey(Wish.KEY_TYPE)) {
+            return existing;
+        }
+        Wish wish = own.withServerSettings(store);
+        return wish.origins().isEmpty() ? existing : change(existing, wish);
     }
 
     /** Who may not create it may still use one that another has created. */
@@ -71,7 +95,6 @@ final class CacheCreation {
 
     /** Has a cache that exists follow what is new in the settings and the code of this node; null if it is gone. */
     private @Nullable CacheInfo change(CacheInfo existing, Wish wish) {
-        wish.refuseOtherTypes(existing.definition());
         if (wish.origins().isEmpty()) {
             logWhatStays(existing.definition(), wish);
             return existing;
@@ -80,7 +103,7 @@ final class CacheCreation {
         watch.sees(existing);
         try {
             Definitions.Changed changed = Definitions.say(
-                    store, name, wish::saidOf, () -> Definitions.self(store, String.join(", ", wish.origins())));
+                    store, name, wish::saidOf, () -> Definitions.self(store, wish.origins()));
             if (!changed.what().isEmpty()) {
                 watch.look();
             }
@@ -90,11 +113,12 @@ final class CacheCreation {
             if (e.reason() == RequestRejectedException.Reason.NO_SUCH_CACHE) {
                 return null;
             }
-            if (e.reason() != RequestRejectedException.Reason.FORBIDDEN) {
+            // What a full store refuses to change can still be used.
+            if (e.reason() != RequestRejectedException.Reason.FORBIDDEN && e.reason() != RequestRejectedException.Reason.STORE_FULL) {
                 throw e;
             }
             LOG.warn(
-                    "cache '{}' stays as it is, this node may not change it ({}): {}",
+                    "cache '{}' stays as it is, this node cannot change it ({}): {}",
                     name,
                     e.getMessage(),
                     Definitions.differences(existing.definition(), wish.saidOf(existing.definition())));
@@ -104,6 +128,19 @@ final class CacheCreation {
 
     /** What was set by hand since, or is only a default here, does not count; that is not kept secret. */
     private static void logWhatStays(CacheDefinition inForce, Wish wish) {
+        CacheDefinition wanted = inForce;
+        for (CacheProperty property : CacheResolver.unresolved(inForce, wish.definition())) {
+            wanted = property.copy(wish.definition(), wanted);
+        }
+        if (!wanted.equals(inForce)) {
+            LOG.warn(
+                    "The settings of cache '{}' are not applied ({}; from {}): an earlier release created it, so its values may be"
+                            + " those of an application's code, or a lower bound would evict entries. Apply them with: concord cache alter",
+                    inForce.name(),
+                    Definitions.differences(inForce, wanted),
+                    wish.origins());
+            return;
+        }
         String differences = Definitions.differences(wish.definition(), inForce);
         if (!differences.isEmpty()) {
             String by = Amendment.by(inForce);

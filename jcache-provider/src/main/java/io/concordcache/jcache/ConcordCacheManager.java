@@ -49,7 +49,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The caches that one class loader has opened on one member (JSR-107 chapter 3). Caches live in the store, which all
  * managers of a URI share: {@link #createCache} opens one that exists if its types are the same, {@link #getCache}
- * one that somebody else created, {@link #destroyCache} ends one for everybody, {@link #close} closes only here.
+ * one that somebody else created, to which both apply the settings; {@link #destroyCache} ends one for everybody, {@link #close} closes only here.
  * Thread-safe.
  */
 public final class ConcordCacheManager implements CacheManager, StoreHolder {
@@ -339,7 +339,8 @@ public final class ConcordCacheManager implements CacheManager, StoreHolder {
             if (still != null) {
                 return still.facade;
             }
-            CacheInfo info = inStore(cacheName, () -> node().store().cache(cacheName));
+            CacheCreation creation = new CacheCreation(node().store(), watch());
+            CacheInfo info = cacheName.isEmpty() ? null : inStore(cacheName, () -> creation.open(Wish.of(cacheName, settings)));
             if (info == null) {
                 return null;
             }

@@ -1,5 +1,10 @@
 package io.concordcache.jcache;
 
+import java.util.stream.Collectors;
+import io.concordcache.raft.store.CacheStore;
+import io.concordcache.raft.config.CacheResolver.Source;
+import io.concordcache.raft.store.CacheProperty;
+import io.concordcache.raft.config.CacheResolver;
 import io.concordcache.jcache.operation.ExpiryDecisions;
 import io.concordcache.jcache.operation.KeyNames;
 import io.concordcache.raft.config.CacheLayer;
@@ -20,20 +25,15 @@ import org.jspecify.annotations.Nullable;
 /**
  * How the settings and the code of this node want a cache to be.
  *
- * @param definition for a cache that does not exist yet
- * @param expires whether they say for how long entries live, and not only leave it to the default
- * @param boundsEntries whether they say how many there may be
- * @param boundsBytes whether they say how large they may be together
- * @param origins where they say it
+ * @param definition for a cache that does not exist yet, with the origin of each value
+ * @param knownUpTo {@code CODE} if the node has the cache's configuration
  */
-record Wish(
-        CacheDefinition definition, boolean expires, boolean boundsEntries, boolean boundsBytes, Set<String> origins) {
+record Wish(CacheDefinition definition, Source knownUpTo) {
     static final String KEY_TYPE = "key-type";
     static final String VALUE_TYPE = "value-type";
     private static final String EXPIRY = "expiry";
     private static final String BY_RULE = "by rule";
     private static final String BY_POLICY = "by policy ";
-    private static final String CODE = "its code";
 
     /** @param configuration as the code has it, to which what the settings say of the life of entries was added */
     static Wish of(
@@ -42,7 +42,6 @@ record Wish(
             boolean expiresByCode,
             ExpiryDecisions expiry,
             ConcordSettings settings) {
-        CacheSettings ofName = settings.cacheSettings(cacheName);
         TreeMap<String, String> attributes = new TreeMap<>();
         attributes.put(KEY_TYPE, configuration.getKeyType().getName());
         attributes.put(VALUE_TYPE, configuration.getValueType().getName());
@@ -50,60 +49,50 @@ record Wish(
         if (configuration.keyMarshaller() == null) {
             KeyNames.markCanonical(attributes);
         }
+        CacheDefinition ofSettings = CacheResolver.specifiedBy(Source.APPLICATION, settings, cacheName);
         CacheDefinition definition = new CacheDefinition(
                 cacheName,
                 expiry.rule(),
-                configuration.maxEntries().orElse(ofName.maxEntries()),
-                configuration.maxBytes().orElse(ofName.maxBytes()),
+                configuration.maxEntries().orElse(ofSettings.maxEntries()),
+                configuration.maxBytes().orElse(ofSettings.maxBytes()),
                 attributes);
-        Set<String> origins = new LinkedHashSet<>();
-        boolean entries = isSaid(
-                configuration.maxEntries().isPresent(),
-                said(settings, cacheName, "max-entries", CacheLayer::maxEntries),
-                origins);
-        boolean bytes = isSaid(
-                configuration.maxBytes().isPresent(),
-                said(settings, cacheName, "max-bytes", CacheLayer::maxBytes),
-                origins);
-        boolean expires =
-                isSaid(expiresByCode, said(settings, cacheName, "time-to-live", CacheLayer::timeToLive), origins);
-        return new Wish(definition, expires, entries, bytes, origins);
+        for (CacheProperty property : CacheProperty.values()) {
+            boolean isByCode =
+                    switch (property) {
+                        case MAX_ENTRIES -> configuration.maxEntries().isPresent();
+                        case MAX_BYTES -> configuration.maxBytes().isPresent();
+                        case TIME_TO_LIVE -> expiresByCode;
+                    };
+            definition = isByCode
+                    ? Source.CODE.mark(property, definition)
+                    : property.withOrigin(definition, property.origin(ofSettings));
+        }
+        return new Wish(definition, Source.CODE);
     }
 
-    private static boolean isSaid(boolean byCode, @Nullable Origin bySettings, Set<String> origins) {
-        if (byCode) {
-            origins.add(CODE);
-        } else if (bySettings != null) {
-            origins.add(bySettings.toString());
-        }
-        return byCode || bySettings != null;
+    /** For a cache that is opened without a configuration. */
+    static Wish of(String cacheName, ConcordSettings settings) {
+        return new Wish(CacheResolver.specifiedBy(Source.APPLICATION, settings, cacheName), Source.APPLICATION);
     }
 
-    /** Where the settings say this of a cache; null if they leave it to the default. */
-    private static @Nullable Origin said(
-            ConcordSettings settings, String cacheName, String setting, Function<CacheLayer, @Nullable Object> of) {
-        for (CacheLayer layer : settings.caches()) {
-            if (layer.matches(cacheName) && of.apply(layer) != null) {
-                return settings.origin("caches." + layer.pattern() + "." + setting)
-                        .filter(origin -> origin.source() != Origin.Source.DEFAULT)
-                        .orElse(null);
-            }
-        }
-        return null;
+    /** With the server's settings for what this node leaves open. Blocks on a client. */
+    Wish withServerSettings(CacheStore store) {
+        return CacheResolver.specified(definition).size() == CacheProperty.values().length
+                ? this
+                : new Wish(CacheResolver.merge(definition, store.serverDefinition(definition.name())), knownUpTo);
     }
 
-    /** Puts into a definition what is said here. */
-    CacheDefinition saidOf(CacheDefinition other) {
-        TreeMap<String, String> attributes = new TreeMap<>(other.attributes());
-        if (expires) {
-            attributes.put(EXPIRY, definition.attributes().getOrDefault(EXPIRY, BY_RULE));
-        }
-        return new CacheDefinition(
-                other.name(),
-                expires ? definition.expiry() : other.expiry(),
-                boundsEntries ? definition.maxEntries() : other.maxEntries(),
-                boundsBytes ? definition.maxBytes() : other.maxBytes(),
-                attributes);
+    /** Where its values come from; empty if all are defaults. */
+    String origins() {
+        return CacheResolver.specified(definition).stream()
+                .map(property -> property.origin(definition))
+                .distinct()
+                .collect(Collectors.joining(", "));
+    }
+
+    /** What nodes ask for from now on, given what they asked for last. */
+    CacheDefinition saidOf(CacheDefinition last) {
+        return CacheResolver.update(last, definition, knownUpTo);
     }
 
     /** @throws CacheException if the cache is there and has other types, which cannot be changed */

@@ -64,6 +64,14 @@ class DefinitionsTest extends JCacheFixture {
     }
 
     @Test
+    void settingsCountForACacheThatIsOpenedByName() {
+        opened(TIME_TO_LIVE, "30m");
+        Cache<String, Integer> later = node(TIME_TO_LIVE, "20m").getCache(name);
+        assertThat(life((ConcordCache<String, Integer>) later, "a"))
+                .isBetween(Duration.ofMinutes(19), Duration.ofMinutes(20));
+    }
+
+    @Test
     void aHigherBoundCounts() {
         Cache<String, Integer> before = opened(MAX_ENTRIES, "10");
         fill(before, 100);

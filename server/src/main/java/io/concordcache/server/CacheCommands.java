@@ -1,5 +1,7 @@
 package io.concordcache.server;
 
+import io.concordcache.raft.store.CacheProperty;
+import io.concordcache.raft.config.CacheResolver;
 import io.concordcache.admin.CacheText;
 import io.concordcache.raft.client.ClientStore;
 import io.concordcache.raft.core.Amendment;
@@ -63,7 +65,7 @@ final class CacheCommands {
 
     @Command(
             name = "describe",
-            description = "Shows how a cache is defined.",
+            description = "Shows how a cache is defined, and where each value came from.",
             footerHeading = "%nExamples:%n",
             footer = "  concord cache describe orders")
     static final class CacheDescribe extends CacheCommand {
@@ -108,19 +110,20 @@ final class CacheCommands {
         @Parameters(paramLabel = "CACHE")
         private String name;
 
-        @Option(names = "--max-entries", description = "bound on entries; none if not given")
+        @Option(names = "--max-entries", description = "bound on entries (default: the server's setting, else none)")
         private @Nullable Long maxEntries;
 
-        @Option(names = "--max-bytes", description = "bound on bytes of keys and values; none if not given")
+        @Option(names = "--max-bytes", description = "bound on bytes of keys and values (default: the server's setting, else none)")
         private @Nullable Long maxBytes;
 
-        @Option(names = "--ttl", description = "life after creation and update, as 30m; for ever if not given")
+        @Option(names = "--ttl", description = "life after creation and update, as 30m (default: the server's setting, else for ever)")
         private @Nullable Duration timeToLive;
 
         @Override
         int run(ClientStore store) {
+            CacheDefinition given = CacheText.definition(name, maxEntries, maxBytes, timeToLive);
             Outcome created = store.execute(new io.concordcache.raft.core.Command.CreateCache(
-                    CacheText.definition(name, maxEntries, maxBytes, timeToLive)));
+                    CacheResolver.merge(given, store.serverDefinition(name))));
             if (!created.held()) {
                 throw new IllegalArgumentException("there is a cache '" + name + "' already");
             }
@@ -185,16 +188,16 @@ final class CacheCommands {
         }
 
         private CacheDefinition altered(CacheDefinition now, CacheDefinition wanted) {
-            TreeMap<String, String> attributes = new TreeMap<>(now.attributes());
-            if (timeToLive != null) {
-                attributes.put("expiry", "by rule");
-            }
-            return new CacheDefinition(
-                    now.name(),
-                    timeToLive == null ? now.expiry() : wanted.expiry(),
-                    maxEntries == null ? now.maxEntries() : wanted.maxEntries(),
-                    maxBytes == null ? now.maxBytes() : wanted.maxBytes(),
-                    attributes);
+            CacheDefinition next = alter(CacheProperty.MAX_ENTRIES, maxEntries, wanted, now);
+            next = alter(CacheProperty.MAX_BYTES, maxBytes, wanted, next);
+            return alter(CacheProperty.TIME_TO_LIVE, timeToLive, wanted, next);
+        }
+
+        private static CacheDefinition alter(
+                CacheProperty property, @Nullable String given, CacheDefinition wanted, CacheDefinition now) {
+            return given == null || property.isSame(wanted, now)
+                    ? now
+                    : property.withOrigin(property.copy(wanted, now), CacheResolver.ALTERED);
         }
 
         private static @Nullable Long bound(String option, @Nullable String text) {

@@ -1,5 +1,8 @@
 package io.concordcache.server;
 
+import io.concordcache.raft.log.Log;
+import io.concordcache.raft.config.CacheResolver;
+import java.util.List;
 import io.concordcache.admin.AdminSettings;
 import io.concordcache.raft.config.CommandOption;
 import io.concordcache.raft.config.HostPort;
@@ -89,13 +92,17 @@ final class ServerCommand implements Callable<Integer> {
     public Integer call() throws InterruptedException {
         ServerSettings settings = settings();
         AdminSettings adminSettings = adminSettings(settings);
+        List<String> ignored = CacheResolver.applicationOnlyKeys(settings.all());
+        if (!ignored.isEmpty()) {
+            Log.of(ServerCommand.class).warn("These settings have no effect on a server; set them in the applications: {}", String.join(", ", ignored));
+        }
         letTracingConfigureItself();
         ClusterSettings cluster = Objects.requireNonNull(settings.member().cluster());
         Member self = cluster.self();
         String clusterName = settings.member().clusterName();
         ServerRuntime runtime = new ServerRuntime(adminSettings);
         Runtime.getRuntime().addShutdownHook(new Thread(runtime::close, "concord-end"));
-        MemberStore store = runtime.start(settings.member());
+        MemberStore store = runtime.start(settings);
         if (store != null) {
             ClusterStatus status = store.admin().status();
             System.out.println(

@@ -1,5 +1,6 @@
 package io.concordcache.server;
 
+import io.concordcache.raft.config.ServerSettings;
 import io.concordcache.admin.AdminServer;
 import io.concordcache.admin.AdminSettings;
 import io.concordcache.raft.management.StoreBean;
@@ -36,9 +37,9 @@ final class ServerRuntime implements AutoCloseable {
      * @throws StartException if the member or the admin port cannot start
      */
     @Nullable
-    MemberStore start(MemberSettings settings) {
+    MemberStore start(ServerSettings settings) {
         try {
-            MemberStore started = MemberStore.start(settings, this::opened);
+            MemberStore started = MemberStore.start(settings.member(), settings::definition, this::opened);
             return isClosing() ? null : started;
         } catch (StartException | StoreException e) {
             if (isClosing()) {

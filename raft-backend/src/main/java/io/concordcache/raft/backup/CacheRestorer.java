@@ -1,5 +1,6 @@
 package io.concordcache.raft.backup;
 
+import io.concordcache.raft.store.CacheProperty;
 import io.concordcache.raft.core.Amendment;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.CacheDefinition;
@@ -130,7 +131,7 @@ final class CacheRestorer extends BackupVisitor {
             }
             CacheInfo found = store.cache(name);
             if (found == null
-                    || !Amendment.plain(found.definition()).attributes().equals(wanted.attributes())) {
+                    || !CacheProperty.attributesWithoutOrigins(Amendment.plain(found.definition())).equals(CacheProperty.attributesWithoutOrigins(wanted))) {
                 incompatible = found;
             } else if (store.execute(new Command.Clear(found.id())).held()) {
                 var unused = Definitions.change(store, name, now -> wanted, () -> Definitions.self(store, "restore"));

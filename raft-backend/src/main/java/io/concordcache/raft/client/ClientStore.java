@@ -1,5 +1,6 @@
 package io.concordcache.raft.client;
 
+import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.commit.CircuitBreaker;
 import io.concordcache.raft.commit.FatalErrors;
 import io.concordcache.raft.commit.GroupCommit;
@@ -401,6 +402,21 @@ public final class ClientStore implements CacheStore {
                 .filter(cache -> cache.definition().name().equals(name))
                 .findFirst()
                 .orElse(null);
+    }
+
+    @Override
+    public CacheDefinition serverDefinition(String name) {
+        try {
+            Response answer = servers.read(new Request.ServerDefinition(name), ReadLevel.LINEARIZABLE, operationTimeout());
+            if (answer instanceof Response.ServerDefinition server) {
+                return server.definition();
+            }
+        } catch (RequestRejectedException e) {
+            if (e.reason() != RequestRejectedException.Reason.NOT_UNDERSTOOD) {
+                throw e;
+            }
+        }
+        return CacheDefinition.named(name); // the server is of 0.2.0
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.concordcache.raft.config;
 
+import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.settings.MemberSettings;
 import io.concordcache.raft.store.Member;
 import java.util.ArrayList;
@@ -18,9 +19,10 @@ import org.jspecify.annotations.Nullable;
  * @param member the member
  * @param admin where the admin port listens, null for no such port
  * @param adminDemandsCertificate whether its callers must show a certificate
+ * @param all with the settings of caches
  */
 public record ServerSettings(
-        MemberSettings member, @Nullable HostPort admin, boolean adminDemandsCertificate) {
+        MemberSettings member, @Nullable HostPort admin, boolean adminDemandsCertificate, ConcordSettings all) {
     private static final String ALONE_AT = "127.0.0.1:7800";
     private static final Pattern NO_TIME = Pattern.compile("0+\\s*(ms|s|m|h|d)");
 
@@ -90,10 +92,16 @@ public record ServerSettings(
         if (!byKey.containsKey(SettingTable.DURABILITY.key()) && value(byKey, SettingTable.DIRECTORY) != null) {
             set(byKey, SettingTable.DURABILITY, "disk");
         }
+        ConcordSettings settings = new Assembly(byKey).settings();
         return new ServerSettings(
-                (MemberSettings) new Assembly(byKey).settings().node(),
+                (MemberSettings) settings.node(),
                 value(byKey, SettingTable.ADMIN),
-                Objects.equals(value(byKey, SettingTable.ADMIN_CLIENT_CERTIFICATE), "required"));
+                Objects.equals(value(byKey, SettingTable.ADMIN_CLIENT_CERTIFICATE), "required"), settings);
+    }
+
+    /** What these settings give a cache that a client or a command creates or opens. */
+    public CacheDefinition definition(String cacheName) {
+        return CacheResolver.specifiedBy(CacheResolver.Source.SERVER, all, cacheName);
     }
 
     private static void refuseClient(Map<String, RawValue> byKey) {

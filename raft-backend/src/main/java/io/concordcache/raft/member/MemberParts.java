@@ -224,13 +224,19 @@ final class MemberParts {
                                 leases.notifier(),
                                 snapshots,
                                 () -> Files.isDirectory(group())),
-                        (request, caller) -> request instanceof Request.Memory
-                                ? new Response.Memory(
-                                        users.memory().use(), users.memory().dataBounds())
-                                : null,
+                        (request, caller) -> answerFromSettings(request),
                         new ReadRequests(replica, consistency, reads, meters, evictor, clients)),
                 admin,
                 new ReplyBuffers(buffers.account(), settings.limits().valueBytes()));
+    }
+
+    private @Nullable Response answerFromSettings(Request request) {
+        if (request instanceof Request.ServerDefinition asked && !asked.cache().isEmpty()) {
+            return new Response.ServerDefinition(users.serverDefinitions().apply(asked.cache()));
+        }
+        return request instanceof Request.Memory
+                ? new Response.Memory(users.memory().use(), users.memory().dataBounds())
+                : null;
     }
 
     /** For how many nanoseconds clients may count on this member: as long as it may itself. */

@@ -1,5 +1,7 @@
 package io.concordcache.raft.member;
 
+import io.concordcache.raft.core.CacheDefinition;
+import java.util.function.Function;
 import io.concordcache.raft.commit.CircuitBreaker;
 import io.concordcache.raft.commit.FatalErrors;
 import io.concordcache.raft.commit.Threads;
@@ -51,7 +53,7 @@ public final class MemberStore implements CacheStore {
     private final MemberSupervisor supervisor;
     private final CompletableFuture<MemberSupervisor> constructed = new CompletableFuture<>();
 
-    private MemberStore(MemberSettings settings, FatalErrors errors) {
+    private MemberStore(MemberSettings settings, Function<String, CacheDefinition> serverDefinitions, FatalErrors errors) {
         this.settings = settings;
         MemoryBudget memory = MemoryBudget.ofMember(settings.limits().memory());
         this.users = new Users(
@@ -59,7 +61,8 @@ public final class MemberStore implements CacheStore {
                         ? CircuitBreaker.disabled()
                         : new CircuitBreaker(settings.operationTimeout(), this::probe),
                 memory,
-                errors);
+                errors,
+                serverDefinitions);
         try {
             this.supervisor = new MemberSupervisor(settings, users);
         } catch (RuntimeException | Error e) {
@@ -91,7 +94,17 @@ public final class MemberStore implements CacheStore {
      * @param opened called once, as soon as the store answers {@link #metrics}, {@link #admin} and {@link #close}
      */
     public static MemberStore start(MemberSettings settings, Consumer<MemberStore> opened) {
-        MemberStore store = open(settings);
+        return start(settings, CacheDefinition::named, opened);
+    }
+
+    /**
+     * As {@link #start(MemberSettings, Consumer)}, for a server.
+     *
+     * @param serverDefinitions answers {@link #serverDefinition}; must not block
+     */
+    public static MemberStore start(
+            MemberSettings settings, Function<String, CacheDefinition> serverDefinitions, Consumer<MemberStore> opened) {
+        MemberStore store = open(settings, serverDefinitions);
         try {
             opened.accept(store);
             store.awaitService();
@@ -104,8 +117,12 @@ public final class MemberStore implements CacheStore {
 
     /** With a member that may not know a leader yet, see {@link #awaitService}. */
     static MemberStore open(MemberSettings settings) {
+        return open(settings, CacheDefinition::named);
+    }
+
+    private static MemberStore open(MemberSettings settings, Function<String, CacheDefinition> serverDefinitions) {
         FatalErrors errors = new FatalErrors();
-        return Threads.ownedBy(errors, () -> new MemberStore(settings, errors));
+        return Threads.ownedBy(errors, () -> new MemberStore(settings, serverDefinitions, errors));
     }
 
     void awaitService() {
@@ -213,6 +230,11 @@ public final class MemberStore implements CacheStore {
     @Override
     public @Nullable CacheInfo cache(String name, ReadLevel level) {
         return parts().reads.cache(name, level);
+    }
+
+    @Override
+    public CacheDefinition serverDefinition(String name) {
+        return users.serverDefinitions().apply(name);
     }
 
     @Override

@@ -1,5 +1,7 @@
 package io.concordcache.raft.member;
 
+import io.concordcache.raft.core.CacheDefinition;
+import java.util.function.Function;
 import io.concordcache.raft.commit.CircuitBreaker;
 import io.concordcache.raft.commit.FatalErrors;
 import io.concordcache.raft.store.CacheUses;
@@ -16,8 +18,9 @@ record Users(
         CacheUses uses,
         CircuitBreaker breaker,
         MemoryBudget memory,
-        FatalErrors errors) {
-    Users(CircuitBreaker breaker, MemoryBudget memory, FatalErrors errors) {
-        this(new Observers(), Traces.found(), new Subscriptions(), new CacheUses(), breaker, memory, errors);
+        FatalErrors errors,
+        Function<String, CacheDefinition> serverDefinitions) {
+    Users(CircuitBreaker breaker, MemoryBudget memory, FatalErrors errors, Function<String, CacheDefinition> serverDefinitions) {
+        this(new Observers(), Traces.found(), new Subscriptions(), new CacheUses(), breaker, memory, errors, serverDefinitions);
     }
 }

@@ -1,5 +1,6 @@
 package io.concordcache.raft.store;
 
+import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.CacheInfo;
 import io.concordcache.raft.core.Command;
@@ -94,6 +95,17 @@ public interface CacheStore extends AutoCloseable {
      */
     default void checkLinearizableRead(Duration timeout) {
         var unused = caches();
+    }
+
+    /**
+     * What the settings of a server give the cache of this name, which need not exist. The {@linkplain CacheProperty#origin origins} say
+     * which values they specify: none, for a member that is embedded or of 0.2.0. Blocks on a client.
+     *
+     * @param name not null and not empty
+     * @throws StoreException if no server answers
+     */
+    default CacheDefinition serverDefinition(String name) {
+        return CacheDefinition.named(name);
     }
 
     /**

@@ -73,8 +73,8 @@ public final class Definitions {
     private static Next said(CacheDefinition inForce, UnaryOperator<CacheDefinition> say) {
         CacheDefinition last = Amendment.asked(inForce);
         CacheDefinition asked = Amendment.plain(say.apply(last));
-        boolean expires =
-                !asked.expiry().equals(last.expiry()) || !asked.attributes().equals(last.attributes());
+        boolean expires = !asked.expiry().equals(last.expiry())
+                || !CacheProperty.attributesWithoutOrigins(asked).equals(CacheProperty.attributesWithoutOrigins(last));
         CacheDefinition now = Amendment.plain(inForce);
         CacheDefinition next = new CacheDefinition(
                 now.name(),
@@ -82,6 +82,11 @@ public final class Definitions {
                 asked.maxEntries() == last.maxEntries() ? now.maxEntries() : asked.maxEntries(),
                 asked.maxBytes() == last.maxBytes() ? now.maxBytes() : asked.maxBytes(),
                 expires ? asked.attributes() : now.attributes());
+        for (CacheProperty property : CacheProperty.values()) {
+            boolean isSame = property.isSame(asked, last); // another origin alone is not worth an amendment
+            next = property.withOrigin(next, property.origin(isSame ? now : asked));
+            asked = property.withOrigin(asked, property.origin(isSame ? last : asked));
+        }
         return new Next(next, asked);
     }
 

@@ -274,6 +274,14 @@ public sealed interface Request {
         }
     }
 
+    /** What do your settings give this cache? Answered by {@link Response.ServerDefinition}. */
+    record ServerDefinition(String cache) implements Request {
+        @Override
+        public void needs(Needs needs) {
+            needs.anyRole();
+        }
+    }
+
     /** Continue without the members that cannot be reached. */
     record Recover() implements Request {
         @Override

@@ -60,7 +60,8 @@ public final class RequestCodec {
         RECOVER,
         REPLACE_VOTER,
         RAISE_LEVEL,
-        MEMORY
+        MEMORY,
+        SERVER_DEFINITION
     }
 
     private RequestCodec() {}
@@ -152,6 +153,9 @@ public final class RequestCodec {
             out.writeByte(raise.target());
         } else if (request instanceof Request.Memory) {
             Tags.write(out, RequestTag.MEMORY);
+        } else if (request instanceof Request.ServerDefinition definition) {
+            Tags.write(out, RequestTag.SERVER_DEFINITION);
+            out.writeString(definition.cache());
         } else if (request instanceof Request.Recover) {
             Tags.write(out, RequestTag.RECOVER);
         } else if (request instanceof Request.Transfer transfer) {
@@ -241,6 +245,7 @@ public final class RequestCodec {
             case REPLACE_VOTER -> new Request.ReplaceVoter(in.readString());
             case RAISE_LEVEL -> new Request.RaiseLevel(in.readByte());
             case MEMORY -> new Request.Memory();
+            case SERVER_DEFINITION -> new Request.ServerDefinition(in.readString());
             case RECOVER -> new Request.Recover();
             case TRANSFER -> new Request.Transfer(in.readString());
             case SNAPSHOT -> new Request.Snapshot(in.readString());

@@ -1,5 +1,6 @@
 package io.concordcache.raft.wire;
 
+import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.Applied;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.CacheInfo;
@@ -268,6 +269,9 @@ public sealed interface Response {
 
     /** The memory budget of the member that was asked. */
     record Memory(MemoryUse use, DataBounds bounds) implements Response {}
+
+    /** What the settings of the member that was asked give a cache. */
+    record ServerDefinition(CacheDefinition definition) implements Response {}
 
     /** Bytes of a {@link SnapshotCodec snapshot} in their order. */
     record Chunk(Bytes bytes) implements Response {}

@@ -65,7 +65,8 @@ public final class ResponseCodec {
         HERE_WITH_LEVEL,
         STATUS_WITH_LEVEL,
         MEMORY,
-        STATUS_WITH_MEMORY
+        STATUS_WITH_MEMORY,
+        SERVER_DEFINITION
     }
 
     private ResponseCodec() {}
@@ -197,6 +198,9 @@ public final class ResponseCodec {
             out.writeVarLong(memory.bounds().baseBytes());
             out.writeVarLong(memory.bounds().ceilingBytes());
             out.writeVarLong(memory.bounds().peakBytes());
+        } else if (response instanceof Response.ServerDefinition server) {
+            Tags.write(out, ResponseTag.SERVER_DEFINITION);
+            CommandCodec.writeDefinition(out, server.definition());
         } else if (response instanceof Response.Chunk chunk) {
             Tags.write(out, ResponseTag.CHUNK);
             out.writeBytes(chunk.bytes());
@@ -274,6 +278,7 @@ public final class ResponseCodec {
             case MEMORY ->
                 new Response.Memory(
                         readMemory(in), new DataBounds(in.readVarLong(), in.readVarLong(), in.readVarLong()));
+            case SERVER_DEFINITION -> new Response.ServerDefinition(CommandCodec.readDefinition(in));
             case CHUNK -> new Response.Chunk(in.readBytes());
         };
     }

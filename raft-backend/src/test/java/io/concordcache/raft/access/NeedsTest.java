@@ -136,6 +136,7 @@ class NeedsTest {
         all.put(new Request.RemoveMember("a"), List.of("cluster"));
         all.put(new Request.Transfer("a"), List.of("cluster"));
         all.put(new Request.Memory(), List.of("any"));
+        all.put(new Request.ServerDefinition("c"), List.of("any"));
         all.put(new Request.RaiseLevel(2), List.of("cluster"));
         all.put(new Request.Recover(), List.of("cluster"));
         all.put(new Request.ReplaceVoter("a"), List.of("cluster"));

@@ -54,7 +54,8 @@ class ServerSettingsTest {
     @Test
     void withoutSettingsItIsAMemberAloneAtItsPort() throws IOException {
         assertThat(server())
-                .isEqualTo(new ServerSettings(MemberSettings.memory().with(alone("127.0.0.1:7800")), null, false));
+                .extracting(ServerSettings::member, ServerSettings::admin, ServerSettings::adminDemandsCertificate)
+                .containsExactly(MemberSettings.memory().with(alone("127.0.0.1:7800")), null, false);
     }
 
     @Test

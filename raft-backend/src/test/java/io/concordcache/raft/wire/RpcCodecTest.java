@@ -1,5 +1,6 @@
 package io.concordcache.raft.wire;
 
+import io.concordcache.raft.store.CacheProperty;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -71,6 +72,7 @@ class RpcCodecTest {
                 new Request.Transfer(""),
                 new Request.RaiseLevel(2),
                 new Request.Memory(),
+                new Request.ServerDefinition("c"),
                 new Request.Recover(),
                 new Request.ReplaceVoter("m"),
                 new Request.Snapshot("m"),
@@ -103,6 +105,7 @@ class RpcCodecTest {
                 new Response.Status(new ClusterStatus("x", null, 2, List.of(STATUS), "0123456789abcdef")),
                 new Response.Position(-1, 8),
                 new Response.Memory(MEMORY, new DataBounds(8, 9, 10)),
+                new Response.ServerDefinition(CacheProperty.MAX_ENTRIES.withOrigin(CacheDefinition.named("c"), "server")),
                 new Response.Status(new ClusterStatus("x", null, 2, List.of(STATUS.withMemory(MEMORY), STATUS))),
                 new Response.Appended(
                         new Applied(

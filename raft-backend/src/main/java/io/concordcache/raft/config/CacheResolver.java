@@ -1,0 +1,157 @@
+package io.concordcache.raft.config;
+
+import io.concordcache.raft.core.Amendment;
+import io.concordcache.raft.core.CacheDefinition;
+import io.concordcache.raft.core.Expiry;
+import io.concordcache.raft.core.ExpiryRule;
+import io.concordcache.raft.store.CacheProperty;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides a cache's bounds and TTL among the sources that specify them (ADR 16). Each source is a {@link CacheDefinition} whose
+ * {@linkplain CacheProperty#origin origins} say which values it specifies. Pure.
+ */
+public final class CacheResolver {
+    /** The origin of a value that {@code concord cache alter} has set. It takes no part in the resolution, but overrides its result. */
+    public static final String ALTERED = "cache alter";
+
+    /** Who specifies a value. A later one overrides an earlier one. The names begin the stored origins. */
+    public enum Source {
+        DEFAULT("default"),
+        SERVER("server"),
+        COMMAND("cache create"),
+        APPLICATION("application"),
+        CODE("code");
+
+        private final String origin;
+
+        Source(String origin) {
+            this.origin = origin;
+        }
+
+        /** The definition with this source as the origin of the value. */
+        public CacheDefinition mark(CacheProperty property, CacheDefinition definition) {
+            return property.withOrigin(definition, origin);
+        }
+
+        /** Null if it is not recorded. */
+        private static @Nullable Source of(CacheProperty property, CacheDefinition definition) {
+            String recorded = Objects.requireNonNullElse(property.origin(definition), "");
+            return Arrays.stream(values())
+                    .filter(source -> recorded.startsWith(source.origin))
+                    .findFirst()
+                    .orElse(null);
+        }
+
+        private static Source ofWanted(CacheProperty property, CacheDefinition wanted) {
+            return Objects.requireNonNullElse(of(property, wanted), DEFAULT);
+        }
+    }
+
+    private CacheResolver() {}
+
+    /** What the settings of a server or an application give a cache, the built-in defaults included. */
+    public static CacheDefinition specifiedBy(Source source, ConcordSettings settings, String cacheName) {
+        CacheSettings values = settings.cacheSettings(cacheName);
+        Duration timeToLive = values.timeToLive();
+        Expiry expiry = timeToLive == null ? null : Expiry.after(timeToLive.toMillis());
+        CacheDefinition definition = new CacheDefinition(
+                cacheName,
+                expiry == null ? ExpiryRule.ETERNAL : new ExpiryRule(expiry, Expiry.UNCHANGED, expiry),
+                values.maxEntries(),
+                values.maxBytes(),
+                new TreeMap<>());
+        for (CacheProperty property : CacheProperty.values()) {
+            Origin origin = origin(settings, cacheName, property);
+            definition = origin == null
+                    ? Source.DEFAULT.mark(property, definition)
+                    : property.withOrigin(definition, source.origin + " (" + origin + ")");
+        }
+        return definition;
+    }
+
+    /** Null if the settings leave it to the default. */
+    private static @Nullable Origin origin(ConcordSettings settings, String cacheName, CacheProperty property) {
+        return settings.caches().stream()
+                .filter(layer -> layer.matches(cacheName))
+                .flatMap(layer -> settings.origin("caches." + layer.pattern() + "." + property.key()).stream())
+                .findFirst()
+                .filter(origin -> origin.source() != Origin.Source.DEFAULT)
+                .orElse(null);
+    }
+
+    /** The keys under {@code caches} that only count in the JVM that uses the cache. */
+    public static List<String> applicationOnlyKeys(ConcordSettings settings) {
+        return settings.effective().stream()
+                .filter(setting -> setting.origin().source() != Origin.Source.DEFAULT)
+                .map(EffectiveSetting::key)
+                .filter(key -> key.startsWith(SettingTable.CACHES))
+                .filter(key ->
+                        Arrays.stream(CacheProperty.values()).noneMatch(shared -> key.endsWith("." + shared.key())))
+                .toList();
+    }
+
+    /** The base, with those values of the other whose source has the higher precedence. */
+    public static CacheDefinition merge(CacheDefinition base, CacheDefinition other) {
+        CacheDefinition merged = base;
+        for (CacheProperty property : CacheProperty.values()) {
+            if (Source.ofWanted(property, other).compareTo(Source.ofWanted(property, base)) > 0) {
+                merged = property.copy(other, merged);
+            }
+        }
+        return merged;
+    }
+
+    /** The values that some source specifies, which leaves out the built-in defaults. */
+    public static List<CacheProperty> specified(CacheDefinition wanted) {
+        return Arrays.stream(CacheProperty.values())
+                .filter(property -> Source.ofWanted(property, wanted) != Source.DEFAULT)
+                .toList();
+    }
+
+    /**
+     * What an existing cache becomes when a node opens it.
+     *
+     * @param last what nodes asked for last
+     * @param knownUpTo the highest source of which the node knows all: {@code CODE} with a configuration, else {@code APPLICATION}
+     */
+    public static CacheDefinition update(CacheDefinition last, CacheDefinition wanted, Source knownUpTo) {
+        CacheDefinition next = last;
+        for (CacheProperty property : specified(wanted)) {
+            Source source = Source.ofWanted(property, wanted);
+            Source before = Source.of(property, last);
+            // An application without settings does not undo those of another, so a server's value replaces only a server's.
+            Source replaces = source == Source.SERVER ? Source.SERVER : knownUpTo;
+            if (before == null
+                    ? replaces == Source.CODE || replacesDefaultWithoutLoss(property, last, wanted)
+                    : before.compareTo(replaces) <= 0) {
+                next = property.copy(wanted, next);
+            }
+        }
+        return next;
+    }
+
+    /** The specified values that differ from those in force, whose origin is not recorded. */
+    public static List<CacheProperty> unresolved(CacheDefinition inForce, CacheDefinition wanted) {
+        return specified(wanted).stream()
+                .filter(property -> property.origin(inForce) == null && !property.isSame(inForce, wanted))
+                .filter(property -> !property.isSame(Amendment.asked(inForce), wanted)) // else it was altered since
+                .toList();
+    }
+
+    /** Without a recorded origin any other value may be of the code. A TTL counts only for later writes, but a lower bound evicts. */
+    private static boolean replacesDefaultWithoutLoss(
+            CacheProperty property, CacheDefinition last, CacheDefinition wanted) {
+        return property.isSame(last, specifiedBy(Source.DEFAULT, ConcordSettings.defaults(), last.name()))
+                && switch (property) {
+                    case MAX_ENTRIES -> wanted.maxEntries() >= last.maxEntries();
+                    case MAX_BYTES -> wanted.maxBytes() >= last.maxBytes();
+                    case TIME_TO_LIVE -> true;
+                };
+    }
+}
