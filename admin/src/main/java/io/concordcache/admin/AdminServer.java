@@ -195,6 +195,8 @@ public final class AdminServer implements AutoCloseable {
             return e.answer(path);
         } catch (StoreException e) {
             return Problem.of(e).answer(path);
+        } catch (KeyLockedException e) {
+            return Problem.of(423, "locked", String.valueOf(e.getMessage())).answer(path);
         } catch (IllegalArgumentException e) {
             return Problem.bad(String.valueOf(e.getMessage())).answer(path);
         } catch (IOException e) {

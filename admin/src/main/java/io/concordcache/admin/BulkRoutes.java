@@ -10,7 +10,6 @@ import io.concordcache.raft.core.Entry;
 import io.concordcache.raft.core.Mutation;
 import io.concordcache.raft.core.Outcome;
 import io.concordcache.raft.store.CacheStore;
-import io.concordcache.raft.store.Definitions;
 import io.concordcache.raft.store.JvmHeap;
 import io.concordcache.raft.store.ReadLevel;
 import java.io.IOException;
@@ -103,8 +102,7 @@ final class BulkRoutes {
                             EntryText.value(EntryRoutes.value(value)),
                             EntryRoutes.expiry(Json.optional(entry, "ttl")))));
         }
-        writes.replaceAll(write -> Definitions.living(store, info, write));
-        List<String> versions = execute(request, cache, writes).stream()
+        List<String> versions = execute(info, writes).stream()
                 .map(outcome -> String.valueOf(outcome.afterVersion()))
                 .toList();
         return Answer.json(Json.object("versions", versions));
@@ -112,30 +110,21 @@ final class BulkRoutes {
 
     private Answer delete(HttpRequest request) throws IOException {
         List<Bytes> keys = keys(Json.object(request.jsonBody(), Set.of(KEYS, KEY_TYPE)));
-        long cache = CacheRoutes.existing(store, request.path("cache")).id();
+        CacheInfo cache = CacheRoutes.existing(store, request.path("cache"));
         List<Command.Write> writes = keys.stream()
-                .map(key -> new Command.Write(cache, key, Condition.PRESENT, Mutation.REMOVE))
+                .map(key -> new Command.Write(cache.id(), key, Condition.PRESENT, Mutation.REMOVE))
                 .toList();
-        long removed =
-                execute(request, cache, writes).stream().filter(Outcome::held).count();
+        long removed = execute(cache, writes).stream().filter(Outcome::held).count();
         return Answer.json(Json.object("removed", removed));
     }
 
-    private List<Outcome> execute(HttpRequest request, long cache, List<Command.Write> writes) {
-        if (writes.isEmpty()) {
-            return List.of();
-        }
+    private List<Outcome> execute(CacheInfo cache, List<Command.Write> writes) {
         Command.Batch batch;
         try {
-            batch = new Command.Batch(cache, writes);
+            batch = new Command.Batch(cache.id(), writes);
         } catch (IllegalArgumentException e) {
             throw Problem.bad("a key stands twice in the list");
         }
-        List<Outcome> outcomes = store.executeAll(batch);
-        return switch (outcomes.get(0).status()) {
-            case LOCKED -> throw EntryRoutes.locked();
-            case NO_CACHE -> throw CacheRoutes.noCache(request.path("cache"));
-            case FAILED, HELD -> outcomes;
-        };
+        return new CacheUpdater(store, cache).writeAll(batch);
     }
 }

@@ -11,9 +11,7 @@ import io.concordcache.raft.core.Outcome;
 import io.concordcache.raft.core.Role;
 import io.concordcache.raft.core.Stamp;
 import io.concordcache.raft.store.CacheStore;
-import io.concordcache.raft.store.Definitions;
 import io.concordcache.raft.store.ReadLevel;
-import io.concordcache.raft.store.RequestRejectedException;
 import io.concordcache.raft.store.StoreMetrics.CacheMetrics;
 import io.concordcache.raft.store.StoreMetrics.Stored;
 import java.io.IOException;
@@ -57,7 +55,7 @@ final class CacheRoutes {
         return info;
     }
 
-    static Problem noCache(String name) {
+    private static Problem noCache(String name) {
         return Problem.of(404, "no-such-cache", "there is no cache '" + name + "'");
     }
 
@@ -135,19 +133,12 @@ final class CacheRoutes {
     }
 
     private Answer delete(HttpRequest request) {
-        return whole(request, info -> Definitions.destroy(store, info));
+        new CacheUpdater(store, existing(store, request.path("cache"))).destroy();
+        return Answer.nothing();
     }
 
     private Answer clear(HttpRequest request) {
-        return whole(request, info -> store.execute(new Command.Clear(info.id())));
-    }
-
-    private Answer whole(HttpRequest request, Function<CacheInfo, Outcome> action) {
-        String name = request.path("cache");
-        CacheInfo info = existing(store, name);
-        if (action.apply(info).status() == Outcome.Status.NO_CACHE) {
-            throw RequestRejectedException.noSuchCache(info.id());
-        }
+        new CacheUpdater(store, existing(store, request.path("cache"))).clear();
         return Answer.nothing();
     }
 }

@@ -3,14 +3,12 @@ package io.concordcache.admin;
 import com.google.gson.JsonElement;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.CacheInfo;
-import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Condition;
 import io.concordcache.raft.core.Entry;
 import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.core.Mutation;
 import io.concordcache.raft.core.Outcome;
 import io.concordcache.raft.store.CacheStore;
-import io.concordcache.raft.store.Definitions;
 import io.concordcache.raft.store.ReadLevel;
 import java.io.IOException;
 import java.math.BigDecimal;
@@ -247,17 +245,7 @@ final class EntryRoutes {
 
     private Outcome write(HttpRequest request, Condition when, Mutation then) {
         CacheInfo cache = CacheRoutes.existing(store, request.path("cache"));
-        Outcome outcome = store.execute(
-                Definitions.living(store, cache, new Command.Write(cache.id(), key(request), when, then)));
-        return switch (outcome.status()) {
-            case LOCKED -> throw locked();
-            case NO_CACHE -> throw CacheRoutes.noCache(request.path("cache"));
-            case FAILED, HELD -> outcome;
-        };
-    }
-
-    static Problem locked() {
-        return Problem.of(423, "locked", "somebody holds the lock of the key for a moment; try again");
+        return new CacheUpdater(store, cache).write(key(request), when, then);
     }
 
     private static Problem changed(Outcome outcome) {

@@ -1,14 +1,15 @@
 package io.concordcache.server;
 
+import io.concordcache.admin.CacheUpdater;
 import io.concordcache.raft.client.ClientStore;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.CacheDefinition;
+import io.concordcache.raft.core.CacheInfo;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Condition;
 import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.core.Mutation;
 import io.concordcache.raft.store.ReadLevel;
-import io.concordcache.raft.store.StoreException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -56,11 +57,12 @@ final class BenchCommand implements Callable<Integer> {
             throw new IllegalArgumentException("threads, seconds and keys must be positive, reads from 0 to 100");
         }
         try (ClientStore store = target.connect()) {
-            long id = store.execute(new Command.CreateCache(CacheDefinition.named(CACHE)))
-                    .afterVersion();
+            CacheDefinition definition = CacheDefinition.named(CACHE);
+            long id = store.execute(new Command.CreateCache(definition)).afterVersion();
+            CacheInfo cache = new CacheInfo(id, definition);
             try {
-                run(store, id);
-                long[] all = run(store, id);
+                run(store, cache);
+                long[] all = run(store, cache);
                 Arrays.sort(all);
                 target.output()
                         .one(Output.row(
@@ -94,13 +96,13 @@ final class BenchCommand implements Callable<Integer> {
                         sorted[(int) Math.min(sorted.length - 1L, (long) (sorted.length * quantile))]);
     }
 
-    private long[] run(ClientStore store, long id) throws InterruptedException, ExecutionException {
+    private long[] run(ClientStore store, CacheInfo cache) throws InterruptedException, ExecutionException {
         ExecutorService pool = Executors.newFixedThreadPool(threads);
         try {
             long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
             List<Future<List<Long>>> loops = new ArrayList<>();
             for (int i = 0; i < threads; i++) {
-                loops.add(pool.submit(() -> loop(store, id, end)));
+                loops.add(pool.submit(() -> loop(store, cache, end)));
             }
             List<Long> all = new ArrayList<>();
             for (Future<List<Long>> loop : loops) {
@@ -108,7 +110,7 @@ final class BenchCommand implements Callable<Integer> {
             }
             return all.stream().mapToLong(Long::longValue).toArray();
         } catch (ExecutionException e) {
-            if (e.getCause() instanceof StoreException failure) {
+            if (e.getCause() instanceof RuntimeException failure) {
                 throw failure;
             }
             throw e;
@@ -117,7 +119,8 @@ final class BenchCommand implements Callable<Integer> {
         }
     }
 
-    private List<Long> loop(ClientStore store, long id, long end) {
+    private List<Long> loop(ClientStore store, CacheInfo cache, long end) {
+        CacheUpdater updater = new CacheUpdater(store, cache);
         List<Long> nanos = new ArrayList<>();
         ThreadLocalRandom random = ThreadLocalRandom.current();
         Bytes value = Bytes.wrap(new byte[valueSize]);
@@ -125,10 +128,9 @@ final class BenchCommand implements Callable<Integer> {
             Bytes key = Bytes.wrap(("key-" + random.nextInt(keys)).getBytes(StandardCharsets.UTF_8));
             long started = System.nanoTime();
             if (random.nextInt(100) < reads) {
-                var unused = store.get(id, key, ReadLevel.LINEARIZABLE);
+                var unused = store.get(cache.id(), key, ReadLevel.LINEARIZABLE);
             } else {
-                var unused = store.execute(
-                        new Command.Write(id, key, Condition.ANY, new Mutation.Put(value, Expiry.ETERNAL)));
+                var unused = updater.write(key, Condition.ANY, new Mutation.Put(value, Expiry.ETERNAL));
             }
             nanos.add(System.nanoTime() - started);
         }

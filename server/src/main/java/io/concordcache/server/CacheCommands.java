@@ -3,6 +3,7 @@ package io.concordcache.server;
 import io.concordcache.raft.store.CacheProperty;
 import io.concordcache.raft.config.CacheResolver;
 import io.concordcache.admin.CacheText;
+import io.concordcache.admin.CacheUpdater;
 import io.concordcache.raft.client.ClientStore;
 import io.concordcache.raft.core.Amendment;
 import io.concordcache.raft.core.CacheDefinition;
@@ -235,7 +236,7 @@ final class CacheCommands {
 
         @Override
         void run(ClientStore store, CacheInfo cache) {
-            var unused = Definitions.destroy(store, cache);
+            new CacheUpdater(store, cache).destroy();
             print("destroyed", cacheName);
         }
     }
@@ -257,7 +258,7 @@ final class CacheCommands {
 
         @Override
         void run(ClientStore store, CacheInfo cache) {
-            var unused = store.execute(new io.concordcache.raft.core.Command.Clear(cache.id()));
+            new CacheUpdater(store, cache).clear();
             print("cleared", cacheName);
         }
     }

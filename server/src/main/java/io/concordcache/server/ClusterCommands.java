@@ -31,7 +31,7 @@ final class ClusterCommands {
 
         @Override
         public void run() {
-            throw new CommandLine.ParameterException(spec.commandLine(), "say which of its commands");
+            throw new CommandLine.ParameterException(spec.commandLine(), "a command is required");
         }
     }
 

@@ -1,19 +1,16 @@
 package io.concordcache.server;
 
+import io.concordcache.admin.CacheUpdater;
 import io.concordcache.admin.EntryText;
 import io.concordcache.raft.client.ClientStore;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.CacheInfo;
-import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Condition;
 import io.concordcache.raft.core.Entry;
 import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.core.Mutation;
 import io.concordcache.raft.core.Outcome;
-import io.concordcache.raft.store.Definitions;
 import io.concordcache.raft.store.ReadLevel;
-import io.concordcache.raft.store.RequestRejectedException;
-import io.concordcache.raft.store.StoreUnavailableException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -44,16 +41,6 @@ final class EntryCommands {
 
         Main.NotFoundException notFound() {
             return new Main.NotFoundException("there is no entry of key '" + key + "' in cache '" + cacheName + "'");
-        }
-    }
-
-    /** Throws if an unconditional write came to nothing. */
-    static void requireApplied(Outcome outcome, long cacheId) {
-        if (outcome.status() == Outcome.Status.NO_CACHE) {
-            throw RequestRejectedException.noSuchCache(cacheId);
-        }
-        if (outcome.status() == Outcome.Status.LOCKED) {
-            throw new StoreUnavailableException("not applied: an application holds the lock of a key; try again");
         }
     }
 
@@ -102,10 +89,8 @@ final class EntryCommands {
         @Override
         void run(ClientStore store, CacheInfo cache) {
             Expiry life = timeToLive == null ? Expiry.BY_RULE : Expiry.after(timeToLive.toMillis());
-            Command.Write write =
-                    new Command.Write(cache.id(), key(), Condition.ANY, new Mutation.Put(EntryText.value(value), life));
-            Outcome outcome = store.execute(Definitions.living(store, cache, write));
-            requireApplied(outcome, cache.id());
+            Outcome outcome = new CacheUpdater(store, cache)
+                    .write(key(), Condition.ANY, new Mutation.Put(EntryText.value(value), life));
             print("key", key, "version", outcome.afterVersion());
         }
     }
@@ -118,7 +103,7 @@ final class EntryCommands {
     static final class Remove extends OneKey {
         @Override
         void run(ClientStore store, CacheInfo cache) {
-            Outcome outcome = store.execute(new Command.Write(cache.id(), key(), Condition.PRESENT, Mutation.REMOVE));
+            Outcome outcome = new CacheUpdater(store, cache).write(key(), Condition.PRESENT, Mutation.REMOVE);
             if (!outcome.held()) {
                 throw notFound();
             }
@@ -139,7 +124,8 @@ final class EntryCommands {
         void run(ClientStore store, CacheInfo cache) {
             if (timeToLive != null) {
                 Mutation touch = new Mutation.Touch(Expiry.after(timeToLive.toMillis()));
-                if (!store.execute(new Command.Write(cache.id(), key(), Condition.PRESENT, touch))
+                if (!new CacheUpdater(store, cache)
+                        .write(key(), Condition.PRESENT, touch)
                         .held()) {
                     throw notFound();
                 }

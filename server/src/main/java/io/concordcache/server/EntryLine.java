@@ -12,6 +12,7 @@ import java.io.StringReader;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
 import java.util.Base64;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * as {@code {"long":1}} or {@code {"int":1}}, all else as {@code {"base64":"…"}} with the bytes that JCache gives it; so
  * what is written and read again is the same to the byte.
  *
- * @param millisLeft how long the entry lives, null for ever
+ * @param millisLeft the time to live, null if the line has none
  */
 record EntryLine(Bytes key, Bytes value, @Nullable Long millisLeft) {
     static String write(Bytes key, Bytes value, @Nullable Long millisLeft) {
@@ -64,8 +65,14 @@ record EntryLine(Bytes key, Bytes value, @Nullable Long millisLeft) {
         return null;
     }
 
-    /** @throws IllegalArgumentException if it is no such object; the message says what is wrong, and where */
-    static EntryLine read(String line) {
+    /**
+     * Parses one JSON object.
+     *
+     * @param keyType the type of a key that is a plain string or number; if null, a string is a string and a number is refused
+     * @param unknownField receives the name of each field that is skipped
+     * @throws IllegalArgumentException if it is no such object; the message says what is wrong, and where
+     */
+    static EntryLine read(String line, EntryText.@Nullable KeyType keyType, Consumer<String> unknownField) {
         Bytes key = null;
         Bytes value = null;
         Long millisLeft = null;
@@ -77,12 +84,13 @@ record EntryLine(Bytes key, Bytes value, @Nullable Long millisLeft) {
             while (in.hasNext()) {
                 String name = in.nextName();
                 switch (name) {
-                    case "key" -> key = value(in, name);
+                    case "key" -> key = key(in, keyType);
                     case "value" -> value = value(in, name);
                     case "ttl-ms" -> millisLeft = millis(in);
-                    default ->
-                        throw new IllegalArgumentException(
-                                "unknown field '" + name + "'; known are key, value, ttl-ms");
+                    default -> {
+                        in.skipValue();
+                        unknownField.accept(name);
+                    }
                 }
             }
             in.endObject();
@@ -133,6 +141,18 @@ record EntryLine(Bytes key, Bytes value, @Nullable Long millisLeft) {
         } catch (NumberFormatException e) {
             throw new IllegalArgumentException(what + " of at most 64 bits, not " + in.nextString(), e);
         }
+    }
+
+    private static Bytes key(JsonReader in, EntryText.@Nullable KeyType type) throws IOException {
+        JsonToken next = in.peek();
+        if (type != null && (next == JsonToken.STRING || next == JsonToken.NUMBER)) {
+            return EntryText.key(type, in.nextString());
+        }
+        require(
+                next != JsonToken.NUMBER,
+                "the key is a number, but the cache's key type is not Long, Integer or String;"
+                        + " add --key-type long, int or string");
+        return value(in, "key");
     }
 
     private static Bytes value(JsonReader in, String name) throws IOException {

@@ -88,10 +88,13 @@ final class EntryTexts {
         depth = 1;
         boolean isInText = false;
         int before = '{';
+        int arrays = 0;
         while (depth > 0) {
             int c = read();
-            // A text goes over no line, and an object begins another only as its value: else this one was cut off.
-            if (c == END || (isInText && c == '\n') || (!isInText && c == '{' && before != ':')) {
+            // A string spans no lines, and an object nests only as a value or in an array: otherwise this one was cut
+            // off.
+            boolean expectsValue = before == ':' || (arrays > 0 && (before == '[' || before == ','));
+            if (c == END || (isInText && c == '\n') || (!isInText && c == '{' && !expectsValue)) {
                 break;
             }
             text.append((char) c);
@@ -107,6 +110,10 @@ final class EntryTexts {
                 depth++;
             } else if (c == '}') {
                 depth--;
+            } else if (c == '[') {
+                arrays++;
+            } else if (c == ']') {
+                arrays--;
             }
             before = Character.isWhitespace(c) ? before : c;
         }

@@ -1,6 +1,7 @@
 package io.concordcache.server;
 
 import io.concordcache.admin.CacheText;
+import io.concordcache.admin.KeyLockedException;
 import io.concordcache.raft.backup.BackupException;
 import io.concordcache.raft.config.ConfigurationException;
 import io.concordcache.raft.store.Member;
@@ -29,7 +30,7 @@ import picocli.CommandLine.Command;
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
             "0:done",
-            "1:failed: nobody answers, or it was refused; nothing was changed",
+            "1:failed: nobody answers, or it was refused; nothing was changed, unless the error says so",
             "2:the command line is wrong",
             "3:there is no such cache, key or member",
             "4:no answer: it may or may not have been done"
@@ -102,6 +103,7 @@ public final class Main extends ClusterCommands.Group {
                 .registerConverter(Member.class, Main::member)
                 .registerConverter(Duration.class, Main::duration)
                 .setCaseInsensitiveEnumValuesAllowed(true)
+                .setParameterExceptionHandler(new UsageErrorHandler())
                 .setExecutionExceptionHandler((failure, command, result) -> failed(command, failure));
     }
 
@@ -123,6 +125,7 @@ public final class Main extends ClusterCommands.Group {
 
     private static int failed(CommandLine command, Exception failure) throws Exception {
         if (!(failure instanceof StoreException
+                || failure instanceof KeyLockedException
                 || failure instanceof StartException
                 || failure instanceof BackupException
                 || failure instanceof ConfigurationException

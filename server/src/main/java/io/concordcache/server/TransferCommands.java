@@ -1,7 +1,11 @@
 package io.concordcache.server;
 
+import io.concordcache.admin.CacheUpdater;
+import io.concordcache.admin.EntryText;
+import io.concordcache.admin.KeyLockedException;
 import io.concordcache.raft.client.ClientStore;
 import io.concordcache.raft.core.Bytes;
+import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.CacheInfo;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Condition;
@@ -9,6 +13,7 @@ import io.concordcache.raft.core.Entry;
 import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.core.Mutation;
 import io.concordcache.raft.core.Outcome;
+import io.concordcache.raft.store.OutcomeUnknownException;
 import io.concordcache.raft.store.ReadLevel;
 import io.concordcache.raft.store.RequestRejectedException;
 import io.concordcache.raft.store.StoreUnavailableException;
@@ -24,11 +29,14 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** Commands that carry the entries of one cache out and in, as lines of JSON: see {@link EntryLine}. */
@@ -101,35 +109,45 @@ final class TransferCommands {
             description = {
                 "Puts the entries of a file that was exported, or written by others, into a cache.",
                 "The file holds JSON objects, one in a line or in an array:",
-                "  {\"key\":\"order-17\",\"value\":{\"long\":42},\"ttl-ms\":60000}"
+                "  {\"key\":\"order-17\",\"value\":{\"long\":42},\"ttl-ms\":60000}",
+                "An entry without ttl-ms gets the cache's time to live."
             },
             footerHeading = "%nExamples:%n",
-            footer = "  concord import orders orders.jsonl")
+            footer = {"  concord import orders orders.jsonl", "  concord import visits visits.jsonl --key-type long"})
     static final class Import extends StoreCommand {
+        private static final int MAX_FIELD_WARNINGS = 10;
+
         @Parameters(index = "0", paramLabel = "CACHE")
         private String cacheName;
 
         @Parameters(index = "1", paramLabel = "FILE")
         private Path file;
 
+        @Option(
+                names = "--key-type",
+                description = "type of keys that are plain strings or numbers: string, long, int, uuid or hex;"
+                        + " the cache's key type if not given")
+        private EntryText.@Nullable KeyType keyType;
+
+        private final Set<String> unknownFields = new HashSet<>();
+        private boolean warnedOfPolicy;
         private long imported;
 
         @Override
         int run(ClientStore store) {
             try (BufferedReader text = TextFile.open(file)) {
-                long id = Target.cache(store, cacheName).id();
+                CacheInfo cache = Target.cache(store, cacheName);
+                EntryText.KeyType type = keyType == null ? declaredKeyType(cache.definition()) : keyType;
                 Map<Bytes, Command.Write> batch = new LinkedHashMap<>();
                 EntryTexts texts = new EntryTexts(text);
-                for (EntryLine entry = next(texts); entry != null; entry = next(texts)) {
-                    Expiry life = entry.millisLeft() == null ? Expiry.ETERNAL : Expiry.after(entry.millisLeft());
-                    batch.put(
-                            entry.key(),
-                            new Command.Write(id, entry.key(), Condition.ANY, new Mutation.Put(entry.value(), life)));
+                for (EntryLine entry = next(texts, type); entry != null; entry = next(texts, type)) {
+                    Mutation put = new Mutation.Put(entry.value(), expiry(entry, cache.definition()));
+                    batch.put(entry.key(), new Command.Write(cache.id(), entry.key(), Condition.ANY, put));
                     if (batch.size() == AT_ONCE) {
-                        send(store, id, batch);
+                        send(store, cache, batch);
                     }
                 }
-                send(store, id, batch);
+                send(store, cache, batch);
                 print("cache", cacheName, "imported", imported);
                 return 0;
             } catch (NoSuchFileException | FileNotFoundException e) {
@@ -138,14 +156,50 @@ final class TransferCommands {
                 throw new IllegalArgumentException(
                         file + " is neither UTF-8 nor UTF-16; save it as UTF-8" + soFar(), e);
             } catch (IOException e) {
-                throw new IllegalArgumentException(file + " cannot be read: " + e, e);
+                throw new IllegalArgumentException(file + " cannot be read: " + e + soFar(), e);
             }
         }
 
-        private @Nullable EntryLine next(EntryTexts texts) throws IOException {
+        /** Null if the cache takes keys of any type, or of a type that has no text form. */
+        private static EntryText.@Nullable KeyType declaredKeyType(CacheDefinition cache) {
+            return switch (cache.attributes().getOrDefault("key-type", "")) {
+                case "java.lang.String" -> EntryText.KeyType.STRING;
+                case "java.lang.Long" -> EntryText.KeyType.LONG;
+                case "java.lang.Integer" -> EntryText.KeyType.INT;
+                case "java.util.UUID" -> EntryText.KeyType.UUID;
+                default -> null;
+            };
+        }
+
+        /** An imported entry counts as new, so it does not inherit the deadline of one that it replaces. */
+        private Expiry expiry(EntryLine entry, CacheDefinition cache) {
+            Long millisLeft = entry.millisLeft();
+            if (millisLeft != null) {
+                return Expiry.after(millisLeft);
+            }
+            Expiry expiry = cache.expiry().onCreation();
+            if (!warnedOfPolicy
+                    && expiry.equals(Expiry.ETERNAL)
+                    && cache.attributes().getOrDefault("expiry", "").startsWith("by policy")) {
+                warnedOfPolicy = true;
+                target.printError(
+                        "warning: cache '" + cacheName + "' has a custom ExpiryPolicy, which only applications"
+                                + " can run; entries without ttl-ms do not expire");
+            }
+            return expiry;
+        }
+
+        private void warnOfField(String name, int line) {
+            if (unknownFields.size() < MAX_FIELD_WARNINGS && unknownFields.add(name)) {
+                target.printError("warning: " + file + ", line " + line + ": ignoring the unknown field "
+                        + Output.quote(name) + "; the known fields are key, value and ttl-ms");
+            }
+        }
+
+        private @Nullable EntryLine next(EntryTexts texts, EntryText.@Nullable KeyType type) throws IOException {
             try {
                 String text = texts.next();
-                return text == null ? null : EntryLine.read(text);
+                return text == null ? null : EntryLine.read(text, type, field -> warnOfField(field, texts.line()));
             } catch (IllegalArgumentException e) {
                 throw new IllegalArgumentException(
                         file + ", line " + texts.line() + ": " + e.getMessage() + soFar(), e);
@@ -156,20 +210,24 @@ final class TransferCommands {
             return " (" + imported + " entries were imported)";
         }
 
-        private void send(ClientStore store, long id, Map<Bytes, Command.Write> batch) {
-            if (!batch.isEmpty()) {
-                try {
-                    Outcome first = store.executeAll(new Command.Batch(id, List.copyOf(batch.values())))
-                            .get(0);
-                    EntryCommands.requireApplied(first, id);
-                } catch (RequestRejectedException e) {
-                    throw new RequestRejectedException(e.reason(), e.getMessage() + soFar());
-                } catch (StoreUnavailableException e) {
-                    throw new StoreUnavailableException(e.getMessage() + soFar(), e);
-                }
-                imported += batch.size();
-                batch.clear();
+        private void send(ClientStore store, CacheInfo cache, Map<Bytes, Command.Write> batch) {
+            try {
+                imported += new CacheUpdater(store, cache)
+                        .writeAll(new Command.Batch(cache.id(), List.copyOf(batch.values()))).stream()
+                                .filter(Outcome::held)
+                                .count();
+            } catch (KeyLockedException e) {
+                throw new KeyLockedException(e.getMessage() + soFar(), e);
+            } catch (RequestRejectedException e) {
+                throw new RequestRejectedException(e.reason(), e.getMessage() + soFar());
+            } catch (StoreUnavailableException e) {
+                throw new StoreUnavailableException(e.getMessage() + soFar(), e);
+            } catch (OutcomeUnknownException e) {
+                throw new OutcomeUnknownException(
+                        e.getMessage() + soFar() + "; the next " + batch.size() + " may or may not have been imported",
+                        e);
             }
+            batch.clear();
         }
     }
 }

@@ -293,7 +293,7 @@ class CommandsTest {
             delimiter = '|',
             value = {
                 "nonsense | 2 | Unmatched",
-                "cache | 2 | say which",
+                "cache | 2 | a command is required",
                 "members add x | 2 | is no member",
                 "cache create x --ttl 5 | 2 | is no duration",
                 "cache create x --ttl PT-5M | 2 | is no duration",

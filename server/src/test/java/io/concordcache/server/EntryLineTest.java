@@ -21,6 +21,10 @@ class EntryLineTest {
         return EntryText.value(value);
     }
 
+    private static EntryLine read(String line) {
+        return EntryLine.read(line, null, field -> {});
+    }
+
     @Test
     void whatIsWrittenIsReadTheSame() {
         List<Object> values = List.of(
@@ -39,11 +43,11 @@ class EntryLineTest {
             for (Object value : values) {
                 String line = EntryLine.write(bytes(key), bytes(value), 5L);
                 assertThat(line).doesNotContain("\n");
-                assertThat(EntryLine.read(line)).isEqualTo(new EntryLine(bytes(key), bytes(value), 5L));
+                assertThat(read(line)).isEqualTo(new EntryLine(bytes(key), bytes(value), 5L));
             }
         }
         Bytes raw = Bytes.wrap(new byte[] {(byte) 0xff, 0, 1});
-        assertThat(EntryLine.read(EntryLine.write(raw, raw, null))).isEqualTo(new EntryLine(raw, raw, null));
+        assertThat(read(EntryLine.write(raw, raw, null))).isEqualTo(new EntryLine(raw, raw, null));
     }
 
     @Test
@@ -73,10 +77,10 @@ class EntryLineTest {
                 "{\"key\":\"k\",\"value\":{\"float\":1}} | unknown type 'float'; known are long, int, base64",
                 "{\"key\":\"k\",\"value\":{\"base64\":\"#\"}} | this is no base64",
                 "{\"key\":\"k\",\"value\":\"v\",\"ttl-ms\":0} | ttl-ms must be positive",
-                "{\"key\":\"k\",\"value\":\"v\",\"ttl\":1} | unknown field 'ttl'"
+                "{\"key\":17,\"value\":\"v\"} | add --key-type"
             })
     void whatIsNoEntryIsNamed(String line, String error) {
-        assertThatThrownBy(() -> EntryLine.read(line))
+        assertThatThrownBy(() -> read(line))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining(error)
                 .message()
@@ -85,8 +89,8 @@ class EntryLineTest {
     }
 
     @Test
-    void aLifeOfNullIsForEver() {
-        assertThat(EntryLine.read("{\"key\":\"k\",\"value\":\"v\",\"ttl-ms\":null}"))
+    void aTimeToLiveOfNullCountsAsAbsent() {
+        assertThat(read("{\"key\":\"k\",\"value\":\"v\",\"ttl-ms\":null}"))
                 .isEqualTo(new EntryLine(bytes("k"), bytes("v"), null));
     }
 
@@ -94,7 +98,7 @@ class EntryLineTest {
         EntryTexts texts = new EntryTexts(new StringReader(text));
         List<EntryLine> entries = new ArrayList<>();
         for (String each = texts.next(); each != null; each = texts.next()) {
-            entries.add(EntryLine.read(each));
+            entries.add(read(each));
         }
         return entries;
     }
@@ -134,7 +138,7 @@ class EntryLineTest {
                 form.replace("A", "\"key\":\"k\",\"value\":\"v\"").replace("#", "\n")));
         assertThatThrownBy(() -> {
                     for (String each = texts.next(); each != null; each = texts.next()) {
-                        assertThat(EntryLine.read(each)).isNotNull();
+                        assertThat(read(each)).isNotNull();
                     }
                 })
                 .isInstanceOf(IllegalArgumentException.class)

@@ -1,0 +1,71 @@
+package io.concordcache.admin;
+
+import io.concordcache.raft.core.Bytes;
+import io.concordcache.raft.core.CacheInfo;
+import io.concordcache.raft.core.Command;
+import io.concordcache.raft.core.Condition;
+import io.concordcache.raft.core.Mutation;
+import io.concordcache.raft.core.Outcome;
+import io.concordcache.raft.store.CacheStore;
+import io.concordcache.raft.store.Definitions;
+import io.concordcache.raft.store.RequestRejectedException;
+import java.util.List;
+
+/**
+ * Writes to one cache for the command line and the HTTP API, and turns every refusal into an exception.
+ *
+ * <p>A returned outcome is either held, or failed because the write's own condition did not hold. A locked key throws {@link
+ * KeyLockedException}, a destroyed cache {@link RequestRejectedException}, and the store's exceptions pass through. A put without
+ * an expiry of its own follows the cache's current definition. Thread-safe; every method blocks.
+ */
+public final class CacheUpdater {
+    private final CacheStore store;
+    private final CacheInfo cache;
+
+    public CacheUpdater(CacheStore store, CacheInfo cache) {
+        this.store = store;
+        this.cache = cache;
+    }
+
+    /** Writes one key. */
+    public Outcome write(Bytes key, Condition when, Mutation then) {
+        return checked(store.execute(withCurrentExpiry(new Command.Write(cache.id(), key, when, then))));
+    }
+
+    /** Writes a batch of this cache atomically: one locked key refuses all of it. Returns an outcome for each write. */
+    public List<Outcome> writeAll(Command.Batch batch) {
+        if (batch.writes().isEmpty()) {
+            return List.of();
+        }
+        List<Command.Write> writes =
+                batch.writes().stream().map(this::withCurrentExpiry).toList();
+        return store.executeAll(new Command.Batch(cache.id(), writes)).stream()
+                .map(this::checked)
+                .toList();
+    }
+
+    /** Removes all entries. */
+    public void clear() {
+        checked(store.execute(new Command.Clear(cache.id())));
+    }
+
+    /** Destroys the cache. */
+    public void destroy() {
+        checked(Definitions.destroy(store, cache));
+    }
+
+    private Command.Write withCurrentExpiry(Command.Write write) {
+        return Definitions.living(store, cache, write);
+    }
+
+    private Outcome checked(Outcome outcome) {
+        return switch (outcome.status()) {
+            case HELD, FAILED -> outcome;
+            case LOCKED -> throw new KeyLockedException();
+            case NO_CACHE ->
+                throw new RequestRejectedException(
+                        RequestRejectedException.Reason.NO_SUCH_CACHE,
+                        "there is no cache '" + cache.definition().name() + "' any more; it was destroyed");
+        };
+    }
+}

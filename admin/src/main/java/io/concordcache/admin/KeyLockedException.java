@@ -1,0 +1,15 @@
+package io.concordcache.admin;
+
+/** A write was not applied because an application holds the lock of one of its keys. It can be retried. */
+public final class KeyLockedException extends RuntimeException {
+    private static final long serialVersionUID = 1;
+
+    KeyLockedException() {
+        super("not applied: an application holds the lock of a key; try again");
+    }
+
+    /** The same refusal with a more detailed message. */
+    public KeyLockedException(String message, KeyLockedException cause) {
+        super(message, cause);
+    }
+}

@@ -1,0 +1,14 @@
+package io.concordcache.server;
+
+import io.concordcache.raft.member.SmallStores;
+import org.junit.jupiter.api.Tag;
+
+/** Commands that write report what happened, against three servers. */
+@Tag("slow")
+@Tag("long")
+class ClusterWriteCommandsTest extends WriteCommandsTest {
+    @Override
+    SmallStores.Role role() {
+        return SmallStores.Role.MEMBER;
+    }
+}

@@ -1,0 +1,233 @@
+package io.concordcache.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.concordcache.admin.CacheText;
+import io.concordcache.admin.EntryText;
+import io.concordcache.raft.client.ClientStore;
+import io.concordcache.raft.core.CacheDefinition;
+import io.concordcache.raft.core.CacheInfo;
+import io.concordcache.raft.core.Command;
+import io.concordcache.raft.core.Entry;
+import io.concordcache.raft.core.Expiry;
+import io.concordcache.raft.member.SmallStores;
+import io.concordcache.raft.store.CacheStore;
+import io.concordcache.raft.store.ReadLevel;
+import io.concordcache.raft.store.RequestRejectedException;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import picocli.CommandLine;
+
+/** Commands that write report what happened, against a single server. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class WriteCommandsTest {
+    private final StringWriter out = new StringWriter();
+    private final StringWriter err = new StringWriter();
+
+    @TempDir
+    Path directory;
+
+    private SmallStores stores;
+    private CacheStore store;
+
+    SmallStores.Role role() {
+        return SmallStores.Role.SINGLE;
+    }
+
+    @BeforeAll
+    void start() throws IOException {
+        stores = new SmallStores(role());
+        store = stores.store();
+    }
+
+    @AfterAll
+    void stop() {
+        stores.close();
+    }
+
+    private String[] arguments(String line) {
+        return (line + " --servers " + stores.servers()).split(" ");
+    }
+
+    private int run(String line) {
+        out.getBuffer().setLength(0);
+        err.getBuffer().setLength(0);
+        return Main.commandLine()
+                .setOut(new PrintWriter(out, true))
+                .setErr(new PrintWriter(err, true))
+                .execute(arguments(line));
+    }
+
+    /** Imports lines in which single quotes stand for double quotes. */
+    private int importLines(String cacheAndOptions, String... lines) throws IOException {
+        Path file = Files.writeString(
+                directory.resolve("entries.jsonl"), String.join("\n", lines).replace('\'', '"'));
+        return run("import " + cacheAndOptions + " " + file);
+    }
+
+    private void create(String name) {
+        store.execute(new Command.CreateCache(CacheText.definition(name, null, null, null)));
+    }
+
+    private void create(String name, String attribute, String value) {
+        CacheDefinition plain = CacheText.definition(name, null, null, null);
+        TreeMap<String, String> attributes = new TreeMap<>(plain.attributes());
+        attributes.put(attribute, value);
+        store.execute(new Command.CreateCache(
+                new CacheDefinition(name, plain.expiry(), plain.maxEntries(), plain.maxBytes(), attributes)));
+    }
+
+    private Entry entry(String cache, Object key) {
+        return store.get(store.cache(cache).id(), EntryText.value(key), ReadLevel.LINEARIZABLE);
+    }
+
+    private Duration timeToLive(String cache, String key) {
+        return Duration.ofMillis(entry(cache, key).expiresAtMillis() - store.nowMillis());
+    }
+
+    private void lock(String cache, String key) {
+        store.execute(new Command.LockKey(store.cache(cache).id(), EntryText.value(key), 60_000));
+    }
+
+    @Test
+    void aLockedKeyIsNeitherWrittenNorReportedAsMissing() {
+        create("locked");
+        assertThat(run("put locked k old")).isZero();
+        lock("locked", "k");
+
+        for (String line : List.of("put locked k new", "remove locked k", "ttl locked k --set 1m")) {
+            assertThat(run(line)).as(line).isOne();
+            assertThat(err.toString()).contains("holds the lock").hasLineCount(1);
+            assertThat(out.toString()).isEmpty();
+        }
+    }
+
+    @Test
+    void importCountsOnlyTheBatchesBeforeALockedKey() throws IOException {
+        create("partial");
+        lock("partial", "k550");
+
+        String[] lines = IntStream.range(0, 600)
+                .mapToObj(i -> "{'key':'k" + i + "','value':'v'}")
+                .toArray(String[]::new);
+        assertThat(importLines("partial", lines)).isOne();
+
+        assertThat(err.toString()).contains("holds the lock", "(500 entries were imported)");
+        assertThat(store.size(store.cache("partial").id())).isEqualTo(500);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"remove gone k", "ttl gone k --set 1m", "cache clear gone", "cache destroy gone"})
+    void aCacheThatIsDestroyedDuringACommandIsReported(String line) {
+        create("gone");
+        CacheInfo cache = store.cache("gone");
+        store.execute(new Command.DestroyCache(cache.id()));
+        List<CommandLine> parsed = Main.commandLine().parseArgs(arguments(line)).asCommandLineList();
+        CacheCommand command = parsed.get(parsed.size() - 1).getCommand();
+
+        try (ClientStore client = command.target.connect()) {
+            assertThatThrownBy(() -> command.run(client, cache))
+                    .isInstanceOfSatisfying(
+                            RequestRejectedException.class,
+                            e -> assertThat(e.reason()).isEqualTo(RequestRejectedException.Reason.NO_SUCH_CACHE));
+        }
+    }
+
+    @Test
+    void importedEntriesGetTheCurrentTimeToLiveOfTheCache() throws IOException {
+        store.execute(new Command.CreateCache(CacheText.definition("tokens", null, null, Duration.ofHours(1))));
+        String[] lines = {
+            "{'key':'absent','value':'v'}",
+            "{'key':'null','value':'v','ttl-ms':null}",
+            "{'key':'own','value':'v','ttl-ms':18000000}"
+        };
+
+        assertThat(importLines("tokens", lines)).isZero();
+        assertThat(timeToLive("tokens", "absent").toMinutes()).isBetween(58L, 60L);
+        assertThat(timeToLive("tokens", "null").toMinutes()).isBetween(58L, 60L);
+        assertThat(timeToLive("tokens", "own").toMinutes()).isBetween(298L, 300L);
+
+        assertThat(run("cache alter tokens --ttl 10m")).isZero();
+        assertThat(importLines("tokens", lines)).isZero();
+        assertThat(timeToLive("tokens", "absent").toMinutes()).isBetween(8L, 10L);
+
+        assertThat(run("cache alter tokens --ttl none")).isZero();
+        assertThat(importLines("tokens", lines)).isZero();
+        assertThat(entry("tokens", "absent").expiresAtMillis()).isEqualTo(Expiry.NEVER);
+    }
+
+    @Test
+    void importWarnsOnceThatItCannotRunACustomExpiryPolicy() throws IOException {
+        create("custom", "expiry", "by policy com.example.Policy");
+
+        assertThat(importLines("custom", "{'key':'a','value':'v','ttl-ms':60000}"))
+                .isZero();
+        assertThat(err.toString()).isEmpty();
+        assertThat(importLines("custom", "{'key':'a','value':'v'}", "{'key':'b','value':'v'}"))
+                .isZero();
+        assertThat(err.toString()).contains("ExpiryPolicy", "ttl-ms").hasLineCount(1);
+    }
+
+    @Test
+    void importReadsKeysByTheKeyTypeOfTheCache() throws IOException {
+        for (Object key : List.of(17L, 17, "17")) {
+            String cache = key.getClass().getSimpleName();
+            create(cache, "key-type", key.getClass().getName());
+            assertThat(importLines(cache, "{'key':17,'value':'v'}", "{'key':'17','value':'v'}"))
+                    .as(err::toString)
+                    .isZero();
+            assertThat(entry(cache, key)).isNotNull();
+            assertThat(store.size(store.cache(cache).id())).isOne();
+        }
+        assertThat(importLines("Integer", "{'key':3000000000,'value':'v'}")).isOne();
+        assertThat(err.toString()).contains("line 1", "no key of type int");
+
+        UUID id = new UUID(1, 2);
+        create("ids", "key-type", UUID.class.getName());
+        assertThat(importLines("ids", "{'key':'" + id + "','value':'v'}")).isZero();
+        assertThat(entry("ids", id)).isNotNull();
+    }
+
+    @Test
+    void importDoesNotGuessTheTypeOfANumericKey() throws IOException {
+        create("untyped");
+
+        assertThat(importLines("untyped", "{'key':17,'value':'v'}")).isOne();
+        assertThat(err.toString()).contains("line 1", "--key-type");
+        assertThat(importLines("untyped --key-type int", "{'key':17,'value':'v'}"))
+                .isZero();
+        assertThat(entry("untyped", 17)).isNotNull();
+    }
+
+    @Test
+    void importWarnsOnceOfAnUnknownField() throws IOException {
+        create("remarks");
+
+        assertThat(importLines(
+                        "remarks",
+                        "{'key':'a','value':'v'}",
+                        "{'key':'b','remarks':'new','value':'v'}",
+                        "{'key':'c','remarks':[{'by':'x'},{'by':['y']}],'value':'v'}"))
+                .as(err::toString)
+                .isZero();
+
+        assertThat(out.toString()).containsPattern("imported +3");
+        assertThat(err.toString()).contains("line 2", "remarks").hasLineCount(1);
+    }
+}
