@@ -28,6 +28,9 @@ import org.jspecify.annotations.Nullable;
  */
 public record Grants(
         Map<String, List<Grant>> certificates, Map<String, Token> tokens, Map<String, List<Grant>> toTokens) {
+    /** The prefix of a name in {@code certificates} that matches only a common name. */
+    static final String COMMON_NAME = "cn=";
+
     private static final String ALL = "*";
     private static final Caches UNKNOWN = new Caches() {
         @Override
@@ -92,6 +95,12 @@ public record Grants(
         List<Grant> all = new ArrayList<>();
         for (String name : who.peer().identities()) {
             all.addAll(certificates.getOrDefault(name.toLowerCase(Locale.ROOT), List.of()));
+        }
+        for (String name : who.peer().commonNames()) {
+            // 'CN=shop,O=Acme' in the file is a whole subject, which no common name may imitate.
+            if (name.indexOf('=') < 0 && name.indexOf(',') < 0) {
+                all.addAll(certificates.getOrDefault(COMMON_NAME + name.toLowerCase(Locale.ROOT), List.of()));
+            }
         }
         Token shown = who.token();
         String holder = shown == null ? null : holder(shown);

@@ -62,6 +62,13 @@ public record Peer(String subject, List<String> names) {
     /** By what names the certificate may be known: those that it is for, and the common name of its subject. */
     public List<String> identities() {
         List<String> all = new ArrayList<>(names);
+        all.addAll(commonNames());
+        return all;
+    }
+
+    /** The common names (CN) in the subject; usually one. */
+    public List<String> commonNames() {
+        List<String> all = new ArrayList<>();
         try {
             for (Rdn part : new LdapName(subject).getRdns()) {
                 if (part.getType().equalsIgnoreCase("CN")) {

@@ -17,15 +17,56 @@ import java.nio.file.Path;
  * which, or without. The mark is no part of the text.
  */
 public final class TextFile {
+    /** Follows the place of text that is not {@linkplain Content#isDecoded decoded}, in a message. */
+    public static final String NOT_UTF_8 = "is not UTF-8; save the file as UTF-8";
+
+    private static final char REPLACEMENT = '\uFFFD';
     private static final char MARK = '\uFEFF';
     private static final int MARK_BYTES = 2;
 
     private TextFile() {}
 
+    /**
+     * The text of a file whose comments may be in a legacy encoding such as Windows-1252.
+     *
+     * @param text with a replacement character for the bytes that are not UTF-8
+     * @param hasReplacements whether there were such bytes
+     */
+    public record Content(String text, boolean hasReplacements) {
+        /** Whether this part of the text is exactly what the file says. Check every part that is not a comment. */
+        public boolean isDecoded(String part) {
+            return !hasReplacements || part.indexOf(REPLACEMENT) < 0;
+        }
+    }
+
+    /**
+     * Decodes a file that has comments. It does not guess a code page, because a wrong guess would change names and paths.
+     *
+     * @throws CharacterCodingException if the file is malformed UTF-16
+     */
+    public static Content decodeLeniently(byte[] bytes) throws CharacterCodingException {
+        try {
+            return new Content(decode(bytes), false);
+        } catch (CharacterCodingException e) {
+            if (!encoding(bytes).equals(StandardCharsets.UTF_8)) {
+                throw e;
+            }
+            return new Content(withoutMark(new String(bytes, StandardCharsets.UTF_8)), true);
+        }
+    }
+
+    /** Replaces each no-break space, as in text copied from a web page, with a space. */
+    public static String withPlainSpaces(String text) {
+        return text.replace('\u00A0', ' ').replace('\u2007', ' ').replace('\u202F', ' ');
+    }
+
     /** The text of these bytes; empty for none. */
     public static String decode(byte[] bytes) throws CharacterCodingException {
-        String text =
-                encoding(bytes).newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
+        return withoutMark(
+                encoding(bytes).newDecoder().decode(ByteBuffer.wrap(bytes)).toString());
+    }
+
+    private static String withoutMark(String text) {
         return !text.isEmpty() && text.charAt(0) == MARK ? text.substring(1) : text;
     }
 

@@ -25,9 +25,22 @@ class AccessFuzzTest {
                 .map(text -> text.getBytes(StandardCharsets.UTF_8))
                 .toList();
         Path file = Path.of("access");
-        new Fuzz<>("access files", valid, bytes -> AccessFile.parse(file, bytes))
+        new Fuzz<>("access files", valid, bytes -> AccessFile.parse(file, bytes, warning -> {}))
                 .refusing(StartException.class)
-                .withWords("certificate ", "token ", "sha256 ", "admin", ",", " ", "\n", "*", "\u0085", "\u001b[2J")
+                .withWords(
+                        "certificate ",
+                        "token ",
+                        "sha256 ",
+                        "admin",
+                        ",",
+                        " ",
+                        "\n",
+                        "*",
+                        " # ",
+                        "\"",
+                        "\u00A0",
+                        "\u0085",
+                        "\u001b[2J")
                 .allocating(200, 100_000)
                 .run();
     }
