@@ -1,6 +1,7 @@
 package io.concordcache.raft.config;
 
 import io.concordcache.raft.access.Token;
+import io.concordcache.raft.log.Log;
 import io.concordcache.raft.settings.ClientSettings;
 import io.concordcache.raft.settings.ClusterSettings;
 import io.concordcache.raft.settings.Durability;
@@ -13,6 +14,7 @@ import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.StartException;
 import io.concordcache.raft.tls.Secret;
 import io.concordcache.raft.tls.Security;
+import io.concordcache.raft.tls.TextFile;
 import io.concordcache.raft.tls.TlsSettings;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -26,9 +28,12 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
 
 /** Builds the records from the value that won for each key; checks what concerns more than one setting. */
 final class Assembly {
+    private static final Logger LOG = Log.of(Assembly.class);
+
     private static final List<Setting<?>> MEMBERS_ONLY = List.of(
             SettingTable.DURABILITY,
             SettingTable.DIRECTORY,
@@ -95,7 +100,23 @@ final class Assembly {
                 effective(caches));
     }
 
+    /** Names and paths keep a no-break space, since stored data may depend on it. */
+    private void warnOfNoBreakSpaces() {
+        for (Setting<?> setting : SettingTable.NODE) {
+            RawValue raw = byKey.get(setting.key());
+            String shown = raw == null ? "" : setting.shown(raw);
+            if (raw != null && !shown.equals(TextFile.withPlainSpaces(shown))) {
+                LOG.warn(
+                        "{} = {} ({}) contains a no-break space, which is part of the value",
+                        setting.key(),
+                        Text.quote(shown),
+                        raw.origin());
+            }
+        }
+    }
+
     private StoreSettings node() {
+        warnOfNoBreakSpaces();
         return value(SettingTable.SERVERS) == null ? member() : client();
     }
 
@@ -341,6 +362,13 @@ final class Assembly {
                 Math.toIntExact(required(SettingTable.ADDRESS_LIMIT)),
                 Math.toIntExact(required(SettingTable.CACHE_LIMIT)));
         HostPort listen = value(SettingTable.LISTEN);
+        if (listen != null && cluster == null) {
+            LOG.warn(
+                    "listen = {} ({}) opens no port on a single node; to accept clients, also set members to this node's"
+                            + " address",
+                    listen,
+                    line(SettingTable.LISTEN.key(), SettingTable.LISTEN).origin());
+        }
         return new MemberSettings(
                 required(SettingTable.CLUSTER_NAME),
                 required(SettingTable.DURABILITY),

@@ -43,6 +43,7 @@ public final class CommandSettings {
         List<RawValue> all = new ArrayList<>();
         all.add(new RawValue(SettingTable.SERVERS.key(), "127.0.0.1:7800", Origin.DEFAULT));
         all.addAll(file == null ? List.of() : ConfigFile.read(file));
+        sources.warnOfMistypedVariables();
         SettingsLoader own = sources.of(OWN);
         all.addAll(own.fromEnvironment());
         all.addAll(own.fromSystemProperties());
@@ -53,6 +54,7 @@ public final class CommandSettings {
             byKey.put(value.key(), value);
         }
         byKey.keySet().retainAll(OWN.stream().map(Setting::key).toList());
+        sources.expandPaths(byKey);
         RawValue tokenFile = byKey.get(SettingTable.TOKEN_FILE.key());
         if (tokenFile != null && SettingTable.TOKEN_FILE.parse(tokenFile) != null) {
             byKey.remove(SettingTable.TOKEN.key()); // the file has always counted more

@@ -21,6 +21,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 import org.snakeyaml.engine.v2.api.lowlevel.Parse;
@@ -50,15 +52,23 @@ import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 final class ConfigFile {
     private static final int MAX_BYTES = 1 << 20;
     private static final int MAX_DEPTH = 16;
-    private static final char NO_BREAK_SPACE = '\u00A0';
+    /** The start of a line up to its value. A no-break space there is never part of a value. */
+    private static final Pattern BEFORE_VALUE = Pattern.compile(
+            "^\\h*+(?:-\\h|(?:[\\w.*-]++|\"[^\"\\h\\v]*+\")\\h*+:(?:\\h*+$|(?! )\\h*+))?", Pattern.MULTILINE);
+
     private static final Set<String> NOTHING = Set.of("", "~", "null");
 
     private final String file;
+    private final TextFile.Content content;
     private final Iterator<Event> events;
     private final Map<String, RawValue> values = new LinkedHashMap<>();
 
-    private ConfigFile(String file, String text) {
+    private ConfigFile(String file, TextFile.Content content) {
         this.file = file;
+        this.content = content;
+        String text = BEFORE_VALUE
+                .matcher(content.text())
+                .replaceAll(start -> Matcher.quoteReplacement(TextFile.withPlainSpaces(start.group())));
         LoadSettings settings = LoadSettings.builder().setLabel(file).build();
         this.events = new Parse(settings).parseString(text).iterator();
     }
@@ -138,7 +148,7 @@ final class ConfigFile {
             throw new ConfigurationException(file + " is larger than 1MB and so no configuration; name another");
         }
         try {
-            return new ConfigFile(file, TextFile.decode(bytes)).document();
+            return new ConfigFile(file, TextFile.decodeLeniently(bytes)).document();
         } catch (CharacterCodingException e) {
             throw new ConfigurationException(file + " is neither UTF-8 nor UTF-16; save it as UTF-8", e);
         } catch (MarkedYamlEngineException e) {
@@ -163,12 +173,7 @@ final class ConfigFile {
             refuseExtras(start);
             mapping("", 1);
         } else if (!(root instanceof ScalarEvent scalar && isNothing(scalar))) {
-            boolean isCopied =
-                    root instanceof ScalarEvent text && text.getValue().indexOf(NO_BREAK_SPACE) >= 0;
-            throw problem(
-                    root,
-                    "the file must hold settings, such as durability: memory"
-                            + (isCopied ? "; it has no-break spaces, as text from a web page does: type blanks" : ""));
+            throw problem(root, "the file must hold settings, such as durability: memory");
         }
         events.next();
         Event end = events.next();
@@ -260,6 +265,9 @@ final class ConfigFile {
     }
 
     private void refuseExtras(NodeEvent node) {
+        if (node instanceof ScalarEvent scalar && !content.isDecoded(scalar.getValue())) {
+            throw problem(node, "this text " + TextFile.NOT_UTF_8);
+        }
         if (node instanceof AliasEvent || node.getAnchor().isPresent()) {
             String name = node.getAnchor().map(Anchor::getValue).orElse("");
             throw problem(node, "anchors and aliases are not allowed (" + Text.quote(name) + "); write the value out");

@@ -2,7 +2,6 @@ package io.concordcache.raft.config;
 
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.tls.TextFile;
-import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,10 +20,14 @@ final class MembersList {
     static List<Member> read(Path file) {
         List<Member> members = new ArrayList<>();
         int number = 0;
-        try (BufferedReader lines = TextFile.open(file)) {
-            for (String line = lines.readLine(); line != null; line = lines.readLine()) {
+        try {
+            TextFile.Content content = TextFile.decodeLeniently(Files.readAllBytes(file));
+            for (String line : TextFile.withPlainSpaces(content.text()).lines().toList()) {
                 number++;
                 for (String word : line.replaceFirst("#.*", "").split("[,\\s]+", -1)) {
+                    if (!content.isDecoded(word)) {
+                        throw new IllegalArgumentException(Text.quote(word) + " " + TextFile.NOT_UTF_8);
+                    }
                     if (!word.isEmpty()) {
                         members.add(Member.parse(word));
                     }

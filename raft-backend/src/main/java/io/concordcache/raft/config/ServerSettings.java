@@ -82,6 +82,7 @@ public record ServerSettings(
             }
         }
         refuseClient(byKey);
+        sources.expandPaths(byKey);
         if (value(byKey, SettingTable.MEMBERS) == null
                 && value(byKey, SettingTable.MEMBERS_DNS) == null
                 && value(byKey, SettingTable.MEMBERS_FILE) == null) {

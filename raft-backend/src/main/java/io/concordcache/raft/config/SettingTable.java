@@ -68,8 +68,8 @@ final class SettingTable {
             "listen",
             ValueType.address().orWord("none", null),
             null,
-            "The address on which the node listens. With `none` a node alone opens no port, and a member listens on its"
-                    + " own address. Without"
+            "The address on which the node listens. With `none` a member listens on its own address. A single node in an"
+                    + " application opens no port, and warns if this is set. Without"
                     + " TLS whoever reaches the port can read and write the entries, so only a loopback address is"
                     + " accepted then, unless `plaintext` says otherwise.");
 

@@ -1,5 +1,6 @@
 package io.concordcache.raft.config;
 
+import io.concordcache.raft.log.Log;
 import java.net.URI;
 import java.nio.file.FileSystem;
 import java.nio.file.FileSystems;
@@ -17,6 +18,7 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
 
 /**
  * Reads the configuration of a cache manager from all its sources. A later source overrides an earlier one:
@@ -29,6 +31,8 @@ import org.jspecify.annotations.Nullable;
 public final class SettingsLoader {
     /** A node alone, with nothing configured in the URI. */
     public static final URI DEFAULT_URI = URI.create("concord:local");
+
+    private static final Logger LOG = Log.of(SettingsLoader.class);
 
     /**
      * What Kubernetes puts into each container for a service whose name begins with "concord"; the second kind
@@ -54,8 +58,8 @@ public final class SettingsLoader {
     /**
      * Reads the two given maps in place of the process's own.
      *
-     * @param environment names that do not begin with {@code CONCORD_} are ignored
-     * @param systemProperties names that do not begin with {@code concord.} are ignored
+     * @param environment names that do not begin with {@code CONCORD_} only serve to expand paths
+     * @param systemProperties names that do not begin with {@code concord.} only serve to expand paths
      */
     public SettingsLoader(Map<String, String> environment, Map<String, String> systemProperties) {
         this(environment, systemProperties, FileSystems.getDefault());
@@ -110,7 +114,31 @@ public final class SettingsLoader {
             check(value);
             byKey.put(value.key(), value);
         }
+        expandPaths(byKey);
         return new Assembly(byKey).settings();
+    }
+
+    /** Expands the home directory and variables in the values that are paths. */
+    void expandPaths(Map<String, RawValue> byKey) {
+        PathExpander expander = new PathExpander(environment, systemProperties);
+        byKey.replaceAll((key, value) -> expander.expand(value));
+    }
+
+    /**
+     * Logs a warning for each environment variable that is not a setting but resembles one. For callers that do not {@link
+     * #load} from the whole environment, which refuses such a variable.
+     */
+    public void warnOfMistypedVariables() {
+        Set<String> known = new TreeSet<>(keysByVariable().keySet());
+        new TreeMap<>(environment).forEach((name, text) -> {
+            if (isSettingVariable(name, text) && !known.contains(name)) {
+                Nearest.to(name, known)
+                        .ifPresent(nearest -> LOG.warn(
+                                "the environment variable {} is not a setting and is ignored; did you mean {}?",
+                                Text.shorten(name),
+                                Text.quote(nearest)));
+            }
+        });
     }
 
     /** A copy that holds the defaults of these properties as well; empty for null. */
@@ -181,13 +209,10 @@ public final class SettingsLoader {
     }
 
     List<RawValue> fromEnvironment() {
-        Map<String, String> keys = SettingTable.keys(SettingTable.DEFAULT_CACHE).stream()
-                .collect(Collectors.toMap(Setting::variable, key -> key));
+        Map<String, String> keys = keysByVariable();
         List<RawValue> values = new ArrayList<>();
         new TreeMap<>(environment).forEach((name, text) -> {
-            if (!name.startsWith(SettingTable.ENVIRONMENT_PREFIX)
-                    || OTHER_VARIABLES.contains(name)
-                    || isOfKubernetes(name, text)) {
+            if (!isSettingVariable(name, text)) {
                 return;
             }
             Origin origin = Origin.environment(name);
@@ -198,6 +223,17 @@ public final class SettingsLoader {
             values.add(new RawValue(key, text, origin));
         });
         return values;
+    }
+
+    private static Map<String, String> keysByVariable() {
+        return SettingTable.keys(SettingTable.DEFAULT_CACHE).stream()
+                .collect(Collectors.toMap(Setting::variable, key -> key));
+    }
+
+    private static boolean isSettingVariable(String name, String text) {
+        return name.startsWith(SettingTable.ENVIRONMENT_PREFIX)
+                && !OTHER_VARIABLES.contains(name)
+                && !isOfKubernetes(name, text);
     }
 
     private static ConfigurationException unknownVariable(String name, Origin origin, Collection<String> known) {

@@ -31,7 +31,10 @@ final class Text {
             case '\n' -> "\\n";
             case '\r' -> "\\r";
             case '\t' -> "\\t";
-            default -> isUnsafe(codePoint) ? String.format("\\u%04X", codePoint) : Character.toString(codePoint);
+            default ->
+                isUnsafe(codePoint) || (Character.isSpaceChar(codePoint) && !Character.isWhitespace(codePoint))
+                        ? String.format("\\u%04X", codePoint)
+                        : Character.toString(codePoint);
         };
     }
 

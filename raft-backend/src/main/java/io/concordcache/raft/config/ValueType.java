@@ -2,6 +2,8 @@ package io.concordcache.raft.config;
 
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.MemoryLimit;
+import io.concordcache.raft.tls.TextFile;
+import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
@@ -39,8 +41,11 @@ record ValueType<T>(
         @Nullable String word,
         @Nullable T wordValue) {
 
-    private static final Pattern SIZE = Pattern.compile("(\\d+)\\s*(?:([KMG])I?B|B)?", Pattern.CASE_INSENSITIVE);
-    private static final String SIZE_UNITS = "KMG";
+    private static final Pattern SIZE =
+            Pattern.compile("(\\d+)(?:\\.(\\d{1,20}))?\\s*(?:([KMGT])I?B?|B)?", Pattern.CASE_INSENSITIVE);
+    private static final String SIZE_UNITS = "KMGT";
+    private static final int LARGEST_PRINTED_POWER = 3;
+    private static final String PATH_UNIT = "path, relative ones from the working directory of the JVM";
     private static final Pattern NUMBER = Pattern.compile("\\d+");
     /** More digits than any legal number has; to read very many takes very long. */
     private static final int MOST_DIGITS = 100;
@@ -55,6 +60,27 @@ record ValueType<T>(
     /** The value that the text stands for; null only if the type has a word for "no value". */
     @Nullable
     T parse(String text) {
+        try {
+            return parseExactly(text);
+        } catch (IllegalArgumentException e) {
+            String plain = TextFile.withPlainSpaces(text);
+            if (!plain.equals(text)) {
+                return parse(plain.strip());
+            }
+            // YAML 1.1, which Spring reads, turns off into false.
+            if ("off".equals(word) && text.equalsIgnoreCase("false")) {
+                return wordValue;
+            }
+            throw e;
+        }
+    }
+
+    /** Whether a value names a file or a directory. */
+    boolean isPath() {
+        return unit.equals(PATH_UNIT);
+    }
+
+    private @Nullable T parseExactly(String text) {
         if (word == null || !text.equalsIgnoreCase(word)) {
             return parser.apply(text);
         }
@@ -117,21 +143,20 @@ record ValueType<T>(
     }
 
     static ValueType<Boolean> bool() {
-        return choice("switch", List.of(true, false));
+        return of("switch", "true or false", "true or false", ValueType::parseSwitch, String::valueOf);
     }
 
     /** A switch that reads as on or off. */
     static ValueType<Boolean> onOff() {
-        return of(
-                "word",
-                "on or off",
-                "on or off",
-                text -> switch (text.toLowerCase(Locale.ROOT)) {
-                    case "on" -> true;
-                    case "off" -> false;
-                    default -> throw new IllegalArgumentException("is none of the legal words");
-                },
-                on -> on ? "on" : "off");
+        return of("word", "on or off", "on or off", ValueType::parseSwitch, on -> on ? "on" : "off");
+    }
+
+    private static boolean parseSwitch(String text) {
+        return switch (text.toLowerCase(Locale.ROOT)) {
+            case "true", "on", "yes" -> true;
+            case "false", "off", "no" -> false;
+            default -> throw new IllegalArgumentException("is none of the legal words");
+        };
     }
 
     /** One of these words, as text. */
@@ -173,7 +198,7 @@ record ValueType<T>(
 
     static ValueType<Path> directory() {
         return of(
-                "path, relative ones from the working directory of the JVM",
+                PATH_UNIT,
                 "any path",
                 "a path such as /var/lib/concord",
                 text -> {
@@ -274,17 +299,31 @@ record ValueType<T>(
         if (!matcher.matches()) {
             throw new IllegalArgumentException("is not a size");
         }
-        String unit = matcher.group(2);
+        String whole = matcher.group(1);
+        String fraction = matcher.group(2);
+        String unit = matcher.group(3);
         int power = unit == null ? 0 : SIZE_UNITS.indexOf(unit.toUpperCase(Locale.ROOT)) + 1;
+        BigDecimal number = BigDecimal.valueOf(parseCount(whole));
+        if (fraction != null) {
+            if (power == 0) {
+                throw new IllegalArgumentException("is not a whole number of bytes");
+            }
+            if (fraction.length() == 3 && number.signum() > 0) {
+                throw new IllegalArgumentException("is ambiguous: the point may separate thousands");
+            }
+            number = new BigDecimal(whole + "." + fraction);
+        }
         try {
-            return Math.multiplyExact(parseCount(matcher.group(1)), 1L << (10 * power));
+            return number.multiply(BigDecimal.valueOf(1L << (10 * power)))
+                    .toBigInteger()
+                    .longValueExact();
         } catch (ArithmeticException e) {
             throw new IllegalArgumentException("is too large", e);
         }
     }
 
     private static String printSize(long bytes) {
-        for (int power = SIZE_UNITS.length(); power > 0; power--) {
+        for (int power = LARGEST_PRINTED_POWER; power > 0; power--) {
             long one = 1L << (10 * power);
             if (bytes >= one && bytes % one == 0) {
                 return bytes / one + SIZE_UNITS.substring(power - 1, power) + "B";

@@ -64,10 +64,6 @@ class ConfigFileTest {
                 arguments("durability: disk\n\tlisten: none", "concord.yaml:2:1: this is not YAML"),
                 arguments("- durability", "concord.yaml:1:1: the file must hold settings"),
                 arguments("durability", "concord.yaml:1:1: the file must hold settings"),
-                arguments(
-                        "durability:\u00A0disk",
-                        "concord.yaml:1:1: the file must hold settings, such as durability:"
-                                + " memory; it has no-break spaces"),
                 arguments("durability: disk\n---\ndurability: fsync", "concord.yaml:2:1: a second document"),
                 arguments(
                         "durability: disk\ndurability: fsync",
@@ -109,7 +105,7 @@ class ConfigFileTest {
     void refusesOtherEncodings() {
         assertThatThrownBy(() -> ConfigFile.parse("concord.yaml", "a: ü".getBytes(StandardCharsets.ISO_8859_1)))
                 .isInstanceOf(ConfigurationException.class)
-                .hasMessageContaining("concord.yaml is neither UTF-8 nor UTF-16");
+                .hasMessageContaining("concord.yaml:1:4: this text is not UTF-8");
     }
 
     @Test

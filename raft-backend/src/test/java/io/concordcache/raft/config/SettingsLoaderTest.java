@@ -119,10 +119,10 @@ class SettingsLoaderTest extends LoaderFixture {
                 assertThat(load(uri).node().clusterName()).isEqualTo("wide");
             }
         }
-        Files.write(directory.resolve("concord.yaml"), "# größer".getBytes(StandardCharsets.ISO_8859_1));
+        Files.write(directory.resolve("concord.yaml"), "cluster.name: größer".getBytes(StandardCharsets.ISO_8859_1));
         assertThatThrownBy(() -> load(uri))
                 .isInstanceOf(ConfigurationException.class)
-                .hasMessageContaining("is neither UTF-8 nor UTF-16");
+                .hasMessageContaining("is not UTF-8");
     }
 
     @Test
@@ -456,7 +456,7 @@ class SettingsLoaderTest extends LoaderFixture {
                 arguments("caches.a%0Ab.max-entries=1", "holds the character \\n at position 1"),
                 arguments("cluster.name=a%0Ab", "is not such a name"),
                 arguments("durability=memroy", "allowed: memory, disk or fsync"),
-                arguments("caches.default.statistics=yes", "allowed: true or false"),
+                arguments("caches.default.statistics=maybe", "allowed: true or false"),
                 arguments("directory=", "is empty"));
     }
 

@@ -61,7 +61,7 @@ final class SettingsReference {
             ## The file
 
             YAML in UTF-8 or UTF-16: one document, a mapping. Nested sections and dotted keys mean the same. Anchors, aliases \
-            and tags are not allowed. An empty file means the defaults.
+            and tags are not allowed. An empty file means the defaults. Comments may be in Windows-1252.
 
             ```yaml
             durability: disk
@@ -82,9 +82,12 @@ final class SettingsReference {
             ## How values are written
 
             - Durations: `250ms`, `30s`, `5m`, `2h`, `1d`, or ISO-8601 such as `PT1M30S`; a unit is demanded.
-            - Sizes: `64MB`, `64MiB`, `512KB`, `1GB`; a plain number is bytes. KB and KiB both are 1024 bytes, and so \
-            on.
-            - Switches: `true`, `false`. Words may stand in capitals.
+            - Sizes: `64MB`, `64MiB`, `512KB`, `1.5GB`, `1Gi`, `1TB`; a plain number is bytes. K, Ki, KB and KiB all are \
+            1024 bytes, and so on.
+            - Switches: `true`, `on` or `yes`; `false`, `off` or `no`. Words may stand in capitals.
+            - Paths: a leading `~` is the home directory. `${NAME}`, or a leading `$NAME`, is an environment variable or a \
+            system property; an unset or empty one is an error. If a file or a non-empty directory exists under the literal \
+            name, it is used instead, with a warning.
             - `none` takes back a value that an earlier source has set, where the setting allows it.
             """;
 

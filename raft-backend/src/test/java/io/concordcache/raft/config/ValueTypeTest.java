@@ -76,9 +76,9 @@ class ValueTypeTest {
         "0, is too small",
         "8589934592GB, is too large",
         "99999999999999999999, is too large",
-        "1.5MB, is not a size",
+        "1.5.1MB, is not a size",
         "1_000, is not a size",
-        "64M, is not a size",
+        "64X, is not a size",
         "'', is not a size"
     })
     void refusesOtherSizes(String text, String problem) {
