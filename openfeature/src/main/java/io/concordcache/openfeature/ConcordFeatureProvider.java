@@ -14,11 +14,7 @@ import dev.openfeature.sdk.exceptions.ProviderNotReadyError;
 import io.concordcache.jcache.CacheUnavailableException;
 import io.concordcache.raft.store.ReadLevel;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
-import java.util.TreeSet;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import javax.cache.CacheException;
 import javax.cache.CacheManager;
@@ -45,11 +41,7 @@ public final class ConcordFeatureProvider extends EventProvider {
 
     private final CacheManager manager;
     private final String cacheName;
-    private final Map<String, Known> known = new ConcurrentHashMap<>();
     private volatile @Nullable FlagCache open;
-
-    /** A flag as it was read, so that it is parsed once. */
-    private record Known(Object stored, Flag flag) {}
 
     /** Reads the flags in the cache {@value #DEFAULT_CACHE}. */
     public ConcordFeatureProvider(CacheManager manager) {
@@ -112,13 +104,6 @@ public final class ConcordFeatureProvider extends EventProvider {
         }
 
         @Override
-        public void reloaded(List<String> flags) {
-            Set<String> all = new TreeSet<>(known.keySet());
-            all.addAll(flags);
-            changed(List.copyOf(all));
-        }
-
-        @Override
         public void stale(String why) {
             emitProviderStale(ProviderEventDetails.builder().message(why).build())
                     .await();
@@ -137,25 +122,7 @@ public final class ConcordFeatureProvider extends EventProvider {
             throw new ProviderNotReadyError(
                     "the cache '" + cacheName + "' is not open yet, because the store does not answer");
         }
-        Known last = known.get(key);
-        return last != null ? last.flag : parsed(key, cache.getLocal(key));
-    }
-
-    private @Nullable Flag parsed(String key, @Nullable Object stored) {
-        Known before = known.get(key);
-        if (stored == null) {
-            if (before != null) {
-                known.remove(key);
-            }
-            return null;
-        }
-        // A hit gives the same object again, so this compares no texts.
-        if (before != null && (before.stored == stored || before.stored.equals(stored))) {
-            return before.flag;
-        }
-        Flag flag = Flag.parse(key, stored);
-        known.put(key, new Known(stored, flag));
-        return flag;
+        return cache.lastKnown(key);
     }
 
     private <T> ProviderEvaluation<T> evaluate(
@@ -170,7 +137,7 @@ public final class ConcordFeatureProvider extends EventProvider {
             Flag flag = null;
             if (!stale) {
                 try {
-                    flag = parsed(key, current.get(key));
+                    flag = current.get(key);
                 } catch (CacheUnavailableException e) {
                     stale = true;
                 }

@@ -70,7 +70,11 @@ record Flag(
             return json.isJsonObject() && json.getAsJsonObject().has("variants")
                     ? defined(key, json.getAsJsonObject())
                     : plain(value(json));
-        } catch (JsonParseException | IllegalStateException | ClassCastException | NumberFormatException e) {
+        } catch (JsonParseException
+                | IllegalStateException
+                | ClassCastException
+                | NumberFormatException
+                | UnsupportedOperationException e) {
             throw new ParseError(
                     "flag '" + key + "' begins as JSON, and is none or no definition of a flag: " + e.getMessage());
         }

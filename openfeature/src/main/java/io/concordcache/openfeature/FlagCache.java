@@ -7,12 +7,16 @@ import io.concordcache.jcache.CacheUnavailableException;
 import io.concordcache.jcache.ConcordCache;
 import io.concordcache.jcache.ConcordConfiguration;
 import io.concordcache.raft.core.CacheInfo;
+import io.concordcache.raft.core.Change;
 import io.concordcache.raft.store.CacheStore;
+import io.concordcache.raft.store.ChangeListener;
 import io.concordcache.raft.store.ReadLevel;
 import io.concordcache.raft.store.StoreException;
 import io.concordcache.raft.store.StoreHolder;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -32,9 +36,6 @@ final class FlagCache implements AutoCloseable {
     interface Events {
         void changed(List<String> flags);
 
-        /** Changes may have been missed; these flags exist now. */
-        void reloaded(List<String> flags);
-
         void stale(String why);
 
         void ready();
@@ -46,6 +47,7 @@ final class FlagCache implements AutoCloseable {
     private final Events events;
     private final CacheEntryListenerConfiguration<String, Object> listener;
     private final CacheStore.Subscription outages;
+    private final KnownFlags known = new KnownFlags();
     private final AtomicBoolean missedChanges = new AtomicBoolean();
     private final AtomicBoolean retryScheduled = new AtomicBoolean();
 
@@ -58,6 +60,11 @@ final class FlagCache implements AutoCloseable {
 
     private volatile @Nullable ConcordCache<String, Object> current;
 
+    /** Of the {@link CacheWatcher}. Guarded by this, as is the id of its cache. */
+    private CacheStore.@Nullable Subscription watching;
+
+    private long watchedId;
+
     /** Only for the worker. */
     private boolean reportedStale;
 
@@ -68,7 +75,7 @@ final class FlagCache implements AutoCloseable {
         worker.setKeepAliveTime(RETRY_MILLIS, TimeUnit.MILLISECONDS);
         worker.allowCoreThreadTimeOut(true);
         listener = new MutableCacheEntryListenerConfiguration<>(
-                () -> new FlagListener(events::changed, this::refreshLater), null, false, false);
+                () -> new FlagListener(known, events::changed, this::refreshLater), null, false, false);
         handle = new CacheHandle<>(
                 manager,
                 name,
@@ -76,10 +83,7 @@ final class FlagCache implements AutoCloseable {
                         .unbounded()
                         .build(),
                 this::opened);
-        outages = store.onOutageChange(() -> {
-            missedChanges.set(true);
-            schedule(this::refresh, 0);
-        });
+        outages = store.onOutageChange(this::reloadSoon);
     }
 
     /**
@@ -129,13 +133,68 @@ final class FlagCache implements AutoCloseable {
         if (worker.isShutdown()) {
             return;
         }
+        watch();
         cache.registerCacheEntryListener(listener);
         boolean isSuccessor = current != null;
         current = cache;
         if (isSuccessor) {
-            missedChanges.set(true);
-            schedule(this::refresh, 0);
+            reloadSoon();
         }
+    }
+
+    /** Subscribes to the cache that has the name now, unless that is done. */
+    private synchronized void watch() {
+        try {
+            CacheInfo info = store.cache(handle.name());
+            if (worker.isShutdown() || info == null || (watching != null && info.id() == watchedId)) {
+                return;
+            }
+            CacheStore.Subscription next = store.subscribe(info.id(), new CacheWatcher());
+            if (watching != null) {
+                watching.close();
+                known.reset();
+            }
+            watching = next;
+            watchedId = info.id();
+        } catch (StoreException e) {
+            missedChanges.set(true);
+            refreshLater();
+        }
+    }
+
+    /** Observes the changes for which JCache has no events. Runs on the thread that applies the log. */
+    private final class CacheWatcher implements ChangeListener {
+        @Override
+        public void changed(Change change) {
+            if (change.kind() == Change.Kind.CLEARED || change.kind() == Change.Kind.DESTROYED) {
+                known.cleared(change.stamp());
+            }
+            if (change.kind() == Change.Kind.CLEARED) {
+                schedule(() -> events.changed(List.copyOf(new TreeSet<>(known.names()))), 0);
+            } else if (change.kind() == Change.Kind.EVICTED) {
+                reloadSoon();
+            }
+        }
+
+        @Override
+        public void missed() {
+            reloadSoon();
+        }
+
+        @Override
+        public boolean isAwaited() {
+            return false;
+        }
+
+        @Override
+        public boolean needsValues() {
+            return false;
+        }
+    }
+
+    private void reloadSoon() {
+        missedChanges.set(true);
+        schedule(this::refresh, 0);
     }
 
     private ConcordCache<String, Object> cache() {
@@ -158,20 +217,46 @@ final class FlagCache implements AutoCloseable {
         return current != null;
     }
 
-    /** The stored flag, read at the cache's level. */
+    /** The flag, read at the cache's level; null if there is none. */
     @Nullable
-    Object get(String key) {
+    Flag get(String key) {
         try {
-            return cache().get(key);
+            return read(cache(), key);
         } catch (IllegalStateException e) {
-            return reopen().get(key); // it was destroyed
+            return read(reopen(), key); // it was destroyed
         }
     }
 
-    /** The stored flag as far as a replica or a near cache has it. */
+    private @Nullable Flag read(ConcordCache<String, Object> cache, String key) {
+        Object stored = cache.get(key);
+        KnownFlags.State last = known.get(key);
+        if (last == null ? stored == null : last.has(stored)) {
+            return last == null ? null : last.flag(key);
+        }
+        try {
+            return readVersioned(cache, key).flag(key);
+        } catch (CacheUnavailableException e) {
+            // The outage began between the two reads. The first result has no version, so rank it just above the last.
+            known.update(key, new KnownFlags.State(stored, last == null ? 0 : last.stamp() + 1));
+            throw e;
+        }
+    }
+
+    private KnownFlags.State readVersioned(ConcordCache<String, Object> cache, String key) {
+        KnownFlags.State last = known.get(key);
+        long absentSince = Math.max(store.lastStamp(), last == null ? 0 : last.stamp());
+        KnownFlags.State state = cache.getVersioned(key)
+                .map(found -> new KnownFlags.State(found.value(), found.version()))
+                .orElseGet(() -> new KnownFlags.State(null, absentSince));
+        known.update(key, state);
+        return state;
+    }
+
+    /** The newest state that a check or an event has brought, or else what a replica or a near cache has. */
     @Nullable
-    Object getLocal(String key) {
-        return cache().get(key, ReadLevel.EVENTUAL);
+    Flag lastKnown(String key) {
+        KnownFlags.State last = known.get(key);
+        return (last != null ? last : new KnownFlags.State(cache().get(key, ReadLevel.EVENTUAL), 0)).flag(key);
     }
 
     private @Nullable String whyStale() {
@@ -186,7 +271,7 @@ final class FlagCache implements AutoCloseable {
             }
             reportState();
             if (!isInOutage() && missedChanges.getAndSet(false)) {
-                events.reloaded(flagNames());
+                events.changed(reload());
             }
         } catch (CacheException | IllegalStateException e) {
             if (!manager.isClosed()) {
@@ -195,6 +280,21 @@ final class FlagCache implements AutoCloseable {
                 refreshLater();
             }
         }
+    }
+
+    /** Reads all flags again, so that the next outage serves no value from before this one. Returns their names. */
+    private List<String> reload() {
+        Set<String> flags = new TreeSet<>(flagNames());
+        flags.addAll(known.names());
+        watch();
+        for (String flag : flags) {
+            try {
+                var unused = readVersioned(cache(), flag);
+            } catch (CacheRejectedException e) {
+                // This node cannot read the value; its check reports the error.
+            }
+        }
+        return List.copyOf(flags);
     }
 
     private List<String> flagNames() {
@@ -245,6 +345,9 @@ final class FlagCache implements AutoCloseable {
     public synchronized void close() {
         outages.close();
         worker.shutdownNow();
+        if (watching != null) {
+            watching.close();
+        }
         ConcordCache<String, Object> cache = current;
         try {
             if (cache != null) {

@@ -1,5 +1,6 @@
 package io.concordcache.openfeature;
 
+import io.concordcache.jcache.event.ConcordEvent;
 import java.io.Closeable;
 import java.util.ArrayList;
 import java.util.List;
@@ -9,9 +10,10 @@ import javax.cache.event.CacheEntryEvent;
 import javax.cache.event.CacheEntryExpiredListener;
 import javax.cache.event.CacheEntryRemovedListener;
 import javax.cache.event.CacheEntryUpdatedListener;
+import javax.cache.event.EventType;
 
-/** Reports the names of changed flags, and the end of their cache, which closes its listeners. */
-record FlagListener(Consumer<List<String>> onChange, Runnable onClose)
+/** Records and reports changed flags, and reports the end of their cache, which closes its listeners. */
+record FlagListener(KnownFlags known, Consumer<List<String>> onChange, Runnable onClose)
         implements CacheEntryCreatedListener<String, Object>,
                 CacheEntryUpdatedListener<String, Object>,
                 CacheEntryRemovedListener<String, Object>,
@@ -19,7 +21,12 @@ record FlagListener(Consumer<List<String>> onChange, Runnable onClose)
                 Closeable {
     private void report(Iterable<CacheEntryEvent<? extends String, ?>> events) {
         List<String> flags = new ArrayList<>();
-        events.forEach(event -> flags.add(event.getKey()));
+        for (CacheEntryEvent<? extends String, ?> event : events) {
+            boolean exists = event.getEventType() == EventType.CREATED || event.getEventType() == EventType.UPDATED;
+            long stamp = event.unwrap(ConcordEvent.class).stamp();
+            known.update(event.getKey(), new KnownFlags.State(exists ? event.getValue() : null, stamp));
+            flags.add(event.getKey());
+        }
         onChange.accept(flags);
     }
 

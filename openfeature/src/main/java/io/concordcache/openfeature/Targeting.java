@@ -5,20 +5,24 @@ import com.google.gson.JsonElement;
 import dev.openfeature.sdk.EvaluationContext;
 import dev.openfeature.sdk.Value;
 import dev.openfeature.sdk.exceptions.ParseError;
-import dev.openfeature.sdk.exceptions.TargetingKeyMissingError;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.function.BiPredicate;
+import java.util.function.IntPredicate;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who gets which variant: the operators of JsonLogic that flags need, and {@code fractional} of flagd. What is not known is an
- * error when the flag is parsed, not for the few whom it concerns.
+ * The targeting rule of a flag: a subset of JsonLogic with the operators that flagd adds. An unsupported operator is an error when
+ * the flag is parsed, not only for the users who reach it.
  */
 final class Targeting {
     private static final String KEY = "targetingKey";
+    private static final Pattern INDEX = Pattern.compile("0|[1-9]\\d{0,8}");
 
     /** Null is the value of what a context does not have. */
     private interface Expression {
@@ -40,7 +44,7 @@ final class Targeting {
     @Nullable
     String variant(@Nullable EvaluationContext context) {
         Object result = rule.in(context);
-        return result == null ? null : result.toString();
+        return result == null ? null : Operands.text(result);
     }
 
     private static Expression expression(String flag, JsonElement json) {
@@ -81,20 +85,28 @@ final class Targeting {
 
     private static Expression operation(String flag, String operator, List<Expression> arguments) {
         return switch (operator) {
-            case "var" -> attribute(arguments);
+            case "var" -> attribute(flag, arguments);
             case "if" -> context -> choose(arguments, context);
-            case "!" -> context -> !isTrue(argument(arguments, 0, context));
-            case "and" -> context -> arguments.stream().allMatch(each -> isTrue(each.in(context)));
-            case "or" -> context -> arguments.stream().anyMatch(each -> isTrue(each.in(context)));
-            case "==", "===" -> compare(arguments, Targeting::equal);
-            case "!=", "!==" -> compare(arguments, (left, right) -> !equal(left, right));
-            case "<" -> order(arguments, (left, right) -> left < right);
-            case "<=" -> order(arguments, (left, right) -> left <= right);
-            case ">" -> order(arguments, (left, right) -> left > right);
-            case ">=" -> order(arguments, (left, right) -> left >= right);
-            case "in" -> compare(arguments, Targeting::isIn);
+            case "!" -> context -> !Operands.isTruthy(argument(arguments, 0, context));
+            case "!!" -> context -> Operands.isTruthy(argument(arguments, 0, context));
+            case "and" -> firstOrLast(arguments, value -> !Operands.isTruthy(value));
+            case "or" -> firstOrLast(arguments, Operands::isTruthy);
+            case "==" -> chain(arguments, Operands::looselyEqual);
+            case "!=" -> chain(arguments, (left, right) -> !Operands.looselyEqual(left, right));
+            case "===" -> chain(arguments, Operands::strictlyEqual);
+            case "!==" -> chain(arguments, (left, right) -> !Operands.strictlyEqual(left, right));
+            case "<" -> order(arguments, sign -> sign < 0);
+            case "<=" -> order(arguments, sign -> sign <= 0);
+            case ">" -> order(arguments, sign -> sign > 0);
+            case ">=" -> order(arguments, sign -> sign >= 0);
+            case "in" -> context -> Operands.isIn(argument(arguments, 0, context), argument(arguments, 1, context));
+            case "cat" ->
+                context -> arguments.stream()
+                        .map(each -> Operands.text(each.in(context)))
+                        .collect(Collectors.joining());
             case "starts_with" -> texts(arguments, String::startsWith);
             case "ends_with" -> texts(arguments, String::endsWith);
+            case "sem_ver" -> versions(flag, arguments);
             default ->
                 throw new ParseError("flag '" + flag + "' has the operator '" + operator
                         + "', which is not supported; docs/uses.md lists those that are");
@@ -106,15 +118,19 @@ final class Targeting {
         return index < arguments.size() ? arguments.get(index).in(context) : null;
     }
 
-    private static Expression attribute(List<Expression> arguments) {
+    private static Expression attribute(String flag, List<Expression> arguments) {
         return context -> {
             String path = String.valueOf(argument(arguments, 0, context));
-            Object found = context == null ? null : attribute(context, path);
+            Object found = switch (path) {
+                case "$flagd.flagKey" -> flag;
+                case "$flagd.timestamp" -> Instant.now().getEpochSecond();
+                default -> context == null ? null : attribute(context, path);
+            };
             return found == null ? argument(arguments, 1, context) : found;
         };
     }
 
-    /** {@code address.country} is the field of an attribute, unless there is an attribute of that name. */
+    /** {@code address.country} is a field and {@code roles.0} an element, unless there is an attribute of that name. */
     private static @Nullable Object attribute(EvaluationContext context, String path) {
         if (path.equals(KEY)) {
             return context.getTargetingKey();
@@ -124,10 +140,19 @@ final class Targeting {
             String[] names = path.split("\\.", -1);
             value = context.getValue(names[0]);
             for (int i = 1; i < names.length && value != null; i++) {
-                value = value.isStructure() ? value.asStructure().getValue(names[i]) : null;
+                value = child(value, names[i]);
             }
         }
         return value == null ? null : plain(value);
+    }
+
+    private static @Nullable Value child(Value parent, String name) {
+        if (parent.isList() && INDEX.matcher(name).matches()) {
+            List<Value> elements = parent.asList();
+            int index = Integer.parseInt(name);
+            return index < elements.size() ? elements.get(index) : null;
+        }
+        return parent.isStructure() ? parent.asStructure().getValue(name) : null;
     }
 
     private static @Nullable Object plain(Value value) {
@@ -138,7 +163,7 @@ final class Targeting {
     private static @Nullable Object choose(List<Expression> arguments, @Nullable EvaluationContext context) {
         int i = 0;
         while (i + 1 < arguments.size()) {
-            if (isTrue(arguments.get(i).in(context))) {
+            if (Operands.isTruthy(arguments.get(i).in(context))) {
                 return arguments.get(i + 1).in(context);
             }
             i += 2;
@@ -146,85 +171,124 @@ final class Targeting {
         return argument(arguments, i, context);
     }
 
-    private static boolean isTrue(@Nullable Object value) {
-        return value != null
-                && !value.equals(false)
-                && !value.equals("")
-                && !(value instanceof Number number && number.doubleValue() == 0)
-                && !(value instanceof List<?> list && list.isEmpty());
+    /** The first operand that decides the result, or else the last. */
+    private static Expression firstOrLast(List<Expression> arguments, Predicate<@Nullable Object> decides) {
+        return context -> {
+            Object value = null;
+            for (Expression each : arguments) {
+                value = each.in(context);
+                if (decides.test(value)) {
+                    break;
+                }
+            }
+            return value;
+        };
     }
 
-    private static Expression compare(
-            List<Expression> arguments, BiPredicate<@Nullable Object, @Nullable Object> holds) {
-        return context -> holds.test(argument(arguments, 0, context), argument(arguments, 1, context));
+    /** Compares each operand with the next, so that three of them express a range. */
+    private static Expression chain(List<Expression> arguments, BiPredicate<@Nullable Object, @Nullable Object> holds) {
+        return context -> {
+            Object left = argument(arguments, 0, context);
+            for (int i = 1; i < Math.max(2, arguments.size()); i++) {
+                Object right = argument(arguments, i, context);
+                if (!holds.test(left, right)) {
+                    return false;
+                }
+                left = right;
+            }
+            return true;
+        };
     }
 
-    private interface Order {
-        boolean holds(double left, double right);
-    }
-
-    private static Expression order(List<Expression> arguments, Order order) {
-        return compare(
-                arguments,
-                (left, right) -> left instanceof Number less
-                        && right instanceof Number more
-                        && order.holds(less.doubleValue(), more.doubleValue()));
+    private static Expression order(List<Expression> arguments, IntPredicate expected) {
+        return chain(arguments, (left, right) -> Operands.areOrdered(left, right, expected));
     }
 
     private static Expression texts(List<Expression> arguments, BiPredicate<String, String> holds) {
-        return compare(
-                arguments,
-                (text, part) ->
-                        text instanceof String whole && part instanceof String piece && holds.test(whole, piece));
+        return context -> argument(arguments, 0, context) instanceof String whole
+                        && argument(arguments, 1, context) instanceof String part
+                ? (Object) holds.test(whole, part)
+                : null;
     }
 
-    private static boolean equal(@Nullable Object left, @Nullable Object right) {
-        if (left instanceof Number one && right instanceof Number other) {
-            return one.doubleValue() == other.doubleValue();
+    private static Expression versions(String flag, List<Expression> arguments) {
+        if (arguments.size() != 3) {
+            throw new ParseError("'sem_ver' in flag '" + flag + "' needs a version, an operator and a version");
         }
-        return Objects.equals(left, right);
+        return context -> SemanticVersion.matches(
+                Operands.text(argument(arguments, 0, context)),
+                Operands.text(argument(arguments, 1, context)),
+                Operands.text(argument(arguments, 2, context)));
     }
 
-    private static boolean isIn(@Nullable Object part, @Nullable Object whole) {
-        return whole instanceof List<?> list
-                ? list.stream().anyMatch(each -> equal(part, each))
-                : whole instanceof String text && part instanceof String piece && text.contains(piece);
-    }
+    // Fractional rollouts
 
-    // Shares
+    private record Bucket(Expression variant, Expression weight) {}
 
-    private record Share(String variant, int weight) {}
-
-    /** Shares of the targeting keys, or of what the first argument says, by weights. The same key always has the same variant. */
+    /**
+     * Assigns the targeting key, or the value of the first argument, to a weighted bucket; null without such a value. The hash is
+     * not flagd's and must never change, because users of stored flags would move to other variants.
+     */
     private static Expression fractional(String flag, JsonArray arguments) {
         boolean isNamed = !arguments.isEmpty() && !arguments.get(0).isJsonArray();
         Expression by = isNamed ? expression(flag, arguments.get(0)) : null;
-        List<Share> shares = arguments.asList().stream()
+        List<JsonArray> definitions = arguments.asList().stream()
                 .skip(isNamed ? 1 : 0)
                 .map(JsonElement::getAsJsonArray)
-                .map(share -> new Share(
-                        share.get(0).getAsString(),
-                        share.size() > 1 ? share.get(1).getAsInt() : 1))
                 .toList();
-        long total = shares.stream().mapToLong(Share::weight).sum();
-        if (total <= 0 || shares.stream().anyMatch(share -> share.weight < 0)) {
+        if (definitions.stream().allMatch(each -> hasFixedWeight(each) && fixedWeight(each) == 0)
+                || definitions.stream().anyMatch(each -> hasFixedWeight(each) && fixedWeight(each) < 0)) {
             throw new ParseError("the weights of flag '" + flag + "' must not be negative, and one must be above 0");
         }
+        List<Bucket> buckets =
+                definitions.stream().map(each -> bucket(flag, each)).toList();
         return context -> {
             Object who = by != null ? by.in(context) : context == null ? null : context.getTargetingKey();
-            if (who == null) {
-                throw new TargetingKeyMissingError(
-                        "flag '" + flag + "' has shares, and the context has no targeting key");
-            }
-            long place = (total * Integer.toUnsignedLong(mixed((flag + who).hashCode()))) >>> Integer.SIZE;
-            for (Share share : shares) {
-                place -= share.weight;
-                if (place < 0) {
-                    return share.variant;
-                }
-            }
-            throw new AssertionError("a place beyond all shares");
+            return who == null ? null : select(buckets, mixed((flag + who).hashCode()), context);
         };
+    }
+
+    private static boolean hasFixedWeight(JsonArray bucket) {
+        return bucket.size() < 2 || !bucket.get(1).isJsonObject();
+    }
+
+    private static int fixedWeight(JsonArray bucket) {
+        return bucket.size() < 2 ? 1 : bucket.get(1).getAsInt();
+    }
+
+    private static Bucket bucket(String flag, JsonArray definition) {
+        if (definition.isEmpty()) {
+            throw new ParseError("a bucket of 'fractional' in flag '" + flag + "' has no variant");
+        }
+        Expression variant = expression(flag, definition.get(0));
+        if (!hasFixedWeight(definition)) {
+            return new Bucket(variant, expression(flag, definition.get(1)));
+        }
+        Integer weight = fixedWeight(definition);
+        return new Bucket(variant, context -> weight);
+    }
+
+    /** A computed weight below 0 counts as 0; one that is no 32-bit integer selects nothing. */
+    private static @Nullable Object select(List<Bucket> buckets, int hash, @Nullable EvaluationContext context) {
+        long[] weights = new long[buckets.size()];
+        long total = 0;
+        for (int i = 0; i < weights.length; i++) {
+            Object value = buckets.get(i).weight.in(context);
+            Long weight = value == null ? null : Flag.whole(value);
+            if (weight == null || weight > Integer.MAX_VALUE) {
+                return null;
+            }
+            weights[i] = Math.max(0, weight);
+            total += weights[i];
+        }
+        long place = (total * Integer.toUnsignedLong(hash)) >>> Integer.SIZE;
+        for (int i = 0; i < weights.length; i++) {
+            place -= weights[i];
+            if (place < 0) {
+                return buckets.get(i).variant.in(context);
+            }
+        }
+        return null;
     }
 
     /** Spreads a hash over all numbers, as MurmurHash3 does in the end: texts that differ little have near hashes. */

@@ -237,6 +237,9 @@ class ConcordFeatureProviderTest {
                 "{'variants': 1}",
                 "{'variants': {'on': true}, 'targeting': {'sem_ver': [1, 2]}}",
                 "{'variants': {'on': true}, 'targeting': {'fractional': [['on', 0]]}}",
+                "{'variants': {'on': true}, 'targeting': {'fractional': [[]]}}",
+                "{'variants': {'on': true}, 'targeting': {'regex': ['a', 'b']}}",
+                "{'variants': {'on': true}, 'defaultVariant': {}}",
                 "['on'",
             })
     void whatIsNoFlagIsAParseError(String text) {
@@ -261,6 +264,11 @@ class ConcordFeatureProviderTest {
                 "{'==': [{'var': 'address.city'}, 'Oslo']} | true",
                 "{'==': [{'var': ['plan', 'free']}, 'free']} | true",
                 "{'>': [{'var': 'missing'}, 0]} | false",
+                "{'<=': [18, {'var': 'age'}, 29]} | false",
+                "{'==': [{'var': 'age'}, '30']} | true",
+                "{'!=': [{'var': 'country'}, 1]} | true",
+                "{'<': [{'var': 'country'}, 1]} | false",
+                "{'<': [1700000000, {'var': '$flagd.timestamp'}, 17000000000]} | true",
             })
     void rulesOverAttributes(String rule, boolean holds) {
         flags.put(
@@ -284,8 +292,9 @@ class ConcordFeatureProviderTest {
         List<Boolean> first = IntStream.range(0, 5_000).mapToObj(this::share).toList();
         assertThat(first.stream().filter(is -> is).count()).isBetween(900L, 1_100L);
         assertThat(IntStream.range(0, 5_000).mapToObj(this::share).toList()).isEqualTo(first);
-        assertThat(client().getBooleanDetails("shares", true).getErrorCode())
-                .isEqualTo(ErrorCode.TARGETING_KEY_MISSING);
+        FlagEvaluationDetails<Boolean> withoutKey = client().getBooleanDetails("shares", true);
+        assertThat(withoutKey.getVariant()).isEqualTo("off");
+        assertThat(withoutKey.getReason()).isEqualTo("DEFAULT");
     }
 
     private boolean share(int user) {
@@ -303,6 +312,19 @@ class ConcordFeatureProviderTest {
         flags.remove("changing-flag");
         assertThat(client().getStringValue("changing-flag", "unset")).isEqualTo("unset");
         await().until(() -> changed.equals(List.of("changing-flag", "changing-flag", "changing-flag")));
+    }
+
+    @Test
+    void clearIsReported() {
+        List<String> changed = new CopyOnWriteArrayList<>();
+        Cache<String, Object> cleared = manager.createCache(
+                "cleared", new MutableConfiguration<String, Object>().setTypes(String.class, Object.class));
+        cleared.put("dark", "true");
+        api.setProviderAndWait(new ConcordFeatureProvider(manager, "cleared"));
+        api.getClient().onProviderConfigurationChanged(event -> changed.addAll(event.getFlagsChanged()));
+        assertThat(api.getClient().getBooleanValue("dark", false)).isTrue();
+        cleared.clear();
+        await().until(() -> changed.contains("dark"));
     }
 
     @Test

@@ -115,6 +115,18 @@ class RecoveryTest {
     }
 
     @Test
+    @Tag("long")
+    void aClientServesTheNewestValuesInAnOutage() {
+        ConcordCacheManager server = startServer();
+        api.setProviderAndWait(new ConcordFeatureProvider(connect("")));
+        OutageScenario scenario = new OutageScenario(client, flags(server));
+        scenario.switchOffWithoutChecks();
+        server.close();
+        eventually().until(() -> client.getProviderState() == ProviderState.STALE);
+        scenario.assertStillOff();
+    }
+
+    @Test
     void aClientStartsWithoutServersAndSurvivesAnEmptyRestart() {
         api.setProviderAndWait(new ConcordFeatureProvider(connect("&start-without-servers=true")));
         assertThat(client.getBooleanDetails("dark", false).getErrorCode()).isEqualTo(ErrorCode.PROVIDER_NOT_READY);

@@ -21,6 +21,7 @@ import java.util.stream.Stream;
 import javax.cache.Cache;
 import javax.cache.CacheManager;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -114,6 +115,20 @@ class ThreeInstancesTest {
         await().atMost(PATIENCE).until(() -> client.getProviderState() == ProviderState.READY);
         back.get(0).getCache("flags").put("dark", "false");
         assertThat(client.getBooleanDetails("dark", true).getValue()).isFalse();
+    }
+
+    @Test
+    @Tag("slow")
+    @Tag("long")
+    void aMemberServesTheNewestValuesInAnOutage() throws IOException {
+        start("2s");
+        Client client = client(managers.get(0));
+        OutageScenario scenario = new OutageScenario(client, managers.get(1).getCache("flags"));
+        scenario.switchOffWithoutChecks();
+        managers.get(1).close();
+        managers.get(2).close();
+        await().atMost(PATIENCE).until(() -> isStale(client) || client.getProviderState() == ProviderState.STALE);
+        scenario.assertStillOff();
     }
 
     private static boolean isStale(Client client) {

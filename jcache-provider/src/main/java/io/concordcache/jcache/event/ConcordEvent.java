@@ -6,18 +6,25 @@ import javax.cache.event.EventType;
 import org.jspecify.annotations.Nullable;
 
 /** One change of one entry. A removed or expired entry's value is its last one. */
-final class ConcordEvent<K, V> extends CacheEntryEvent<K, V> {
+public final class ConcordEvent<K, V> extends CacheEntryEvent<K, V> {
     private static final long serialVersionUID = 1;
 
     private final transient K key;
     private final transient V value;
     private final transient @Nullable V oldValue;
+    private final long stamp;
 
-    ConcordEvent(Cache<K, V> source, EventType type, K key, V value, @Nullable V oldValue) {
+    ConcordEvent(Cache<K, V> source, EventType type, K key, V value, @Nullable V oldValue, long stamp) {
         super(source, type);
         this.key = key;
         this.value = value;
         this.oldValue = oldValue;
+        this.stamp = stamp;
+    }
+
+    /** The position of the change in the log, comparable with the versions of entries. */
+    public long stamp() {
+        return stamp;
     }
 
     @Override

@@ -355,8 +355,10 @@ public final class EventDispatcher<K, V> {
             V value = Objects.requireNonNull(
                     after == null ? old : binding.readValue(after.value()),
                     "another version of its class wrote the value");
-            withOld = new ConcordEvent<>(source, type, key, value, old);
-            without = type == EventType.UPDATED ? new ConcordEvent<>(source, type, key, value, null) : withOld;
+            withOld = new ConcordEvent<>(source, type, key, value, old, change.stamp());
+            without = type == EventType.UPDATED
+                    ? new ConcordEvent<>(source, type, key, value, null, change.stamp())
+                    : withOld;
         } catch (RuntimeException | LinkageError | AssertionError e) {
             unreadable(e); // classes that are not there, and marshallers of the user's
             return;

@@ -1,0 +1,79 @@
+package io.concordcache.openfeature;
+
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The newest state of each flag that this instance has seen, which checks get in an outage. Checks and events report states in
+ * any order, so the stamps of the log decide which is newer. Thread-safe.
+ */
+final class KnownFlags {
+    private final Map<String, State> states = new ConcurrentHashMap<>();
+    private volatile long clearedStamp;
+
+    /** A flag as of a stamp. It is parsed once, at its first check. */
+    static final class State {
+        private final @Nullable Object stored;
+        private final long stamp;
+        private volatile @Nullable Flag parsed;
+
+        /** @param stored null if the flag does not exist */
+        State(@Nullable Object stored, long stamp) {
+            this.stored = stored;
+            this.stamp = stamp;
+        }
+
+        long stamp() {
+            return stamp;
+        }
+
+        boolean has(@Nullable Object value) {
+            return value == null ? stored == null : value.equals(stored);
+        }
+
+        /** Null if the flag does not exist; fails as {@link Flag#parse} does. */
+        @Nullable
+        Flag flag(String key) {
+            Flag flag = parsed;
+            if (flag == null && stored != null) {
+                flag = Flag.parse(key, stored);
+                parsed = flag;
+            }
+            return flag;
+        }
+    }
+
+    /** Null if this instance has never seen the flag. */
+    @Nullable
+    State get(String key) {
+        State state = states.get(key);
+        long cleared = clearedStamp;
+        return state != null && state.stamp < cleared ? new State(null, cleared) : state;
+    }
+
+    /** Keeps the state unless a newer one is known. Absence wins a tie, because it is stamped with a lower bound. */
+    void update(String key, State seen) {
+        states.merge(
+                key,
+                seen,
+                (known, next) ->
+                        next.stamp > known.stamp || (next.stamp == known.stamp && next.stored == null) ? next : known);
+    }
+
+    void cleared(long stamp) {
+        clearedStamp = stamp;
+    }
+
+    /** Forgets all values and stamps, because the cache was replaced, perhaps in a cluster with another clock. */
+    void reset() {
+        states.replaceAll((key, state) -> new State(null, 0));
+        clearedStamp = 0;
+    }
+
+    /** Includes the flags that were removed. */
+    Set<String> names() {
+        return Set.copyOf(states.keySet());
+    }
+}
