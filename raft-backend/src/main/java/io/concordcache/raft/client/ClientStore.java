@@ -68,7 +68,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The caches of a cluster whose members run elsewhere. Writes go to the leader under a session of its own; reads to one
+ * The caches of a cluster whose members run elsewhere. Writes go to the leader under a session of its own, through
+ * another member if the leader cannot be reached; reads to one
  * member, another when that fails; changes come as a stream from it.
  */
 public final class ClientStore implements CacheStore {
@@ -122,7 +123,7 @@ public final class ClientStore implements CacheStore {
             store.log.serves(
                     "a client of cluster '" + settings.clusterName() + "'",
                     store.servers.leader(),
-                    "members " + store.servers.known() + ", asks "
+                    "members " + store.servers.advertised() + ", asks "
                             + store.servers.current().id());
             return store;
         } catch (RequestRejectedException e) {
@@ -222,15 +223,27 @@ public final class ClientStore implements CacheStore {
 
     private CompletableFuture<Applied> append(LogEntry entry) {
         Tracing.Place commit = traces.here();
+        boolean isForwarded = servers.needsForwarding();
         Member asked = servers.leaderOrCurrent();
-        CompletableFuture<Response> answer = channels.call(asked, new Request.Append(entry, ""), APPEND_TIMEOUT);
+        Request request = isForwarded ? new Request.Forward(entry) : new Request.Append(entry, "");
+        CompletableFuture<Response> answer = channels.call(asked, request, APPEND_TIMEOUT);
         return answer.thenApply(response -> {
-                    servers.redirect(asked, response);
+                    if (isForwarded) {
+                        servers.forwarded(asked, response);
+                    } else {
+                        servers.redirect(asked, response);
+                    }
                     return response;
                 })
                 .handle((response, failure) -> {
                     if (failure != null) {
                         servers.failed(asked);
+                    }
+                    if (isForwarded && response instanceof Response.NotLeader) {
+                        throw new GroupCommit.NotAppendedException(
+                                "the leader cannot be reached, and " + asked
+                                        + " runs an older release that does not forward writes; upgrade it, or connect to the leader",
+                                null);
                     }
                     return Replies.logged(response, failure);
                 })

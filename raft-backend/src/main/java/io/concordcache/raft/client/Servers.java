@@ -16,12 +16,15 @@ import io.concordcache.raft.wire.Response;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
@@ -29,7 +32,12 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
-/** The members that a client knows: which one it asks, another when that fails, and which one leads. Thread-safe. */
+/**
+ * The members that a client knows: which one it asks, another when that fails, and which one leads. Thread-safe.
+ *
+ * <p>The client uses the addresses that members advertise. While none of them answers, it is <em>indirect</em>: it uses the
+ * configured addresses, which may be mapped ports or load balancers, and assumes nothing about the member behind each.
+ */
 final class Servers {
     /** After so long without an answer another member is asked. */
     static final long ATTEMPT_MILLIS = 2000;
@@ -49,6 +57,9 @@ final class Servers {
     /** A list that nobody has confirmed for so long may be of a cluster that is no more. */
     static final Duration STALE = Duration.ofSeconds(10);
 
+    /** How long {@link #refresh} waits for an advertised address to answer; a later answer still counts. */
+    private static final long DIRECT_WAIT_MILLIS = 300;
+
     private final List<Member> named;
     private final Channels channels;
     private final Runnable checkOpen;
@@ -65,7 +76,20 @@ final class Servers {
 
     private volatile Runnable onNewCluster = () -> {};
     private volatile LongConsumer onLoadStamp = stamp -> {};
+    /** Whether the last probe of each advertised address found this cluster. */
+    private final Map<String, Boolean> reachable = new ConcurrentHashMap<>();
+
+    /** Whether the last periodic probe of an indirect client found a member that knows no leader. */
+    private final AtomicBoolean wasLeaderless = new AtomicBoolean();
+
+    private volatile List<Member> advertised;
+    private volatile boolean indirect;
+    /** The addresses in use: the advertised ones, or the configured ones while indirect. */
     private volatile List<Member> known;
+
+    /** Completes when an advertised address has answered the latest round of probes, or all have failed. */
+    private volatile CompletableFuture<?> directProbes = CompletableFuture.completedFuture(null);
+
     private volatile @Nullable Member leader;
 
     /** When any member last answered a probe, with or without a quorum. */
@@ -81,6 +105,7 @@ final class Servers {
         this.breaker = breaker;
         this.named = named;
         this.known = named;
+        this.advertised = named;
         this.channels = channels;
         this.checkOpen = checkOpen;
         turn.set(ThreadLocalRandom.current().nextInt(named.size()));
@@ -99,19 +124,48 @@ final class Servers {
 
     /** Learns of the members that the settings do not name. */
     void refresh(Duration timeout) {
-        if (ask(new Request.Probe(null), timeout) instanceof Response.Here here) {
-            heard(here, System.nanoTime());
+        var unused = ask(new Request.Probe(null), timeout);
+        var unusedToo = directProbes
+                .copy()
+                .completeOnTimeout(null, DIRECT_WAIT_MILLIS, TimeUnit.MILLISECONDS)
+                .join();
+    }
+
+    private void answered(Member asked, Response.Here here) {
+        boolean wasIndirect = indirect;
+        List<Member> before = advertised;
+        heard(asked, here, System.nanoTime());
+        if (indirect && (!wasIndirect || !before.equals(advertised))) {
+            probeAdvertised();
         }
+    }
+
+    private void probeAdvertised() {
+        CompletableFuture<@Nullable Void> done = new CompletableFuture<>();
+        directProbes = done;
+        CompletableFuture<?>[] probes = advertised.stream()
+                .map(member -> probed(member, channels.call(member, new Request.Probe(null), LEARN_TIMEOUT))
+                        .thenRun(() -> {
+                            if (!indirect) {
+                                done.complete(null);
+                            }
+                        }))
+                .toArray(CompletableFuture<?>[]::new);
+        var unused = CompletableFuture.allOf(probes).whenComplete((all, failure) -> done.complete(null));
     }
 
     /**
      * An older list is of a member that lags, and another cluster id of whoever has reused an address. Either counts when nobody
      * confirms what is known here; another cluster also when it has taken over most addresses.
      */
-    synchronized void heard(Response.Here here, long now) {
-        answeredAt = now;
+    synchronized void heard(Member asked, Response.Here here, long now) {
         ClusterId id = here.clusterId();
         boolean isOther = !id.matches(clusterId);
+        reachable.put(asked.address(), !isOther);
+        if (isOther && indirect && !hasAddress(named, asked)) {
+            return; // on the client's network, the advertised address belongs to another cluster
+        }
+        answeredAt = now;
         boolean isDoubtful = isOther
                 ? !hasMostAddresses(here)
                 : id.epoch() <= clusterId.epoch() && here.configurationIndex() < configurationIndex;
@@ -125,6 +179,8 @@ final class Servers {
                     here.all(),
                     id.text());
             onNewCluster.run();
+            reachable.clear();
+            reachable.put(asked.address(), true);
         }
         if (id.isKnown()) {
             clusterId = id;
@@ -135,22 +191,38 @@ final class Servers {
         }
         heardAt = now;
         configurationIndex = here.configurationIndex();
-        Member used = current();
-        known = here.all();
-        turn.set(Math.max(0, known.indexOf(used)));
+        advertised = here.all();
+        chooseAddresses(asked);
         String leading = here.leader();
-        leader = known.stream()
+        leader = advertised.stream()
                 .filter(member -> member.id().equals(leading))
                 .findFirst()
                 .orElse(null);
     }
 
+    private void chooseAddresses(Member answering) {
+        Member used = current();
+        boolean wasIndirect = indirect;
+        reachable.keySet().retainAll(advertised.stream().map(Member::address).toList());
+        indirect = !reachable.containsValue(true) && (wasIndirect || hasAddress(named, answering));
+        known = indirect ? named : advertised;
+        int index = known.indexOf(used);
+        if (indirect != wasIndirect || index < 0) {
+            index = known.stream().map(Member::address).toList().indexOf(answering.address());
+        }
+        turn.set(Math.max(0, index));
+    }
+
+    private static boolean hasAddress(List<Member> members, Member wanted) {
+        return members.stream().anyMatch(member -> member.address().equals(wanted.address()));
+    }
+
     private boolean hasMostAddresses(Response.Here here) {
         List<String> addresses = here.all().stream().map(Member::address).toList();
-        return known.stream()
+        return advertised.stream()
                         .filter(member -> addresses.contains(member.address()))
                         .count()
-                > known.size() / 2;
+                > advertised.size() / 2;
     }
 
     /**
@@ -158,20 +230,42 @@ final class Servers {
      */
     void learn() {
         Member asked = current();
-        var unused = ask(asked).exceptionally(failure -> {
-            learnFromAll();
-            return null;
+        var unused = ask(asked).whenComplete((answer, failure) -> {
+            if (failure != null) {
+                learnFromAll();
+            } else if (indirect && answer instanceof Response.Here here) {
+                leaveIfLeaderless(asked, here);
+            }
         });
+        Member leading = leader;
+        if (indirect) {
+            probeAdvertised();
+        } else if (leading != null && isUnreachable(leading)) {
+            var unusedToo = probed(leading, channels.call(leading, new Request.Probe(null), LEARN_TIMEOUT));
+        }
+    }
+
+    /** A load balancer keeps a connection to a member that is cut off from the others; a new one may reach another member. */
+    private void leaveIfLeaderless(Member asked, Response.Here here) {
+        boolean isLeaderless = here.leader() == null;
+        if (wasLeaderless.getAndSet(isLeaderless) && isLeaderless) {
+            channels.reconnect(asked);
+        }
     }
 
     /** Nobody called, so this is no part of a trace. */
-    private CompletableFuture<Void> ask(Member member) {
-        return channels.callPatiently(member, new Request.Probe(null), LEARN_TIMEOUT)
-                .thenAccept(answer -> {
-                    if (answer instanceof Response.Here here) {
-                        heard(here, System.nanoTime());
-                    }
-                });
+    private CompletableFuture<Response> ask(Member member) {
+        return probed(member, channels.callPatiently(member, new Request.Probe(null), LEARN_TIMEOUT));
+    }
+
+    private CompletableFuture<Response> probed(Member member, CompletableFuture<Response> probe) {
+        return probe.whenComplete((answer, failure) -> {
+            if (answer instanceof Response.Here here) {
+                answered(member, here);
+            } else {
+                reachable.put(member.address(), false);
+            }
+        });
     }
 
     /** The connection to one has ended, and perhaps it with it: the others are asked while there are any. Does not wait. */
@@ -198,6 +292,12 @@ final class Servers {
         checkOpen.run();
     }
 
+    /** The members, by the addresses that they advertise. */
+    List<Member> advertised() {
+        return advertised;
+    }
+
+    /** The addresses in use. */
     List<Member> known() {
         return known;
     }
@@ -208,10 +308,25 @@ final class Servers {
         return leader;
     }
 
-    /** Who leads, or else who is asked now. */
+    /** Whether the configured addresses are in use, because no advertised one answers. */
+    boolean isIndirect() {
+        return indirect;
+    }
+
+    /** Whether writes must reach the leader through another member. */
+    boolean needsForwarding() {
+        Member target = leader;
+        return indirect || (target != null && isUnreachable(target));
+    }
+
+    private boolean isUnreachable(Member member) {
+        return !reachable.getOrDefault(member.address(), true);
+    }
+
+    /** The leader if it is known and can be reached, or else who is asked now. */
     Member leaderOrCurrent() {
         Member target = leader;
-        return target == null ? current() : target;
+        return target == null || needsForwarding() ? current() : target;
     }
 
     /** Who is asked now. */
@@ -242,6 +357,13 @@ final class Servers {
     void failed(Member asked) {
         leader = null;
         next(asked);
+    }
+
+    /** The answer to a forwarded entry does not tell who leads. */
+    void forwarded(Member asked, Response response) {
+        if (response instanceof Response.NotLeader || Replies.failure(response) instanceof StoreUnavailableException) {
+            next(asked);
+        }
     }
 
     /** What an answer to an entry of the log tells of who leads. */
@@ -322,6 +444,9 @@ final class Servers {
                         TimeUnit.MILLISECONDS.toNanos(patience + ATTEMPT_MILLIS),
                         checkAvailable);
                 StoreException failure = Replies.failure(response);
+                if (response instanceof Response.Here here) {
+                    answered(asked, here);
+                }
                 if (failure == null) {
                     return response;
                 }

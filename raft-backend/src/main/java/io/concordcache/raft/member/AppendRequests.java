@@ -5,11 +5,13 @@ import io.concordcache.raft.commit.GroupCommit;
 import io.concordcache.raft.commit.Logged;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.ratis.CommitNotifier;
+import io.concordcache.raft.ratis.Forwarding;
 import io.concordcache.raft.ratis.LogWriter;
 import io.concordcache.raft.ratis.RatisMember;
 import io.concordcache.raft.ratis.link.Caller;
 import io.concordcache.raft.ratis.link.Replies;
 import io.concordcache.raft.settings.MemberSettings;
+import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.OutcomeUnknownException;
 import io.concordcache.raft.store.RequestRejectedException;
 import io.concordcache.raft.store.RequestRejectedException.Reason;
@@ -22,22 +24,55 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** Appends the entries that other members and clients send to this one, if it leads. Must not wait. */
+/** Appends the entries that other members and clients send to this one, if it leads, or forwards them on request. */
 final class AppendRequests {
     private final MemberSettings settings;
     private final Replica replica;
     private final LogWriter log;
     private final CommitNotifier notifier;
     private final AccessGate gate;
+    private final Forwarding forwarding;
 
-    AppendRequests(MemberSettings settings, Replica replica, LogWriter log, CommitNotifier notifier, AccessGate gate) {
+    AppendRequests(
+            MemberSettings settings,
+            Replica replica,
+            LogWriter log,
+            CommitNotifier notifier,
+            AccessGate gate,
+            Forwarding forwarding) {
         this.settings = settings;
         this.replica = replica;
         this.log = log;
         this.notifier = notifier;
         this.gate = gate;
+        this.forwarding = forwarding;
     }
 
+    /** The leader trusts members, so the caller's roles are checked here. May wait for a cache that this replica lacks. */
+    CompletableFuture<Response> forward(Request.Forward request, Caller caller) {
+        RatisMember member;
+        try {
+            member = replica.member();
+            if (member.isLeader()) {
+                return answer(request.append(), caller);
+            }
+        } catch (StoreException e) {
+            return CompletableFuture.completedFuture(Replies.response(e));
+        }
+        List<Audit.Action> actions = Audit.actions(request.entry().commands(), replica.state());
+        CompletableFuture<Logged> relayed;
+        try {
+            gate.pass(request, caller);
+            Member self = Objects.requireNonNull(settings.cluster()).self();
+            relayed = forwarding.relay(member.leader(), self, request);
+        } catch (StoreException e) {
+            actions.forEach(action -> gate.tell(caller, action.what(), Audit.failed(e)));
+            return CompletableFuture.completedFuture(Replies.response(e));
+        }
+        return relayed.handle((logged, failure) -> response(request.append(), caller, actions, logged, failure));
+    }
+
+    /** Must not wait. */
     CompletableFuture<Response> answer(Request.Append append, Caller caller) {
         RatisMember member;
         try {
@@ -65,19 +100,21 @@ final class AppendRequests {
             return CompletableFuture.completedFuture(Replies.response(e));
         }
         return notifier.appendFor(append.from(), () -> log.append(member, append.entry()))
-                .handle((logged, failure) -> answer(append, caller, actions, logged, failure));
+                .handle((logged, failure) -> {
+                    if (logged != null && (!append.wantsTerm() || !notifier.has(append.from(), logged.index()))) {
+                        notifier.now(append.from());
+                    }
+                    return response(append, caller, actions, logged, failure);
+                });
     }
 
-    private Response answer(
+    private Response response(
             Request.Append append,
             Caller caller,
             List<Audit.Action> actions,
             @Nullable Logged logged,
             @Nullable Throwable failure) {
         if (logged != null) {
-            if (!append.wantsTerm() || !notifier.has(append.from(), logged.index())) {
-                notifier.now(append.from());
-            }
             actions.forEach(action -> gate.tell(caller, action.what(), Audit.result(logged.applied(), action)));
             return new Response.Appended(logged.applied(), logged.index(), append.wantsTerm() ? logged.term() : 0);
         }

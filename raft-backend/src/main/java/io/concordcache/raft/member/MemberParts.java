@@ -214,7 +214,7 @@ final class MemberParts {
                 traces,
                 monitor.guard(),
                 gate,
-                new AppendRequests(settings, replica, writer, leases.notifier(), gate),
+                new AppendRequests(settings, replica, writer, leases.notifier(), gate, forwarding),
                 new StreamRequests(gate, feeds, consistency, reads, copy),
                 List.of(
                         new PeerRequests(

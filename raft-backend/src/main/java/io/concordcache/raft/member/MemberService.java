@@ -89,6 +89,9 @@ final class MemberService implements RpcService.Handler {
         if (request instanceof Request.Append append) {
             return appends.answer(append, caller);
         }
+        if (request instanceof Request.Forward forward) {
+            return appends.forward(forward, caller);
+        }
         Response response;
         try {
             gate.pass(request, caller);

@@ -26,7 +26,7 @@ public final class Forwarding implements AutoCloseable {
     private static final Duration POSITION_TIMEOUT = Duration.ofSeconds(1);
 
     private final Channels channels;
-    /** What the leader has not answered: an entry of each {@link GroupCommit} of this member at most. */
+    /** What the leader has not answered: an entry of each {@link GroupCommit} of this member and its clients at most. */
     private final Map<Long, CompletableFuture<Logged>> open = new ConcurrentHashMap<>();
 
     private final AtomicLong sent = new AtomicLong();
@@ -41,13 +41,21 @@ public final class Forwarding implements AutoCloseable {
 
     /** Sends an entry to the leader. */
     public CompletableFuture<Logged> append(@Nullable Member leader, Member self, LogEntry entry) {
+        return send(leader, self, new Request.Append(entry, self.id(), true));
+    }
+
+    /** Sends a client's entry to the leader, which treats it as if the client had sent it. */
+    public CompletableFuture<Logged> relay(@Nullable Member leader, Member self, Request.Forward request) {
+        return send(leader, self, request.append());
+    }
+
+    private CompletableFuture<Logged> send(@Nullable Member leader, Member self, Request.Append request) {
         if (leader == null || leader.equals(self)) {
             return CompletableFuture.failedFuture(
                     new GroupCommit.NotAppendedException("no leader is known; perhaps one is being elected", null));
         }
-        CompletableFuture<Logged> result = channels.call(
-                        leader, new Request.Append(entry, self.id(), true), APPEND_TIMEOUT)
-                .handle(Replies::logged);
+        CompletableFuture<Logged> result =
+                channels.call(leader, request, APPEND_TIMEOUT).handle(Replies::logged);
         long number = sent.incrementAndGet();
         open.put(number, result);
         var unused = result.whenComplete((logged, failure) -> open.remove(number));

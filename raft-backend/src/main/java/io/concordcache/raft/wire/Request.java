@@ -101,6 +101,27 @@ public sealed interface Request {
     }
 
     /**
+     * An {@link Append} of a client that cannot reach the leader. A member that does not lead checks the client's roles, sends the
+     * entry to the leader, and relays the answer.
+     */
+    record Forward(LogEntry entry) implements Request {
+        /** The request that the leader gets. */
+        public Append append() {
+            return new Append(entry, "");
+        }
+
+        @Override
+        public String name() {
+            return append().name();
+        }
+
+        @Override
+        public void needs(Needs needs) {
+            append().needs(needs);
+        }
+    }
+
+    /**
      * A client asks for a lease, under which it may answer reads from its copies, or for more time.
      *
      * @param client name of its process, drawn at random

@@ -61,6 +61,7 @@ public final class RequestCodec {
         REPLACE_VOTER,
         RAISE_LEVEL,
         MEMORY,
+        FORWARD,
         SERVER_DEFINITION
     }
 
@@ -84,8 +85,7 @@ public final class RequestCodec {
     }
 
     public static ByteBuffer encode(String cluster, @Nullable Envelope envelope, Request request) {
-        ByteWriter out = new ByteWriter(
-                request instanceof Request.Append append ? SMALL + CommandCodec.capacity(append.entry()) : SMALL);
+        ByteWriter out = new ByteWriter(SMALL + entryCapacity(request));
         if (envelope != null) {
             out.writeByte(ENVELOPED);
             writeClusterId(out, envelope.clusterId());
@@ -103,6 +103,9 @@ public final class RequestCodec {
             Tags.write(out, append.wantsTerm() ? RequestTag.APPEND_AND_TELL_TERM : RequestTag.APPEND);
             out.writeString(append.from());
             CommandCodec.writeRequest(out, append.entry());
+        } else if (request instanceof Request.Forward forward) {
+            Tags.write(out, RequestTag.FORWARD);
+            CommandCodec.writeRequest(out, forward.entry());
         } else if (request instanceof Request.Read read) {
             Tags.write(out, RequestTag.READ);
             writeRead(out, read);
@@ -181,6 +184,13 @@ public final class RequestCodec {
         return out.written();
     }
 
+    private static int entryCapacity(Request request) {
+        if (request instanceof Request.Append append) {
+            return CommandCodec.capacity(append.entry());
+        }
+        return request instanceof Request.Forward forward ? CommandCodec.capacity(forward.entry()) : 0;
+    }
+
     /** The same request, which says where in a trace the caller is. */
     public static ByteBuffer traced(ByteBuffer request, String context) {
         ByteWriter out = new ByteWriter(SMALL + request.remaining());
@@ -225,6 +235,7 @@ public final class RequestCodec {
             case POSITION -> new Request.Position(in.readString());
             case APPEND -> readAppend(in, false);
             case APPEND_AND_TELL_TERM -> readAppend(in, true);
+            case FORWARD -> new Request.Forward(CommandCodec.readRequest(in, 0));
             case READ -> readRead(in);
             case READ_TO_KEEP -> {
                 long lease = in.readLong();

@@ -42,19 +42,41 @@ class ServersTest {
                 new Response.Details(new ClusterId(id, 0), 1));
     }
 
+    private static void heard(Servers servers, Response.Here here, long now) {
+        servers.heard(here.member(), here, now);
+    }
+
+    @Test
+    void theConfiguredAddressIsUsedUntilAnAdvertisedOneAnswersForTheSameCluster() {
+        try (Channels channels = new Channels("c", LinkCompression.OFF, null, null, Traces.none())) {
+            Member mapped = Member.parse("127.0.0.1:9");
+            Servers servers = new Servers(List.of(mapped), channels, () -> {});
+            servers.heard(mapped, cluster(1, 1, 2, 3), 0);
+            assertThat(servers.known()).containsExactly(mapped);
+            assertThat(servers.needsForwarding()).isTrue();
+
+            heard(servers, cluster(2, 1, 2, 3), 1);
+            assertThat(servers.known()).containsExactly(mapped);
+
+            heard(servers, cluster(1, 1, 2, 3), 2);
+            assertThat(servers.known()).extracting(Member::port).containsExactly(1, 2, 3);
+            assertThat(servers.needsForwarding()).isFalse();
+        }
+    }
+
     @Test
     void anotherClusterCountsWhenItHasMostAddressesOrTheKnownOneIsSilent() {
         try (Channels channels = new Channels("c", LinkCompression.OFF, null, null, Traces.none())) {
             Servers servers = new Servers(members("a"), channels, () -> {});
             AtomicInteger changes = new AtomicInteger();
             servers.onNewCluster(changes::incrementAndGet);
-            servers.heard(cluster(1, 1, 2, 3), 0);
+            heard(servers, cluster(1, 1, 2, 3), 0);
 
-            servers.heard(cluster(2, 3, 4, 5), 1);
+            heard(servers, cluster(2, 3, 4, 5), 1);
             assertThat(servers.known()).extracting(Member::port).containsExactly(1, 2, 3);
-            servers.heard(cluster(3, 2, 3, 6), 1);
+            heard(servers, cluster(3, 2, 3, 6), 1);
             assertThat(servers.known()).extracting(Member::port).containsExactly(2, 3, 6);
-            servers.heard(cluster(2, 7), 1 + Servers.STALE.toNanos());
+            heard(servers, cluster(2, 7), 1 + Servers.STALE.toNanos());
             assertThat(servers.known()).extracting(Member::port).containsExactly(7);
             assertThat(changes).hasValue(2);
         }
@@ -66,10 +88,10 @@ class ServersTest {
         try (Channels channels = new Channels("c", LinkCompression.OFF, null, null, Traces.none())) {
             Servers servers = new Servers(members("a"), channels, () -> {});
             long now = System.nanoTime();
-            servers.heard(here(100, "b", "c"), now);
-            servers.heard(here(3, "d"), now + Servers.STALE.toNanos() - 1);
+            heard(servers, here(100, "b", "c"), now);
+            heard(servers, here(3, "d"), now + Servers.STALE.toNanos() - 1);
             assertThat(servers.known()).isEqualTo(members("b", "c"));
-            servers.heard(here(3, "d"), now + Servers.STALE.toNanos());
+            heard(servers, here(3, "d"), now + Servers.STALE.toNanos());
             assertThat(servers.known()).isEqualTo(members("d"));
         }
     }

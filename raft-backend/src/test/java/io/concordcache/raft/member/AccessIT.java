@@ -10,12 +10,16 @@ import io.concordcache.raft.client.ClientStore;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.Change;
+import io.concordcache.raft.core.ClientId;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Condition;
 import io.concordcache.raft.core.Expiry;
+import io.concordcache.raft.core.LogEntry;
 import io.concordcache.raft.core.Mutation;
 import io.concordcache.raft.core.Outcome;
 import io.concordcache.raft.log.LogLines;
+import io.concordcache.raft.ratis.link.Channels;
+import io.concordcache.raft.ratis.link.LinkCompression;
 import io.concordcache.raft.settings.Changed;
 import io.concordcache.raft.settings.ClientSettings;
 import io.concordcache.raft.settings.SizeLimits;
@@ -27,9 +31,13 @@ import io.concordcache.raft.store.ReadLevel;
 import io.concordcache.raft.store.RequestRejectedException;
 import io.concordcache.raft.store.RequestRejectedException.Reason;
 import io.concordcache.raft.store.StartException;
+import io.concordcache.raft.store.Traces;
 import io.concordcache.raft.tls.Authority;
 import io.concordcache.raft.tls.Secret;
 import io.concordcache.raft.tls.Security;
+import io.concordcache.raft.tls.Tls;
+import io.concordcache.raft.wire.Request;
+import io.concordcache.raft.wire.Response;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -175,6 +183,29 @@ class AccessIT {
                 refused(Reason.FORBIDDEN, "'read'", () -> near.get(KEY, ReadLevel.EVENTUAL));
                 assertThat(near.copyHits()).isZero();
             }
+        }
+    }
+
+    /** The leader trusts the member that forwards. */
+    @Test
+    void aFollowerChecksTheRolesOfAWriteThatItForwards() throws Exception {
+        String leader = cluster.leader();
+        Member follower = members.stream()
+                .filter(member -> !member.id().equals(leader))
+                .findFirst()
+                .orElseThrow();
+        try (Tls tls = Tls.open(client("writer").tls());
+                Channels channels = new Channels("concord", LinkCompression.OFF, tls, null, Traces.none())) {
+            Request allowed = new Request.Forward(LogEntry.registration(0));
+            Request forbidden = new Request.Forward(new LogEntry(0, ClientId.of(9), 1, 0, List.of(put(users, "x"))));
+
+            assertThat(channels.call(follower, allowed, Duration.ofSeconds(20)).get())
+                    .isInstanceOf(Response.Appended.class);
+            assertThat(channels.call(follower, forbidden, Duration.ofSeconds(20))
+                            .get())
+                    .isInstanceOfSatisfying(
+                            Response.Failed.class,
+                            failed -> assertThat(failed.reason()).isEqualTo(Reason.FORBIDDEN.name()));
         }
     }
 

@@ -52,7 +52,7 @@ public final class LocalCluster implements AutoCloseable {
                 adapt);
     }
 
-    static LocalCluster start(List<Member> members, UnaryOperator<MemberSettings> adapt) throws IOException {
+    public static LocalCluster start(List<Member> members, UnaryOperator<MemberSettings> adapt) throws IOException {
         LocalCluster cluster = new LocalCluster(members, adapt);
         cluster.startAll();
         return cluster;
@@ -144,7 +144,7 @@ public final class LocalCluster implements AutoCloseable {
         running.remove(id).close();
     }
 
-    String leader() {
+    public String leader() {
         while (true) {
             for (MemberStore store : List.copyOf(running.values())) {
                 ClusterStatus status = store.admin().status();

@@ -73,6 +73,7 @@ class RpcCodecTest {
                 new Request.RaiseLevel(2),
                 new Request.Memory(),
                 new Request.ServerDefinition("c"),
+                new Request.Forward(LogEntry.registration(0)),
                 new Request.Recover(),
                 new Request.ReplaceVoter("m"),
                 new Request.Snapshot("m"),

@@ -138,6 +138,22 @@ public final class Channels implements AutoCloseable {
         return line(member).call(member, request, null, timeout, true);
     }
 
+    /** Ends the connection for calls, so that a load balancer can choose another member. Calls under way fail. */
+    public void reconnect(Member member) {
+        Link open = line(member).link;
+        if (open != null) {
+            open.abandon();
+        }
+    }
+
+    /** New streams use a new connection, for which a load balancer can choose another member. Open streams continue. */
+    public void reconnectStreams(Member member) {
+        ManagedChannel channel = channels.get(member.address());
+        if (channel != null && channel.getState(false) == ConnectivityState.READY) {
+            channel.enterIdle();
+        }
+    }
+
     private Line line(Member member) {
         return lines.computeIfAbsent(member.address(), address -> new Line(member));
     }
@@ -349,6 +365,10 @@ public final class Channels implements AutoCloseable {
             boolean toOlder = older; // it may change meanwhile
             call.isPlain = toOlder || (call.trace == null && plain == null);
             call.hasEnvelope = !toOlder && !readsNoEnvelope;
+            if (!call.hasEnvelope && call.request instanceof Request.Forward forward) {
+                call.isPlain = true; // such a member cannot forward, but it may lead
+                return RequestCodec.encode(cluster, forward.append());
+            }
             if (toOlder) {
                 return RequestCodec.encode(cluster, plain == null ? call.request : plain);
             }

@@ -2,6 +2,7 @@ package io.concordcache.raft.ratis.link;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.concordcache.raft.core.LogEntry;
 import io.concordcache.raft.store.ClusterStatus;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.Traces;
@@ -44,9 +45,16 @@ class OlderMemberTest {
             null,
             List.of());
 
+    private static final Request.Forward FORWARD = new Request.Forward(LogEntry.registration(0));
+
     /** What it understands, and what it answers. */
-    private static final Map<Request, Response> KNOWN =
-            Map.of(new Request.Fence(), new Response.Done(), new Request.Probe(null), HERE);
+    private static final Map<Request, Response> KNOWN = Map.of(
+            new Request.Fence(),
+            new Response.Done(),
+            new Request.Probe(null),
+            HERE,
+            FORWARD.append(),
+            new Response.NotLeader(null));
 
     /** Answers calls as one would; those that it does not understand, too. */
     private static void serve(ServerSocket listener) {
@@ -98,6 +106,11 @@ class OlderMemberTest {
     @Test
     void aClientWithATokenIsServedAllTheSame() throws Exception {
         expect(new Request.Fence(), new Secret("token-of-the-job-0123456789"), new Response.Done());
+    }
+
+    @Test
+    void aWriteToForwardIsSentAsAPlainAppend() throws Exception {
+        expect(FORWARD, null, new Response.NotLeader(null));
     }
 
     @Test

@@ -1,0 +1,244 @@
+package io.concordcache.raft.client;
+
+import static io.concordcache.raft.store.ReadLevel.LINEARIZABLE;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.concordcache.raft.core.Bytes;
+import io.concordcache.raft.core.Change;
+import io.concordcache.raft.core.Command;
+import io.concordcache.raft.core.Condition;
+import io.concordcache.raft.core.Expiry;
+import io.concordcache.raft.core.Mutation;
+import io.concordcache.raft.member.LocalCluster;
+import io.concordcache.raft.member.Texts;
+import io.concordcache.raft.settings.Changed;
+import io.concordcache.raft.settings.ClientSettings;
+import io.concordcache.raft.settings.MemberSettings;
+import io.concordcache.raft.store.CacheStore;
+import io.concordcache.raft.store.EntryReader;
+import io.concordcache.raft.store.Member;
+import io.concordcache.raft.store.NearBounds;
+import java.io.ByteArrayOutputStream;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** Clients that cannot use the advertised addresses: a firewall in front of each admits only members. */
+@Timeout(60)
+@Tag("slow")
+@Tag("long")
+class MappedPortIT {
+    private static final Bytes KEY = Texts.bytes("k");
+    private static final List<TcpForwarder> FIREWALLS = new ArrayList<>();
+
+    private static List<Member> advertised;
+    private static List<Member> listening;
+    private static LocalCluster cluster;
+    private static long cache;
+
+    private int leader;
+    private int follower;
+    private int otherFollower;
+
+    @BeforeAll
+    static void start() throws Exception {
+        advertised = LocalCluster.freeMembers("m1", "m2", "m3");
+        listening = LocalCluster.freeMembers("m1", "m2", "m3");
+        for (int i = 0; i < 3; i++) {
+            FIREWALLS.add(new TcpForwarder(advertised.get(i).port(), listening.get(i)));
+        }
+        cluster = LocalCluster.start(
+                advertised,
+                settings -> listeningAt(
+                        settings,
+                        listening.get(advertised.indexOf(settings.cluster().self()))));
+        cache = Texts.create(cluster.store("m1"));
+    }
+
+    @AfterAll
+    static void stop() throws Exception {
+        cluster.close();
+        for (TcpForwarder firewall : FIREWALLS) {
+            firewall.close();
+        }
+    }
+
+    @BeforeEach
+    void blockClients() {
+        FIREWALLS.forEach(TcpForwarder::blockClients);
+        leader = advertised.stream().map(Member::id).toList().indexOf(cluster.leader());
+        follower = (leader + 1) % 3;
+        otherFollower = (leader + 2) % 3;
+    }
+
+    private static MemberSettings listeningAt(MemberSettings settings, Member at) {
+        return Changed.with(settings, Map.of("listen", InetSocketAddress.createUnresolved(at.host(), at.port())));
+    }
+
+    private static ClientSettings settings(Member server) {
+        return Changed.with(
+                ClientSettings.of(TcpForwarder.CLIENT_CLUSTER, List.of(server)),
+                Map.of("operationTimeout", Duration.ofSeconds(10)));
+    }
+
+    private static Command.Write putIfAbsent(String key) {
+        return new Command.Write(cache, Texts.bytes(key), Condition.ABSENT, new Mutation.Put(KEY, Expiry.BY_RULE));
+    }
+
+    @Test
+    void aSingleServerWorksThroughAMappedPort() throws Exception {
+        List<Member> ports = LocalCluster.freeMembers("closed", "open");
+        try (LocalCluster single =
+                        LocalCluster.start(ports.subList(0, 1), settings -> listeningAt(settings, ports.get(1)));
+                TcpForwarder port = new TcpForwarder(ports.get(1));
+                ClientStore client = ClientStore.connect(settings(port.address()))) {
+            long created = Texts.create(client);
+            Texts.put(client, created, "k", "v");
+            assertThat(Texts.get(single.store("closed"), created, "k", LINEARIZABLE))
+                    .isEqualTo("v");
+        }
+    }
+
+    @Test
+    void aClientWorksThroughAFollower() throws Exception {
+        List<Change> heard = new CopyOnWriteArrayList<>();
+        try (TcpForwarder port = new TcpForwarder(listening.get(follower));
+                ClientStore client = ClientStore.connect(settings(port.address()))) {
+            try (CacheStore.Subscription unused = client.subscribe(cache, heard::add)) {
+                Texts.put(client, cache, "k", "v");
+                assertThat(heard).hasSize(1);
+            }
+            assertThat(Texts.get(client, cache, "k", LINEARIZABLE)).isEqualTo("v");
+            assertThat(client.keys(cache, LINEARIZABLE)).toIterable().contains(KEY);
+            Texts.put(client, cache, "large", "x".repeat(3_000_000));
+            assertThat(Texts.get(client, cache, "large", LINEARIZABLE)).hasSize(3_000_000);
+            ByteArrayOutputStream backup = new ByteArrayOutputStream();
+            client.copyTo(backup);
+            assertThat(backup.size()).isPositive();
+        }
+    }
+
+    @Test
+    void commandsWorkThroughAFollower() throws Exception {
+        try (TcpForwarder port = new TcpForwarder(listening.get(follower));
+                AdminClient client = AdminClient.connect(settings(port.address()))) {
+            client.admin().finalizeUpgrade();
+            String heir = advertised.get(otherFollower).id();
+            client.admin().transferLeadership(heir);
+            await().until(() -> heir.equals(client.admin().status().leaderName()));
+        }
+    }
+
+    @Test
+    void aClientWritesIfOnlyAFollowersAdvertisedAddressIsReachable() {
+        FIREWALLS.get(follower).admitClients();
+        try (ClientStore client = ClientStore.connect(settings(advertised.get(follower)))) {
+            assertThat(client.execute(putIfAbsent("partial")).held()).isTrue();
+        }
+    }
+
+    @Test
+    void aClientThatReachesTheAdvertisedAddressesDoesNotDependOnTheMappedPort() throws Exception {
+        FIREWALLS.forEach(TcpForwarder::admitClients);
+        ClientStore client;
+        try (TcpForwarder port = new TcpForwarder(listening.get(follower))) {
+            client = ClientStore.connect(settings(port.address()));
+        }
+        try (client) {
+            assertThat(client.execute(putIfAbsent("direct")).held()).isTrue();
+        }
+    }
+
+    @Test
+    void aWriteIsAppliedOnceWhileTheBackendChanges() throws Exception {
+        try (TcpForwarder balancer = new TcpForwarder(listening.get(follower));
+                ClientStore client = ClientStore.connect(settings(balancer.address()))) {
+            for (int i = 0; i < 30; i++) {
+                // The connection ends after the entry is applied, and usually before the client has the answer.
+                CompletableFuture<Void> applied = new CompletableFuture<>();
+                try (CacheStore.Subscription unused =
+                        cluster.store(advertised.get(leader).id()).subscribe(cache, change -> applied.complete(null))) {
+                    var written = client.submit(putIfAbsent("once" + i));
+                    applied.get();
+                    balancer.switchTo(listening.get(i % 3));
+                    balancer.dropConnections();
+                    assertThat(written.get().get(0).held()).isTrue();
+                }
+            }
+        }
+    }
+
+    @Test
+    void leasesAndListenersFollowTheBackend() throws Exception {
+        CacheStore writer = cluster.store(advertised.get(leader).id());
+        List<Change> heard = new CopyOnWriteArrayList<>();
+        try (TcpForwarder balancer = new TcpForwarder(listening.get(follower));
+                ClientStore client = ClientStore.connect(settings(balancer.address()));
+                EntryReader reader = client.reader(cache, new NearBounds(100, Duration.ofSeconds(1)));
+                CacheStore.Subscription unused = client.subscribe(cache, heard::add)) {
+            for (int next : List.of(otherFollower, leader, follower)) {
+                String name = "leased" + next;
+                Bytes key = Texts.bytes(name);
+                Texts.put(client, cache, name, "old");
+                long hits = reader.copyHits();
+                await().until(() -> reader.get(key, LINEARIZABLE) != null && reader.copyHits() > hits);
+
+                balancer.switchTo(listening.get(next));
+                balancer.dropConnections();
+                Texts.put(writer, cache, name, "new");
+
+                assertThat(reader.get(key, LINEARIZABLE).value()).isEqualTo(Texts.bytes("new"));
+                await().until(() -> {
+                    heard.clear();
+                    Texts.put(client, cache, "k", "v");
+                    return !heard.isEmpty();
+                });
+            }
+        }
+    }
+
+    @Test
+    void aClientLeavesABackendThatIsCutOffFromTheCluster() throws Exception {
+        List<Member> ports = LocalCluster.freeMembers("a", "b", "c", "la", "lb", "lc");
+        List<Member> members = ports.subList(0, 3);
+        try (TcpForwarder a = new TcpForwarder(ports.get(0).port(), ports.get(3));
+                TcpForwarder b = new TcpForwarder(ports.get(1).port(), ports.get(4));
+                TcpForwarder c = new TcpForwarder(ports.get(2).port(), ports.get(5));
+                LocalCluster own = LocalCluster.start(
+                        members,
+                        settings -> listeningAt(
+                                settings,
+                                ports.get(3 + members.indexOf(settings.cluster().self()))))) {
+            List<TcpForwarder> firewalls = List.of(a, b, c);
+            firewalls.forEach(TcpForwarder::blockClients);
+            int leading = members.stream().map(Member::id).toList().indexOf(own.leader());
+            int isolated = (leading + 1) % 3;
+            try (TcpForwarder balancer = new TcpForwarder(ports.get(3 + isolated));
+                    ClientStore client = ClientStore.connect(settings(balancer.address()))) {
+                long created = Texts.create(client);
+                List<Change> heard = new CopyOnWriteArrayList<>();
+                try (CacheStore.Subscription unused = client.subscribe(created, heard::add)) {
+                    firewalls.get(isolated).close();
+                    balancer.switchTo(ports.get(3 + leading));
+
+                    await().atMost(Duration.ofSeconds(30)).ignoreExceptions().until(() -> {
+                        Texts.put(client, created, "k", "v");
+                        return !heard.isEmpty()
+                                && Texts.get(client, created, "k", LINEARIZABLE).equals("v");
+                    });
+                }
+            }
+        }
+    }
+}
