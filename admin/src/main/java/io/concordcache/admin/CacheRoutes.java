@@ -1,7 +1,7 @@
 package io.concordcache.admin;
 
-import io.concordcache.raft.config.CacheResolver;
 import com.google.gson.JsonObject;
+import io.concordcache.raft.config.CacheResolver;
 import io.concordcache.raft.core.Amendment;
 import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.CacheInfo;

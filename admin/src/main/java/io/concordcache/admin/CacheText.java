@@ -1,12 +1,12 @@
 package io.concordcache.admin;
 
-import io.concordcache.raft.store.CacheProperty;
-import io.concordcache.raft.config.CacheResolver;
 import io.concordcache.raft.config.CacheNames;
+import io.concordcache.raft.config.CacheResolver;
 import io.concordcache.raft.config.Durations;
 import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.core.ExpiryRule;
+import io.concordcache.raft.store.CacheProperty;
 import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;

@@ -1,6 +1,5 @@
 package io.concordcache.jcache;
 
-import io.concordcache.raft.store.CacheProperty;
 import io.concordcache.raft.config.CacheResolver;
 import io.concordcache.raft.core.Amendment;
 import io.concordcache.raft.core.CacheDefinition;
@@ -8,6 +7,7 @@ import io.concordcache.raft.core.CacheInfo;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Outcome;
 import io.concordcache.raft.log.Log;
+import io.concordcache.raft.store.CacheProperty;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.Definitions;
 import io.concordcache.raft.store.RequestRejectedException;
@@ -102,8 +102,8 @@ final class CacheCreation {
         String name = existing.definition().name();
         watch.sees(existing);
         try {
-            Definitions.Changed changed = Definitions.say(
-                    store, name, wish::saidOf, () -> Definitions.self(store, wish.origins()));
+            Definitions.Changed changed =
+                    Definitions.say(store, name, wish::saidOf, () -> Definitions.self(store, wish.origins()));
             if (!changed.what().isEmpty()) {
                 watch.look();
             }
@@ -114,7 +114,8 @@ final class CacheCreation {
                 return null;
             }
             // What a full store refuses to change can still be used.
-            if (e.reason() != RequestRejectedException.Reason.FORBIDDEN && e.reason() != RequestRejectedException.Reason.STORE_FULL) {
+            if (e.reason() != RequestRejectedException.Reason.FORBIDDEN
+                    && e.reason() != RequestRejectedException.Reason.STORE_FULL) {
                 throw e;
             }
             LOG.warn(

@@ -340,7 +340,8 @@ public final class ConcordCacheManager implements CacheManager, StoreHolder {
                 return still.facade;
             }
             CacheCreation creation = new CacheCreation(node().store(), watch());
-            CacheInfo info = cacheName.isEmpty() ? null : inStore(cacheName, () -> creation.open(Wish.of(cacheName, settings)));
+            CacheInfo info =
+                    cacheName.isEmpty() ? null : inStore(cacheName, () -> creation.open(Wish.of(cacheName, settings)));
             if (info == null) {
                 return null;
             }

@@ -1,26 +1,19 @@
 package io.concordcache.jcache;
 
-import java.util.stream.Collectors;
-import io.concordcache.raft.store.CacheStore;
-import io.concordcache.raft.config.CacheResolver.Source;
-import io.concordcache.raft.store.CacheProperty;
-import io.concordcache.raft.config.CacheResolver;
 import io.concordcache.jcache.operation.ExpiryDecisions;
 import io.concordcache.jcache.operation.KeyNames;
-import io.concordcache.raft.config.CacheLayer;
-import io.concordcache.raft.config.CacheSettings;
+import io.concordcache.raft.config.CacheResolver;
+import io.concordcache.raft.config.CacheResolver.Source;
 import io.concordcache.raft.config.ConcordSettings;
-import io.concordcache.raft.config.Origin;
 import io.concordcache.raft.core.Amendment;
 import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.ExpiryRule;
-import java.util.LinkedHashSet;
+import io.concordcache.raft.store.CacheProperty;
+import io.concordcache.raft.store.CacheStore;
 import java.util.List;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.Function;
+import java.util.stream.Collectors;
 import javax.cache.CacheException;
-import org.jspecify.annotations.Nullable;
 
 /**
  * How the settings and the code of this node want a cache to be.
@@ -57,12 +50,11 @@ record Wish(CacheDefinition definition, Source knownUpTo) {
                 configuration.maxBytes().orElse(ofSettings.maxBytes()),
                 attributes);
         for (CacheProperty property : CacheProperty.values()) {
-            boolean isByCode =
-                    switch (property) {
-                        case MAX_ENTRIES -> configuration.maxEntries().isPresent();
-                        case MAX_BYTES -> configuration.maxBytes().isPresent();
-                        case TIME_TO_LIVE -> expiresByCode;
-                    };
+            boolean isByCode = switch (property) {
+                case MAX_ENTRIES -> configuration.maxEntries().isPresent();
+                case MAX_BYTES -> configuration.maxBytes().isPresent();
+                case TIME_TO_LIVE -> expiresByCode;
+            };
             definition = isByCode
                     ? Source.CODE.mark(property, definition)
                     : property.withOrigin(definition, property.origin(ofSettings));

@@ -25,6 +25,7 @@ import javax.cache.CacheException;
 import javax.cache.CacheManager;
 import javax.cache.configuration.CacheEntryListenerConfiguration;
 import javax.cache.configuration.MutableCacheEntryListenerConfiguration;
+import javax.cache.expiry.CreatedExpiryPolicy;
 import org.jspecify.annotations.Nullable;
 
 /** The cache of a provider's flags. It stays open and observed across outages and destruction, also without checks. Thread-safe. */
@@ -81,6 +82,8 @@ final class FlagCache implements AutoCloseable {
                 name,
                 () -> ConcordConfiguration.builder(String.class, Object.class)
                         .unbounded()
+                        // Unlike EternalExpiryPolicy, this overrides a TTL in the settings.
+                        .expiry(CreatedExpiryPolicy.factoryOf(javax.cache.expiry.Duration.ETERNAL))
                         .build(),
                 this::opened);
         outages = store.onOutageChange(this::reloadSoon);

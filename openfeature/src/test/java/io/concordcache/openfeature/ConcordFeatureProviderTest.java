@@ -12,6 +12,8 @@ import dev.openfeature.sdk.OpenFeatureAPI;
 import dev.openfeature.sdk.ProviderState;
 import dev.openfeature.sdk.Value;
 import dev.openfeature.sdk.exceptions.OpenFeatureError;
+import io.concordcache.raft.core.ExpiryRule;
+import io.concordcache.raft.store.StoreHolder;
 import java.net.URI;
 import java.util.List;
 import java.util.Map;
@@ -171,6 +173,20 @@ class ConcordFeatureProviderTest {
                 .isEqualTo(Map.of("showImages", true, "title", "Check out these pics!", "imagesPerPage", 100));
         assertThat(client().getObjectDetails("string-flag", new Value(1)).getErrorCode())
                 .isEqualTo(ErrorCode.TYPE_MISMATCH);
+    }
+
+    @Test
+    void theDefaultTtlOfCachesDoesNotExpireFlags() {
+        URI uri = URI.create("concord:local?cluster.name=expiring&caches.default.time-to-live=1h");
+        try (CacheManager expiring = manager.getCachingProvider().getCacheManager(uri, null)) {
+            api.setProviderAndWait("expiring", new ConcordFeatureProvider(expiring));
+            assertThat(expiring.unwrap(StoreHolder.class)
+                            .store()
+                            .cache("flags")
+                            .definition()
+                            .expiry())
+                    .isEqualTo(ExpiryRule.ETERNAL);
+        }
     }
 
     @Test

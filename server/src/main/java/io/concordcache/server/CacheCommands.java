@@ -1,16 +1,16 @@
 package io.concordcache.server;
 
-import io.concordcache.raft.store.CacheProperty;
-import io.concordcache.raft.config.CacheResolver;
 import io.concordcache.admin.CacheText;
 import io.concordcache.admin.CacheUpdater;
 import io.concordcache.raft.client.ClientStore;
+import io.concordcache.raft.config.CacheResolver;
 import io.concordcache.raft.core.Amendment;
 import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.CacheInfo;
 import io.concordcache.raft.core.ExpiryRule;
 import io.concordcache.raft.core.Outcome;
 import io.concordcache.raft.core.Stamp;
+import io.concordcache.raft.store.CacheProperty;
 import io.concordcache.raft.store.Definitions;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
@@ -18,7 +18,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -114,10 +113,14 @@ final class CacheCommands {
         @Option(names = "--max-entries", description = "bound on entries (default: the server's setting, else none)")
         private @Nullable Long maxEntries;
 
-        @Option(names = "--max-bytes", description = "bound on bytes of keys and values (default: the server's setting, else none)")
+        @Option(
+                names = "--max-bytes",
+                description = "bound on bytes of keys and values (default: the server's setting, else none)")
         private @Nullable Long maxBytes;
 
-        @Option(names = "--ttl", description = "life after creation and update, as 30m (default: the server's setting, else for ever)")
+        @Option(
+                names = "--ttl",
+                description = "life after creation and update, as 30m (default: the server's setting, else for ever)")
         private @Nullable Duration timeToLive;
 
         @Override

@@ -1,13 +1,12 @@
 package io.concordcache.server;
 
-import io.concordcache.raft.log.Log;
-import io.concordcache.raft.config.CacheResolver;
-import java.util.List;
 import io.concordcache.admin.AdminSettings;
+import io.concordcache.raft.config.CacheResolver;
 import io.concordcache.raft.config.CommandOption;
 import io.concordcache.raft.config.HostPort;
 import io.concordcache.raft.config.ServerSettings;
 import io.concordcache.raft.config.SettingsLoader;
+import io.concordcache.raft.log.Log;
 import io.concordcache.raft.member.MemberStore;
 import io.concordcache.raft.settings.ClusterSettings;
 import io.concordcache.raft.store.ClusterStatus;
@@ -16,6 +15,7 @@ import io.concordcache.raft.tls.Security;
 import io.concordcache.raft.tls.TlsSettings;
 import java.net.InetSocketAddress;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Callable;
@@ -94,7 +94,10 @@ final class ServerCommand implements Callable<Integer> {
         AdminSettings adminSettings = adminSettings(settings);
         List<String> ignored = CacheResolver.applicationOnlyKeys(settings.all());
         if (!ignored.isEmpty()) {
-            Log.of(ServerCommand.class).warn("These settings have no effect on a server; set them in the applications: {}", String.join(", ", ignored));
+            Log.of(ServerCommand.class)
+                    .warn(
+                            "These settings have no effect on a server; set them in the applications: {}",
+                            String.join(", ", ignored));
         }
         letTracingConfigureItself();
         ClusterSettings cluster = Objects.requireNonNull(settings.member().cluster());

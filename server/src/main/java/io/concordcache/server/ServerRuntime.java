@@ -1,11 +1,10 @@
 package io.concordcache.server;
 
-import io.concordcache.raft.config.ServerSettings;
 import io.concordcache.admin.AdminServer;
 import io.concordcache.admin.AdminSettings;
+import io.concordcache.raft.config.ServerSettings;
 import io.concordcache.raft.management.StoreBean;
 import io.concordcache.raft.member.MemberStore;
-import io.concordcache.raft.settings.MemberSettings;
 import io.concordcache.raft.store.StartException;
 import io.concordcache.raft.store.StoreException;
 import java.util.concurrent.CountDownLatch;

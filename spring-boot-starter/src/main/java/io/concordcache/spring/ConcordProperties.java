@@ -4,7 +4,6 @@ import io.concordcache.raft.config.ConcordSettings;
 import io.concordcache.raft.config.ConfigurationException;
 import io.concordcache.raft.config.KnownSetting;
 import io.concordcache.raft.config.SettingsLoader;
-import io.concordcache.raft.log.Log;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -20,7 +19,6 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.source.ConfigurationProperty;
@@ -51,8 +49,6 @@ final class ConcordProperties {
 
     private static final Map<ConfigurationPropertyName, KnownSetting> OF_NODE =
             KnownSetting.ofNode().stream().collect(Collectors.toMap(each -> ROOT.append(each.key()), each -> each));
-
-    private static final Logger LOG = Log.of(ConcordProperties.class);
 
     private final ConfigurableEnvironment environment;
     private final Binder binder;
@@ -132,9 +128,13 @@ final class ConcordProperties {
         } else if (isKnown(name)) {
             checkList(name);
         } else if (!isKnownVariable(name)) {
-            warnOfVariable(
-                    joined(name, "_").toUpperCase(Locale.ROOT),
-                    variable.getValue().toString());
+            // No error, because other programs may own the variable.
+            new SettingsLoader(
+                            Map.of(
+                                    joined(name, "_").toUpperCase(Locale.ROOT),
+                                    variable.getValue().toString()),
+                            Map.of())
+                    .warnOfMistypedVariables();
         }
     }
 
@@ -173,16 +173,6 @@ final class ConcordProperties {
         String whole = joined(name.isLastElementIndexed() ? name.getParent() : name, ".");
         return Stream.concat(OF_NODE.values().stream().map(KnownSetting::key), OF_STARTER.stream())
                 .anyMatch(key -> whole.equals(PREFIX + key.replace('-', '.')));
-    }
-
-    /** No error, because other programs may own the variable. The loader knows those of Kubernetes, and the nearest setting. */
-    private static void warnOfVariable(String name, String value) {
-        try {
-            var unused = new SettingsLoader(Map.of(name, value), Map.of())
-                    .load(null, ConcordProperties.class.getClassLoader(), null);
-        } catch (ConfigurationException e) {
-            LOG.warn("Ignoring {}", e.getMessage());
-        }
     }
 
     private static boolean isKnown(ConfigurationPropertyName name) {

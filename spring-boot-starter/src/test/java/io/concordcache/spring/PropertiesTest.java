@@ -145,7 +145,7 @@ class PropertiesTest {
 
     @Test
     void aMistypedVariableIsWarnedOf() throws IOException {
-        try (StarterWarnings log = new StarterWarnings()) {
+        try (StarterWarnings log = new StarterWarnings("io.concordcache.raft.config")) {
             settings(
                     "",
                     Map.of(
@@ -155,7 +155,7 @@ class PropertiesTest {
                             "CONCORD_READ_LEASE", "2s",
                             "CONCORD_OPERATIONTIMEOUT", "7s",
                             "CONCORD_ANNOTATIONS_ON_UNAVAILABLE", "fail"));
-            assertThat(log.messages()).singleElement().asString().contains("'CONCORD_SERVER'", "CONCORD_SERVERS");
+            assertThat(log.messages()).singleElement().asString().contains("CONCORD_SERVER ", "CONCORD_SERVERS");
         }
     }
 

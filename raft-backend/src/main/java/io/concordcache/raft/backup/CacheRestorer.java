@@ -1,6 +1,5 @@
 package io.concordcache.raft.backup;
 
-import io.concordcache.raft.store.CacheProperty;
 import io.concordcache.raft.core.Amendment;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.CacheDefinition;
@@ -11,6 +10,7 @@ import io.concordcache.raft.core.Entry;
 import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.core.Mutation;
 import io.concordcache.raft.core.Outcome;
+import io.concordcache.raft.store.CacheProperty;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.Definitions;
 import java.time.Duration;
@@ -131,7 +131,8 @@ final class CacheRestorer extends BackupVisitor {
             }
             CacheInfo found = store.cache(name);
             if (found == null
-                    || !CacheProperty.attributesWithoutOrigins(Amendment.plain(found.definition())).equals(CacheProperty.attributesWithoutOrigins(wanted))) {
+                    || !CacheProperty.attributesWithoutOrigins(Amendment.plain(found.definition()))
+                            .equals(CacheProperty.attributesWithoutOrigins(wanted))) {
                 incompatible = found;
             } else if (store.execute(new Command.Clear(found.id())).held()) {
                 var unused = Definitions.change(store, name, now -> wanted, () -> Definitions.self(store, "restore"));

@@ -1,6 +1,5 @@
 package io.concordcache.raft.client;
 
-import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.commit.CircuitBreaker;
 import io.concordcache.raft.commit.FatalErrors;
 import io.concordcache.raft.commit.GroupCommit;
@@ -10,6 +9,7 @@ import io.concordcache.raft.commit.Writes;
 import io.concordcache.raft.core.Amendment;
 import io.concordcache.raft.core.Applied;
 import io.concordcache.raft.core.Bytes;
+import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.CacheInfo;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Entry;
@@ -420,7 +420,8 @@ public final class ClientStore implements CacheStore {
     @Override
     public CacheDefinition serverDefinition(String name) {
         try {
-            Response answer = servers.read(new Request.ServerDefinition(name), ReadLevel.LINEARIZABLE, operationTimeout());
+            Response answer =
+                    servers.read(new Request.ServerDefinition(name), ReadLevel.LINEARIZABLE, operationTimeout());
             if (answer instanceof Response.ServerDefinition server) {
                 return server.definition();
             }

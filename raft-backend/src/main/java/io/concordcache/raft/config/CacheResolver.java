@@ -125,7 +125,8 @@ public final class CacheResolver {
         for (CacheProperty property : specified(wanted)) {
             Source source = Source.ofWanted(property, wanted);
             Source before = Source.of(property, last);
-            // An application without settings does not undo those of another, so a server's value replaces only a server's.
+            // An application without settings does not undo those of another, so a server's value replaces only a
+            // server's.
             Source replaces = source == Source.SERVER ? Source.SERVER : knownUpTo;
             if (before == null
                     ? replaces == Source.CODE || replacesDefaultWithoutLoss(property, last, wanted)

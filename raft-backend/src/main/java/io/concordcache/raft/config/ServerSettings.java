@@ -97,7 +97,8 @@ public record ServerSettings(
         return new ServerSettings(
                 (MemberSettings) settings.node(),
                 value(byKey, SettingTable.ADMIN),
-                Objects.equals(value(byKey, SettingTable.ADMIN_CLIENT_CERTIFICATE), "required"), settings);
+                Objects.equals(value(byKey, SettingTable.ADMIN_CLIENT_CERTIFICATE), "required"),
+                settings);
     }
 
     /** What these settings give a cache that a client or a command creates or opens. */

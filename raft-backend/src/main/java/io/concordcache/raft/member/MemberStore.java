@@ -1,12 +1,11 @@
 package io.concordcache.raft.member;
 
-import io.concordcache.raft.core.CacheDefinition;
-import java.util.function.Function;
 import io.concordcache.raft.commit.CircuitBreaker;
 import io.concordcache.raft.commit.FatalErrors;
 import io.concordcache.raft.commit.Threads;
 import io.concordcache.raft.commit.Writes;
 import io.concordcache.raft.core.Bytes;
+import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.CacheInfo;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Entry;
@@ -38,6 +37,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -53,7 +53,8 @@ public final class MemberStore implements CacheStore {
     private final MemberSupervisor supervisor;
     private final CompletableFuture<MemberSupervisor> constructed = new CompletableFuture<>();
 
-    private MemberStore(MemberSettings settings, Function<String, CacheDefinition> serverDefinitions, FatalErrors errors) {
+    private MemberStore(
+            MemberSettings settings, Function<String, CacheDefinition> serverDefinitions, FatalErrors errors) {
         this.settings = settings;
         MemoryBudget memory = MemoryBudget.ofMember(settings.limits().memory());
         this.users = new Users(
@@ -103,7 +104,9 @@ public final class MemberStore implements CacheStore {
      * @param serverDefinitions answers {@link #serverDefinition}; must not block
      */
     public static MemberStore start(
-            MemberSettings settings, Function<String, CacheDefinition> serverDefinitions, Consumer<MemberStore> opened) {
+            MemberSettings settings,
+            Function<String, CacheDefinition> serverDefinitions,
+            Consumer<MemberStore> opened) {
         MemberStore store = open(settings, serverDefinitions);
         try {
             opened.accept(store);

@@ -1,14 +1,14 @@
 package io.concordcache.raft.member;
 
-import io.concordcache.raft.core.CacheDefinition;
-import java.util.function.Function;
 import io.concordcache.raft.commit.CircuitBreaker;
 import io.concordcache.raft.commit.FatalErrors;
+import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.store.CacheUses;
 import io.concordcache.raft.store.MemoryBudget;
 import io.concordcache.raft.store.Observers;
 import io.concordcache.raft.store.Subscriptions;
 import io.concordcache.raft.store.Traces;
+import java.util.function.Function;
 
 /** What those who use a store have left with it, which outlives a member that begins anew. */
 record Users(
@@ -20,7 +20,19 @@ record Users(
         MemoryBudget memory,
         FatalErrors errors,
         Function<String, CacheDefinition> serverDefinitions) {
-    Users(CircuitBreaker breaker, MemoryBudget memory, FatalErrors errors, Function<String, CacheDefinition> serverDefinitions) {
-        this(new Observers(), Traces.found(), new Subscriptions(), new CacheUses(), breaker, memory, errors, serverDefinitions);
+    Users(
+            CircuitBreaker breaker,
+            MemoryBudget memory,
+            FatalErrors errors,
+            Function<String, CacheDefinition> serverDefinitions) {
+        this(
+                new Observers(),
+                Traces.found(),
+                new Subscriptions(),
+                new CacheUses(),
+                breaker,
+                memory,
+                errors,
+                serverDefinitions);
     }
 }

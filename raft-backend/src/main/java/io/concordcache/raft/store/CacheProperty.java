@@ -53,7 +53,8 @@ public enum CacheProperty {
         return switch (this) {
             case MAX_ENTRIES -> one.maxEntries() == other.maxEntries();
             case MAX_BYTES -> one.maxBytes() == other.maxBytes();
-            case TIME_TO_LIVE -> one.expiry().equals(other.expiry()) && policy(one).equals(policy(other));
+            case TIME_TO_LIVE ->
+                one.expiry().equals(other.expiry()) && policy(one).equals(policy(other));
         };
     }
 

@@ -1,7 +1,7 @@
 package io.concordcache.raft.store;
 
-import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.Bytes;
+import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.CacheInfo;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Entry;

@@ -1,8 +1,8 @@
 package io.concordcache.raft.wire;
 
-import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.Applied;
 import io.concordcache.raft.core.Bytes;
+import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.CacheInfo;
 import io.concordcache.raft.core.Change;
 import io.concordcache.raft.core.Entry;

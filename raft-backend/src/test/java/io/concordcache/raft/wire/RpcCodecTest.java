@@ -1,6 +1,5 @@
 package io.concordcache.raft.wire;
 
-import io.concordcache.raft.store.CacheProperty;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -15,6 +14,7 @@ import io.concordcache.raft.core.Entry;
 import io.concordcache.raft.core.LogEntry;
 import io.concordcache.raft.core.Outcome;
 import io.concordcache.raft.core.Slot;
+import io.concordcache.raft.store.CacheProperty;
 import io.concordcache.raft.store.ClusterStatus;
 import io.concordcache.raft.store.ClusterStatus.MemberStatus;
 import io.concordcache.raft.store.DataBounds;
@@ -106,7 +106,8 @@ class RpcCodecTest {
                 new Response.Status(new ClusterStatus("x", null, 2, List.of(STATUS), "0123456789abcdef")),
                 new Response.Position(-1, 8),
                 new Response.Memory(MEMORY, new DataBounds(8, 9, 10)),
-                new Response.ServerDefinition(CacheProperty.MAX_ENTRIES.withOrigin(CacheDefinition.named("c"), "server")),
+                new Response.ServerDefinition(
+                        CacheProperty.MAX_ENTRIES.withOrigin(CacheDefinition.named("c"), "server")),
                 new Response.Status(new ClusterStatus("x", null, 2, List.of(STATUS.withMemory(MEMORY), STATUS))),
                 new Response.Appended(
                         new Applied(

@@ -10,10 +10,15 @@ import org.slf4j.LoggerFactory;
 
 /** The warnings and errors that the starter logs from now on. */
 public final class StarterWarnings extends AppenderBase<ILoggingEvent> implements AutoCloseable {
-    private final Logger logger = (Logger) LoggerFactory.getLogger("io.concordcache.spring");
+    private final Logger logger;
     private final List<String> messages = new CopyOnWriteArrayList<>();
 
     public StarterWarnings() {
+        this("io.concordcache.spring");
+    }
+
+    public StarterWarnings(String loggerName) {
+        logger = (Logger) LoggerFactory.getLogger(loggerName);
         start();
         logger.addAppender(this);
     }
