@@ -1,10 +1,9 @@
 package io.concordcache.hibernate;
 
 import io.concordcache.raft.core.Bytes;
-import io.concordcache.raft.core.Command;
+import jakarta.persistence.CacheStoreMode;
 import java.io.Serializable;
 import java.util.Arrays;
-import org.hibernate.CacheMode;
 import org.hibernate.cache.spi.DomainDataRegion;
 import org.hibernate.cache.spi.access.AccessType;
 import org.hibernate.cache.spi.access.CachedDomainDataAccess;
@@ -107,24 +106,33 @@ abstract class DomainAccess implements CachedDomainDataAccess {
             @Nullable Object version,
             boolean minimalPutOverride) {
         TransactionSync transaction = TransactionSync.of(session);
-        if (!stores()
-                || !region.isUsable()
-                || transaction.isOfAllTenants()
-                || transaction.hasPending()
-                || ((minimalPutOverride || isSparing(session)) && region.holds(bytes(key), tag()))) {
+        if (!stores() || !region.isUsable() || transaction.isOfAllTenants()) {
             return false;
         }
-        Bytes bytes = factory().values().write(region.getName(), tag(), value);
-        return bytes != null
-                && region.offer(
-                        bytes(key),
-                        new Command.PutFromLoad(region.slot(bytes(key)), transaction.getCachingTimestamp(), bytes));
+        // Hibernate 6.6 has no CacheMode.isRefreshEnabled.
+        if (session.getCacheMode().getJpaStoreMode() == CacheStoreMode.REFRESH) {
+            return refresh(transaction, bytes(key), value);
+        }
+        // Hibernate 6.6 does not pass its setting when it loads entities.
+        boolean isMinimal = minimalPutOverride
+                || session.getFactory().getSessionFactoryOptions().isMinimalPutsEnabled();
+        if (transaction.hasPending() || (isMinimal && region.holds(bytes(key), tag()))) {
+            return false;
+        }
+        Bytes state = factory().values().write(region.getName(), tag(), value);
+        return state != null
+                && !(isMinimal && region.wasSent(bytes(key), state, transaction))
+                && region.offerLoad(bytes(key), state, transaction.getCachingTimestamp());
     }
 
-    /** Hibernate 6.6 does not say so itself when it loads entities. */
-    private static boolean isSparing(SharedSessionContractImplementor session) {
-        return session.getCacheMode() != CacheMode.REFRESH
-                && session.getFactory().getSessionFactoryOptions().isMinimalPutsEnabled();
+    /** Replaces the entry, or evicts it if the loaded state cannot be stored or may be uncommitted. */
+    private boolean refresh(TransactionSync transaction, Bytes key, Object value) {
+        Bytes state = transaction.hasPending() ? null : factory().values().write(region.getName(), tag(), value);
+        if (state == null) {
+            region.discard(key);
+            return false;
+        }
+        return region.refresh(key, state, transaction.getCachingTimestamp());
     }
 
     @Override

@@ -5,6 +5,8 @@ import io.concordcache.raft.marshal.EncodingWriter;
 import io.concordcache.raft.marshal.MarshalException;
 import io.concordcache.raft.marshal.Marshaller;
 import java.io.Serializable;
+import java.util.Arrays;
+import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,7 +18,8 @@ final class Parts {
     private static final byte VALUE = 1;
     private static final byte ARRAY = 2;
     private static final byte SERIALIZABLES = 3;
-    private static final int MAX_ELEMENTS = 1 << 16;
+    /** Larger arrays grow as their elements are read, so that a damaged length allocates little. */
+    private static final int INITIAL_ELEMENTS = 1 << 10;
     /** Arrays in arrays: identifiers and components are nested a few deep. */
     private static final int MAX_DEPTH = 50;
 
@@ -62,8 +65,8 @@ final class Parts {
             byte kind = in.readByte();
             return switch (kind) {
                 case NULL -> null;
-                case ARRAY -> fill(new Object[elements(in)], in, marshaller, depth);
-                case SERIALIZABLES -> fill(new Serializable[elements(in)], in, marshaller, depth);
+                case ARRAY -> readArray(Object[]::new, in, marshaller, depth);
+                case SERIALIZABLES -> readArray(Serializable[]::new, in, marshaller, depth);
                 case VALUE -> marshaller.unmarshal(in.readBytes(in.readNestedLength()));
                 default -> throw new MarshalException("the bytes are damaged: an unknown kind of part");
             };
@@ -72,19 +75,16 @@ final class Parts {
         }
     }
 
-    private static Object[] fill(@Nullable Object[] elements, EncodingReader in, Marshaller marshaller, int depth) {
-        for (int i = 0; i < elements.length; i++) {
+    private static Object[] readArray(
+            IntFunction<Object[]> create, EncodingReader in, Marshaller marshaller, int depth) {
+        int count = in.readNestedLength(); // each element takes a byte at least
+        Object[] elements = create.apply(Math.min(count, INITIAL_ELEMENTS));
+        for (int i = 0; i < count; i++) {
+            if (i == elements.length) {
+                elements = Arrays.copyOf(elements, (int) Math.min(count, 2L * i));
+            }
             elements[i] = read(in, marshaller, depth + 1);
         }
         return elements;
-    }
-
-    /** How many there are; each takes a byte at least. */
-    private static int elements(EncodingReader in) {
-        int count = in.readNestedLength();
-        if (count > MAX_ELEMENTS) {
-            throw new MarshalException("the bytes are damaged: an array of more than " + MAX_ELEMENTS + " elements");
-        }
-        return count;
     }
 }

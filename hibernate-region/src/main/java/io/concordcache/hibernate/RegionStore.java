@@ -4,6 +4,7 @@ import io.concordcache.raft.config.ConcordSettings;
 import io.concordcache.raft.config.ConfigurationException;
 import io.concordcache.raft.config.ManagerUri;
 import io.concordcache.raft.config.SettingsLoader;
+import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.LockId;
 import io.concordcache.raft.core.Outcome;
@@ -150,7 +151,20 @@ final class RegionStore implements AutoCloseable {
 
     /** The time at which a transaction begins that begins now; costs no message. */
     long now() {
-        return store.lastStamp() + 1;
+        // Both were applied. A client learns the load stamp from every answer, also before it has seen an entry.
+        return Math.max(store.lastStamp(), store.loadStamp()) + 1;
+    }
+
+    /**
+     * Advances a client's {@link #now} past its own clear, whose outcome has no stamp; otherwise the store would refuse the loads of
+     * the next transactions. Invalidates the empty key, which no region uses, and waits for that.
+     */
+    void learnStamp(long cacheId) {
+        try {
+            var unused = store.execute(new Command.Invalidate(new Slot(cacheId, Bytes.EMPTY)));
+        } catch (StoreException e) {
+            LOG.debug("The first loads after a clear may not be cached", e);
+        }
     }
 
     /** What the read brings, null if the store does not answer. */
@@ -214,7 +228,7 @@ final class RegionStore implements AutoCloseable {
 
     /** Sends what may be lost; null if it was dropped at once. */
     @Nullable
-    CompletableFuture<?> offer(StoreRegion region, Command command) {
+    CompletableFuture<List<Outcome>> offer(StoreRegion region, Command command) {
         if (!isUsable(region) || offered.get() >= MAX_OFFERED) {
             return null;
         }

@@ -6,13 +6,17 @@ import java.lang.reflect.Field;
 import java.lang.reflect.Type;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 import org.hibernate.engine.spi.SessionFactoryImplementor;
+import org.hibernate.metamodel.mapping.SelectableConsumer;
 import org.hibernate.sql.results.jdbc.internal.CachedJdbcValuesMetadata;
 import org.hibernate.type.BasicType;
 import org.hibernate.type.descriptor.java.JavaType;
+import org.hibernate.type.descriptor.java.TemporalJavaType;
 import org.hibernate.type.spi.TypeConfiguration;
 import org.jspecify.annotations.Nullable;
 
@@ -21,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * compares by identity, and which would be other instances when they are read. It gives no access to them, so fields are read.
  *
  * @param names null for a column that was not asked for by its name
- * @param javaTypes names of classes; null for a column without a type
+ * @param javaTypes names of classes, or {@code class#entity#table#column} for the type of a mapped column; null for a column without a type
  * @param jdbcTypes codes as of {@link java.sql.Types}
  * @param indexes where the values of a row are, since Hibernate 7; null before
  */
@@ -31,6 +35,7 @@ record ResultColumns(
         List<Integer> jdbcTypes,
         @Nullable List<Integer> indexes)
         implements Serializable {
+    private static final String SEPARATOR = "#";
 
     /**
      * The result of a query as it can be stored; of other values nothing changes.
@@ -40,7 +45,7 @@ record ResultColumns(
     static Object packed(Object value, SessionFactoryImplementor factory) {
         List<Object> rows = rows(value);
         if (rows != null && !rows.isEmpty() && rows.get(0) instanceof CachedJdbcValuesMetadata metadata) {
-            rows.set(0, of(metadata, factory.getTypeConfiguration()));
+            rows.set(0, of(metadata, factory));
         }
         return value;
     }
@@ -49,7 +54,7 @@ record ResultColumns(
     static @Nullable Object unpacked(@Nullable Object value, SessionFactoryImplementor factory) {
         List<Object> rows = value == null ? null : rows(value);
         if (rows != null && !rows.isEmpty() && rows.get(0) instanceof ResultColumns columns) {
-            rows.set(0, columns.metadata(factory.getTypeConfiguration()));
+            rows.set(0, columns.metadata(factory));
         }
         return value;
     }
@@ -77,7 +82,7 @@ record ResultColumns(
         }
     }
 
-    private static ResultColumns of(CachedJdbcValuesMetadata metadata, TypeConfiguration configuration) {
+    private static ResultColumns of(CachedJdbcValuesMetadata metadata, SessionFactoryImplementor factory) {
         List<@Nullable String> names = new ArrayList<>();
         List<@Nullable String> javaTypes = new ArrayList<>();
         List<Integer> jdbcTypes = new ArrayList<>();
@@ -94,14 +99,11 @@ record ResultColumns(
             }
         }
         for (BasicType<?> type : types) {
-            javaTypes.add(
-                    type == null
-                            ? null
-                            : type.getJavaTypeDescriptor().getJavaTypeClass().getName());
+            javaTypes.add(type == null ? null : name(type, factory));
             jdbcTypes.add(type == null ? 0 : type.getJdbcType().getDefaultSqlTypeCode());
         }
         ResultColumns columns = new ResultColumns(names, javaTypes, jdbcTypes, indexes);
-        BasicType<?>[] found = columns.types(configuration);
+        BasicType<?>[] found = columns.types(factory);
         for (int i = 0; i < found.length; i++) {
             if (types[i] != null && !isSame(types[i], found[i])) {
                 throw new MarshalException(
@@ -111,25 +113,73 @@ record ResultColumns(
         return columns;
     }
 
+    /** The name of the class if that leads to the same type; otherwise that of a mapped column with this type, if there is one. */
+    @SuppressWarnings("ReferenceEquality") // as Hibernate does
+    private static String name(BasicType<?> type, SessionFactoryImplementor factory) {
+        JavaType<?> javaType = type.getJavaTypeDescriptor();
+        String name = javaType.getJavaTypeClass().getName();
+        if (!(javaType instanceof TemporalJavaType)
+                || isSame(type, type(name, type.getJdbcType().getDefaultSqlTypeCode(), factory))) {
+            return name;
+        }
+        return temporalColumns(factory).entrySet().stream()
+                .filter(column -> column.getValue() == javaType)
+                .map(Map.Entry::getKey)
+                .findFirst()
+                .orElse(name);
+    }
+
+    /** Early releases of Hibernate 7.4 create an unregistered type for each attribute of {@code java.util.Date}. */
+    @SuppressWarnings("removal") // 6.6 has no other way
+    private static Map<String, JavaType<?>> temporalColumns(SessionFactoryImplementor factory) {
+        Map<String, JavaType<?>> columns = new HashMap<>();
+        factory.getMappingMetamodel().forEachEntityDescriptor(entity -> {
+            SelectableConsumer collect = (index, column) -> {
+                JavaType<?> type = column.getJdbcMapping().getJavaTypeDescriptor();
+                if (type instanceof TemporalJavaType) {
+                    columns.put(
+                            String.join(
+                                    SEPARATOR,
+                                    type.getJavaTypeClass().getName(),
+                                    entity.getEntityName(),
+                                    column.getContainingTableExpression(),
+                                    column.getSelectionExpression()),
+                            type);
+                }
+            };
+            entity.getIdentifierMapping().forEachSelectable(collect);
+            entity.forEachSelectable(collect);
+        });
+        return columns;
+    }
+
     /** As far as Hibernate compares them. Some of its types are made anew each time, those for Java are not. */
     @SuppressWarnings("ReferenceEquality") // as Hibernate does
     private static boolean isSame(BasicType<?> type, BasicType<?> found) {
         return type.getValueConverter() == null && type.getJavaTypeDescriptor() == found.getJavaTypeDescriptor();
     }
 
-    private BasicType<?>[] types(TypeConfiguration configuration) {
+    private BasicType<?>[] types(SessionFactoryImplementor factory) {
         BasicType<?>[] found = new BasicType<?>[javaTypes.size()];
         for (int i = 0; i < found.length; i++) {
             String name = javaTypes.get(i);
             if (name != null) {
-                found[i] = configuration
-                        .getBasicTypeRegistry()
-                        .resolve(
-                                javaType(name, configuration),
-                                configuration.getJdbcTypeRegistry().getDescriptor(jdbcTypes.get(i)));
+                found[i] = type(name, jdbcTypes.get(i), factory);
             }
         }
         return found;
+    }
+
+    private static BasicType<?> type(String name, int jdbcType, SessionFactoryImplementor factory) {
+        TypeConfiguration configuration = factory.getTypeConfiguration();
+        JavaType<?> javaType =
+                name.contains(SEPARATOR) ? temporalColumns(factory).get(name) : javaType(name, configuration);
+        if (javaType == null) {
+            throw new MarshalException("a column of a native query is not mapped here: " + name);
+        }
+        return configuration
+                .getBasicTypeRegistry()
+                .resolve(javaType, configuration.getJdbcTypeRegistry().getDescriptor(jdbcType));
     }
 
     /** One that Hibernate knows by now: no class is loaded because bytes name it. */
@@ -148,9 +198,9 @@ record ResultColumns(
         return configuration.getJavaTypeRegistry().getDescriptor(type);
     }
 
-    private CachedJdbcValuesMetadata metadata(TypeConfiguration configuration) {
+    private CachedJdbcValuesMetadata metadata(SessionFactoryImplementor factory) {
         String[] columns = names.toArray(new String[0]);
-        BasicType<?>[] types = types(configuration);
+        BasicType<?>[] types = types(factory);
         Object[] arguments = indexes == null
                 ? new Object[] {columns, types}
                 : new Object[] {

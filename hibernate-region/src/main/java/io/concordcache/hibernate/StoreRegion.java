@@ -30,6 +30,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
 import org.hibernate.cache.CacheException;
 import org.hibernate.cache.spi.ExtendedStatisticsSupport;
 import org.hibernate.cache.spi.Region;
@@ -47,6 +48,8 @@ class StoreRegion implements Region, ExtendedStatisticsSupport {
     /** So long a read waits for what this node has loaded just before; then it loads anew. */
     private static final long ARRIVAL_MILLIS = 1_000;
 
+    private static final CompletableFuture<List<Outcome>> DONE = CompletableFuture.completedFuture(List.of());
+
     /** What was read of a cache. Hibernate does not change what it gets from a cache, so it may be shared. */
     private static final class Decoded extends DecodedValue<Object> {
         private final long valueBytes;
@@ -61,13 +64,24 @@ class StoreRegion implements Region, ExtendedStatisticsSupport {
         }
     }
 
-    /** The cache and its reads, which change together if the cache is made anew. */
+    /**
+     * The cache and its reads, which change together if the cache is made anew.
+     *
+     * @param sent null on a member, and without a near cache
+     */
     private record Opened(
-            long cacheId, EntryReader reader, @Nullable NearMap<Bytes, Decoded> near, boolean isReplica) {
+            long cacheId,
+            EntryReader reader,
+            @Nullable NearMap<Bytes, Decoded> near,
+            @Nullable SentLoads sent,
+            boolean isReplica) {
         void close() {
             reader.close();
             if (near != null) {
                 near.close();
+            }
+            if (sent != null) {
+                sent.close();
             }
         }
     }
@@ -155,13 +169,17 @@ class StoreRegion implements Region, ExtendedStatisticsSupport {
             follow(existing);
         }
         CacheStore store = store().store();
+        boolean isReplica = store.metrics().member() != null;
         return new Opened(
                 existing.id(),
                 store.reader(existing.id(), copies),
                 copies == null
                         ? null
                         : new NearMap<>(store.memory().nearCaches(), copies.maxEntries(), Decoded::heapBytes),
-                store.metrics().member() != null);
+                copies == null || isReplica
+                        ? null
+                        : new SentLoads(store.memory().nearCaches(), copies.maxEntries()),
+                isReplica);
     }
 
     /** Has a region that exists follow what is new in the settings of this node: see docs/adr/0016-changed-definitions.md. */
@@ -266,21 +284,97 @@ class StoreRegion implements Region, ExtendedStatisticsSupport {
      * Sends what was loaded, and does not wait; who looks for it here meanwhile does. False if it was dropped at once.
      */
     final boolean offer(Bytes key, Command command) {
-        CompletableFuture<?> offered = store().offer(this, command);
+        return send(key, command, () -> DONE);
+    }
+
+    /** As {@link #offer}, for the state that a transaction has loaded. */
+    final boolean offerLoad(Bytes key, Bytes value, long began) {
+        return sendLoad(key, value, began, () -> DONE);
+    }
+
+    /** As {@link #offerLoad}, but the present entry is evicted if the load does not replace it. */
+    final boolean refresh(Bytes key, Bytes value, long began) {
+        boolean isSent = sendLoad(key, value, began, () -> evict(key));
+        if (!isSent) {
+            discard(key);
+        }
+        return isSent;
+    }
+
+    /** Evicts an entry that a refresh cannot replace. Waits only if too many loads are in flight. */
+    final void discard(Bytes key) {
+        forget(key);
+        if (!offer(key, eviction(key))) {
+            var unused = store().read(this, () -> store().store().execute(eviction(key)));
+        }
+    }
+
+    private boolean sendLoad(Bytes key, Bytes value, long began, Supplier<CompletableFuture<List<Outcome>>> ifRefused) {
+        SentLoads sent = opened().sent;
+        if (sent != null) {
+            sent.add(key, value);
+        }
+        boolean isSent = send(key, new Command.PutFromLoad(slot(key), began, value), () -> {
+            forget(key);
+            return ifRefused.get();
+        });
+        if (!isSent) {
+            forget(key);
+        }
+        return isSent;
+    }
+
+    /** @param ifRefused runs on a thread of the store if the command fails or does not hold, and must not block */
+    private boolean send(Bytes key, Command command, Supplier<CompletableFuture<List<Outcome>>> ifRefused) {
+        CompletableFuture<List<Outcome>> offered = store().offer(this, command);
         if (offered == null) {
             return false;
         }
-        CompletableFuture<?> sent = offered.handle(
-                        (outcomes, failure) -> failure != null && RegionStore.isFull(failure))
-                .thenCompose(isFull -> isFull ? evict(key) : CompletableFuture.completedFuture(List.of()));
+        CompletableFuture<?> sent = offered.handle((outcomes, failure) -> {
+                    if (failure == null && outcomes.get(0).status() == Outcome.Status.HELD) {
+                        return DONE;
+                    }
+                    if (failure != null && RegionStore.isFull(failure)) {
+                        forget(key);
+                        return evict(key); // a query result, too, may have been meant to replace the entry
+                    }
+                    return ifRefused.get();
+                })
+                .thenCompose(next -> next);
         arriving.put(key, sent);
         var unused = sent.whenComplete((outcomes, failure) -> arriving.remove(key, sent));
         return true;
     }
 
-    /** A refused load may have been meant to replace the entry, as with {@code CacheMode.REFRESH}. */
     private CompletableFuture<List<Outcome>> evict(Bytes key) {
-        return store().store().submit(new Command.Write(cacheId(), key, Condition.PRESENT, Mutation.EVICT));
+        return store().store().submit(eviction(key));
+    }
+
+    private Command eviction(Bytes key) {
+        return new Command.Write(cacheId(), key, Condition.PRESENT, Mutation.EVICT);
+    }
+
+    /**
+     * Whether this client has stored the same value before, and the entry is probably still there. Other nodes may have cleared the
+     * region since, so each transaction verifies the first such entry by a read. For an open region.
+     */
+    final boolean wasSent(Bytes key, Bytes value, TransactionSync transaction) {
+        SentLoads sent = opened().sent;
+        if (sent == null || !sent.contains(key, value)) {
+            return false;
+        }
+        if (!arriving.containsKey(key) && transaction.isFirstCheckOf(this) && entry(key) == null) {
+            sent.clear();
+            return false;
+        }
+        return true;
+    }
+
+    private void forget(Bytes key) {
+        Opened from = opened;
+        if (from != null && from.sent != null) {
+            from.sent.remove(key);
+        }
     }
 
     /** Waits until what this node has offered is there, or is not to come. */
@@ -314,7 +408,11 @@ class StoreRegion implements Region, ExtendedStatisticsSupport {
         if (sent != null) {
             await(sent);
         }
-        return valueNow(key, tag);
+        Object value = valueNow(key, tag);
+        if (value == null) {
+            forget(key);
+        }
+        return value;
     }
 
     private @Nullable Object valueNow(Bytes key, int tag) {
@@ -362,11 +460,19 @@ class StoreRegion implements Region, ExtendedStatisticsSupport {
     @Override
     public final void clear() {
         store().execute(this, Command.Clear::new);
+        Opened from = opened();
+        if (from.sent != null) {
+            from.sent.clear();
+        }
+        if (!from.isReplica) {
+            store().learnStamp(from.cacheId);
+        }
     }
 
     /** Removes an entry on all nodes; what transactions under way have read of it does not get in. */
     final void invalidate(Bytes key) {
         store().execute(this, cacheId -> new Command.Invalidate(new Slot(cacheId, key)));
+        forget(key);
     }
 
     /** Gives up what this node keeps of the region; the region stays. */

@@ -47,6 +47,9 @@ final class TransactionSync implements CacheTransactionSynchronization {
     /** Without a transaction: what is locked and was not heard of again. */
     private final Set<Place> open = new HashSet<>();
 
+    /** The regions whose {@link SentLoads} this transaction has verified. */
+    private final Set<StoreRegion> checked = new HashSet<>();
+
     /** Not null once the transaction goes on without a lock, because the store did not answer; no lock is taken any more. */
     private RegionRecovery.@Nullable UnlockedWrite unlocked;
 
@@ -91,6 +94,7 @@ final class TransactionSync implements CacheTransactionSynchronization {
         if (lock != null || unlocked != null) {
             end(true); // of work before this transaction, of whose end nobody has told
         }
+        checked.clear();
         own = ofJta.joined(session, store::now);
         leads = isOrdinary();
         collects = leads;
@@ -138,6 +142,11 @@ final class TransactionSync implements CacheTransactionSynchronization {
     /** Whether the transaction has changed anything that others cannot see yet, so that what is read may be its own. */
     boolean hasPending() {
         return shared().hasChanged();
+    }
+
+    /** True once for each region and transaction. */
+    boolean isFirstCheckOf(StoreRegion region) {
+        return checked.add(region);
     }
 
     boolean isPending(StoreRegion region, Bytes key) {

@@ -93,9 +93,13 @@ class CacheContractTest extends Contract {
 
     /** What another has written past Hibernate, so that it shows who reads the database. */
     private void changeOutside() {
+        updateOutside("update Book set title = 'outside', version = version + 1");
+    }
+
+    private void updateOutside(String sql) {
         write(session -> session.doWork(connection -> {
             try (var statement = connection.createStatement()) {
-                statement.executeUpdate("update Book set title = 'outside', version = version + 1");
+                statement.executeUpdate(sql);
             }
         }));
     }
@@ -115,6 +119,35 @@ class CacheContractTest extends Contract {
         assertThat(titleIn(CacheMode.NORMAL)).as("nothing was put").isEqualTo("title 1");
         assertThat(titleIn(CacheMode.REFRESH)).isEqualTo("outside");
         assertThat(titleIn(CacheMode.NORMAL)).as("it was put").isEqualTo("outside");
+    }
+
+    @Test
+    void everyRefreshingModeReplacesEntitiesAndCollections() {
+        for (CacheMode mode : CacheMode.values()) {
+            if (mode.getJpaStoreMode() != CacheStoreMode.REFRESH) {
+                continue;
+            }
+            updateOutside("update Book set title = 'by id " + mode + "'");
+            assertThat(titleIn(mode)).isEqualTo("by id " + mode);
+            assertThat(title(1)).isEqualTo("by id " + mode);
+
+            updateOutside("update Book set title = 'by query " + mode + "'");
+            updateOutside("update Book_tags set tags = '" + mode + "'");
+            read(session -> session.createQuery("from Book b join fetch b.tags", Book.class)
+                    .setCacheMode(mode)
+                    .list());
+            assertThat(title(1)).isEqualTo("by query " + mode);
+            read(session -> assertThat(session.find(Book.class, 1L).tags).containsExactly(mode.toString()));
+        }
+    }
+
+    @Test
+    void theFirstLoadAfterEvictAllIsCached() {
+        cache.evictAll();
+        assertStatements(1, () -> {
+            title(1);
+            title(1);
+        });
     }
 
     @Test

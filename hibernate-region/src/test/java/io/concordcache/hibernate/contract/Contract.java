@@ -1,11 +1,13 @@
 package io.concordcache.hibernate.contract;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.concordcache.hibernate.Databases;
 import io.concordcache.hibernate.contract.Model.Author;
 import io.concordcache.hibernate.contract.Model.Book;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.hibernate.Session;
 import org.hibernate.SessionFactory;
 import org.hibernate.stat.CacheRegionStatistics;
@@ -16,16 +18,30 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.ArgumentsProvider;
+import org.junit.jupiter.params.provider.ArgumentsSource;
+import org.junit.jupiter.params.support.ParameterDeclarations;
 
 /**
  * What Hibernate's manual and Javadoc promise of a second-level cache. Each promise is asked of our cache and of the one that
  * Hibernate tests itself with; where they differ on purpose, {@code docs/hibernate.md} says it.
  */
 @ParameterizedClass
-@EnumSource(Provider.class)
+@ArgumentsSource(Contract.Providers.class)
 @ExtendWith(Contract.Closing.class)
 abstract class Contract {
+    /** The clients within {@link ClientContractTest}, the other providers elsewhere. */
+    static final class Providers implements ArgumentsProvider {
+        @Override
+        public Stream<Arguments> provideArguments(ParameterDeclarations parameters, ExtensionContext context) {
+            boolean clients = context.getRequiredTestClass().getEnclosingClass() == ClientContractTest.class;
+            return Stream.of(Provider.values())
+                    .filter(each -> each.isClient() == clients)
+                    .map(Arguments::of);
+        }
+    }
+
     /** At the end of the run, so that all classes share the session factories. */
     static final class Closing implements BeforeAllCallback {
         @Override
@@ -53,6 +69,10 @@ abstract class Contract {
         factory.getSchemaManager().truncateMappedObjects();
         factory.getCache().evictAllRegions();
         statistics.clear();
+    }
+
+    final void assumeQueryCache() {
+        assumeTrue(provider != Provider.CLIENT_WITHOUT_QUERY_CACHE, "needs the query cache");
     }
 
     final void write(Consumer<Session> work) {

@@ -1,8 +1,10 @@
 package io.concordcache.hibernate.contract;
 
 import io.concordcache.hibernate.Databases;
+import io.concordcache.raft.client.ClientStore;
 import io.concordcache.raft.member.LocalCluster;
 import io.concordcache.raft.member.MemberStore;
+import io.concordcache.raft.settings.ClientSettings;
 import io.concordcache.raft.settings.MemberSettings;
 import java.io.IOException;
 import java.net.URL;
@@ -38,6 +40,27 @@ enum Provider {
                     cluster.follower());
         }
     },
+    /** Of a client of three members. */
+    CLIENT {
+        @Override
+        Map<String, Object> settings(Deque<AutoCloseable> opened) throws IOException {
+            return Map.of(
+                    "hibernate.cache.region.factory_class", "concord", "hibernate.cache.concord.store", client(opened));
+        }
+    },
+    /** Without timestamps of tables a client sends fewer commands, and so learns less of the store's clock. */
+    CLIENT_WITHOUT_QUERY_CACHE {
+        @Override
+        Map<String, Object> settings(Deque<AutoCloseable> opened) throws IOException {
+            return Map.of(
+                    "hibernate.cache.region.factory_class",
+                    "concord",
+                    "hibernate.cache.concord.store",
+                    client(opened),
+                    "hibernate.cache.use_query_cache",
+                    "false");
+        }
+    },
     /** What Hibernate tests itself with: a map, for one session factory. */
     REFERENCE {
         @Override
@@ -60,6 +83,18 @@ enum Provider {
     private SessionFactory factory;
 
     abstract Map<String, Object> settings(Deque<AutoCloseable> opened) throws IOException, ReflectiveOperationException;
+
+    private static ClientStore client(Deque<AutoCloseable> opened) throws IOException {
+        LocalCluster cluster = LocalCluster.start(3);
+        opened.push(cluster);
+        ClientStore client = ClientStore.connect(ClientSettings.of("concord", cluster.members()));
+        opened.push(client);
+        return client;
+    }
+
+    boolean isClient() {
+        return this == CLIENT || this == CLIENT_WITHOUT_QUERY_CACHE;
+    }
 
     synchronized SessionFactory factory() {
         if (factory == null) {

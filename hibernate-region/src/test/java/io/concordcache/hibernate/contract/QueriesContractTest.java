@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Test;
 class QueriesContractTest extends Contract {
     @BeforeEach
     void fill() {
+        assumeQueryCache();
         given(session -> {
             Author author = new Author(1, "Ann");
             session.persist(author);

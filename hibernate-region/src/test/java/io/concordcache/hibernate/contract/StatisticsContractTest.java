@@ -46,6 +46,21 @@ class StatisticsContractTest extends Contract {
     }
 
     @Test
+    void repeatedQueriesDoNotPutCachedEntitiesAgain() {
+        given(session -> {
+            book(session, 1, null);
+            book(session, 2, null);
+        });
+        Runnable query = () ->
+                read(session -> session.createQuery("from Book", Book.class).list());
+        query.run();
+        awaitElements(2);
+        query.run();
+        query.run();
+        assertCounts(region(Book.class), 0, 0, 2);
+    }
+
+    @Test
     void whatIsNotThereIsAMiss() {
         read(session -> assertThat(session.find(Book.class, 7L)).isNull());
         read(session -> assertThat(session.find(Book.class, 7L)).isNull());
@@ -122,6 +137,7 @@ class StatisticsContractTest extends Contract {
 
     @Test
     void queriesAreCounted() {
+        assumeQueryCache();
         given(session -> book(session, 1, null));
         for (int round = 0; round < 3; round++) {
             read(session -> assertThat(cached(session)).hasSize(1));
@@ -138,6 +154,7 @@ class StatisticsContractTest extends Contract {
 
     @Test
     void timesOfTablesAreCounted() {
+        assumeQueryCache();
         given(session -> book(session, 1, null));
         read(StatisticsContractTest::cached);
         read(StatisticsContractTest::cached);

@@ -1,0 +1,44 @@
+package io.concordcache.hibernate;
+
+import io.concordcache.raft.core.Bytes;
+import io.concordcache.raft.near.HeapEstimator;
+import io.concordcache.raft.near.NearMap;
+import io.concordcache.raft.store.JvmHeap;
+import io.concordcache.raft.store.NearCachePool;
+
+/**
+ * The hashes of the values that a client has loaded into one region. A client has no replica to look into, so minimal puts rely on
+ * these. They are hints that never answer a read: a wrong one costs a put or a miss. Thread-safe.
+ */
+final class SentLoads implements AutoCloseable {
+    private final NearMap<Bytes, Integer> hashes;
+
+    SentLoads(NearCachePool pool, long maxEntries) {
+        hashes = new NearMap<>(
+                pool,
+                maxEntries,
+                (key, hash) -> JvmHeap.layout().bytes(key.length()) + HeapEstimator.shallow(Integer.class));
+    }
+
+    void add(Bytes key, Bytes value) {
+        hashes.put(key, value.hashCode());
+    }
+
+    boolean contains(Bytes key, Bytes value) {
+        Integer hash = hashes.get(key);
+        return hash != null && hash == value.hashCode();
+    }
+
+    void remove(Bytes key) {
+        hashes.remove(key);
+    }
+
+    void clear() {
+        hashes.clear();
+    }
+
+    @Override
+    public void close() {
+        hashes.close();
+    }
+}

@@ -1,0 +1,154 @@
+package io.concordcache.hibernate;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.concordcache.raft.client.ClientStore;
+import io.concordcache.raft.member.LocalCluster;
+import io.concordcache.raft.settings.ClientSettings;
+import io.concordcache.raft.store.CacheStore;
+import java.io.IOException;
+import java.util.Map;
+import java.util.stream.LongStream;
+import org.hibernate.CacheMode;
+import org.hibernate.Session;
+import org.hibernate.SessionFactory;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Which loads a client caches while another node changes the regions. */
+@Tag("slow")
+@Tag("long")
+class ClientLoadsTest {
+    private static final int ITEMS = 5;
+
+    private static LocalCluster cluster;
+
+    private final Databases database = new Databases();
+    private SessionFactory other;
+    private ClientStore store;
+    private SessionFactory client;
+
+    @BeforeAll
+    static void startCluster() throws IOException {
+        cluster = LocalCluster.start(1);
+    }
+
+    @AfterAll
+    static void stopCluster() {
+        cluster.close();
+    }
+
+    @BeforeEach
+    void open() {
+        other = open(cluster.store(cluster.members().get(0).id()));
+        other.getCache().evictAll(); // of the test before
+        other.inTransaction(
+                session -> LongStream.rangeClosed(1, ITEMS).forEach(id -> session.persist(new Item(id, "old"))));
+        other.getCache().evictAll();
+        store = ClientStore.connect(ClientSettings.of("concord", cluster.members()));
+        client = open(store);
+    }
+
+    private SessionFactory open(CacheStore with) {
+        return database.open(
+                Map.of(
+                        "hibernate.cache.region.factory_class", "concord",
+                        "hibernate.cache.concord.store", with,
+                        "hibernate.cache.use_query_cache", "false"),
+                Item.class);
+    }
+
+    @AfterEach
+    void close() {
+        client.close();
+        store.close();
+        other.close();
+    }
+
+    private static void query(Session session) {
+        session.createQuery("from Item order by id", Item.class).list();
+    }
+
+    private String name(long id) {
+        return client.fromSession(session -> session.find(Item.class, id).name);
+    }
+
+    private boolean isAllCached() {
+        return LongStream.rangeClosed(1, ITEMS).allMatch(id -> other.getCache().contains(Item.class, id));
+    }
+
+    private void queryUntilAllIsCached() {
+        await().until(() -> {
+            client.inSession(ClientLoadsTest::query);
+            return isAllCached();
+        });
+    }
+
+    private void renameOutside() {
+        other.inTransaction(session -> session.doWork(connection -> {
+            try (var statement = connection.createStatement()) {
+                statement.executeUpdate("update Item set name = 'outside'");
+            }
+        }));
+    }
+
+    @Test
+    void theFirstLoadOfANewClientIsCached() {
+        name(1);
+        assertThat(Databases.selects(client, () -> name(1))).isZero();
+    }
+
+    @Test
+    void repeatedQueriesSendNothing() {
+        queryUntilAllIsCached();
+        long puts = client.getStatistics().getSecondLevelCachePutCount();
+        for (int round = 0; round < 3; round++) {
+            client.inSession(ClientLoadsTest::query);
+        }
+        assertThat(client.getStatistics().getSecondLevelCachePutCount()).isEqualTo(puts);
+    }
+
+    @Test
+    void queriesRefillARegionThatAnotherNodeCleared() {
+        queryUntilAllIsCached();
+        other.getCache().evictAll();
+        queryUntilAllIsCached();
+    }
+
+    @Test
+    void aFindRefillsAnEntryThatAnotherNodeEvicted() {
+        queryUntilAllIsCached();
+        other.getCache().evict(Item.class, 3L);
+        await().until(() -> Databases.selects(client, () -> name(3)) == 0);
+    }
+
+    @Test
+    void aRefreshThatTheStoreRefusesEvictsTheOldEntry() {
+        client.inSession(session -> {
+            // A write after the session began, so that the store refuses the session's load.
+            other.inTransaction(writer -> writer.find(Item.class, 1L).name = "cached");
+            renameOutside();
+            session.setCacheMode(CacheMode.REFRESH);
+            query(session);
+        });
+        assertThat(name(1)).isEqualTo("outside");
+    }
+
+    @Test
+    void aRefreshAfterAFlushEvictsTheOldEntry() {
+        queryUntilAllIsCached();
+        renameOutside();
+        client.inTransaction(session -> {
+            session.persist(new Item(ITEMS + 1, "new"));
+            session.flush();
+            session.setCacheMode(CacheMode.REFRESH);
+            query(session);
+        });
+        assertThat(name(1)).isEqualTo("outside");
+    }
+}

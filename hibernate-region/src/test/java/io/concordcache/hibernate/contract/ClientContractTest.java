@@ -1,0 +1,27 @@
+package io.concordcache.hibernate.contract;
+
+import org.junit.jupiter.api.ClassOrderer;
+import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.TestClassOrder;
+
+/** The whole contract on a client, with and without the query cache. */
+@Tag("slow")
+@Tag("long")
+@TestClassOrder(ClassOrderer.ClassName.class) // after a stateless session, removing a reference loads the entity
+class ClientContractTest {
+    @Nested
+    class Access extends AccessContractTest {}
+
+    @Nested
+    class Cache extends CacheContractTest {}
+
+    @Nested
+    class Queries extends QueriesContractTest {}
+
+    @Nested
+    class Stateless extends StatelessContractTest {}
+
+    @Nested
+    class Statistics extends StatisticsContractTest {}
+}
