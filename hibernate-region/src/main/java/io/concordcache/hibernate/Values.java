@@ -165,11 +165,10 @@ final class Values {
             return Bytes.wrap(out.toBytes());
         } catch (MarshalException e) {
             if (isNew(region + e.getMessage())) {
-                LOG.warn(
-                        "A value of region {} is not cached: {} (here it is the setting {}serialization-allow)",
-                        region,
-                        e.getMessage(),
-                        RegionSettings.PREFIX);
+                String hint = String.valueOf(e.getMessage()).contains(ClassFilter.SETTING)
+                        ? " (here it is the setting " + RegionSettings.PREFIX + "serialization-allow)"
+                        : "";
+                LOG.warn("A value of region {} is not cached: {}{}", region, e.getMessage(), hint);
             }
             return null;
         }

@@ -101,15 +101,6 @@ class EncodingsTest {
                 .state());
     }
 
-    @Test
-    void nativeQueriesOfAddedEntitiesWithDatesAreCached() {
-        assertCached(session -> ((Meeting) session.createNativeQuery("select * from Meeting")
-                        .addEntity(Meeting.class)
-                        .setCacheable(true)
-                        .getSingleResult())
-                .state());
-    }
-
     @ParameterizedTest
     @ValueSource(strings = {"date", "timestamp", "timestamp with time zone"})
     void nativeQueriesAreCachedWhateverTheSqlTypeOfADate(String sqlType) {
