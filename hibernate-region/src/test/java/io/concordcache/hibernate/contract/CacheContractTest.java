@@ -127,11 +127,11 @@ class CacheContractTest extends Contract {
             if (mode.getJpaStoreMode() != CacheStoreMode.REFRESH) {
                 continue;
             }
-            updateOutside("update Book set title = 'by id " + mode + "'");
+            updateOutside("update Book set version = version + 1, title = 'by id " + mode + "'");
             assertThat(titleIn(mode)).isEqualTo("by id " + mode);
             assertThat(title(1)).isEqualTo("by id " + mode);
 
-            updateOutside("update Book set title = 'by query " + mode + "'");
+            updateOutside("update Book set version = version + 1, title = 'by query " + mode + "'");
             updateOutside("update Book_tags set tags = '" + mode + "'");
             read(session -> session.createQuery("from Book b join fetch b.tags", Book.class)
                     .setCacheMode(mode)
