@@ -102,8 +102,11 @@ final class CacheCreation {
         String name = existing.definition().name();
         watch.sees(existing);
         try {
-            Definitions.Changed changed =
-                    Definitions.say(store, name, wish::saidOf, () -> Definitions.self(store, wish.origins()));
+            Definitions.Changed changed = Definitions.say(
+                    store,
+                    name,
+                    last -> wish.saidOf(last, existing.definition()),
+                    () -> Definitions.self(store, wish.origins()));
             if (!changed.what().isEmpty()) {
                 watch.look();
             }
@@ -122,7 +125,8 @@ final class CacheCreation {
                     "cache '{}' stays as it is, this node cannot change it ({}): {}",
                     name,
                     e.getMessage(),
-                    Definitions.differences(existing.definition(), wish.saidOf(existing.definition())));
+                    Definitions.differences(
+                            existing.definition(), wish.saidOf(existing.definition(), existing.definition())));
             return existing;
         }
     }

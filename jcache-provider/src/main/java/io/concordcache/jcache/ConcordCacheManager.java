@@ -31,6 +31,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -303,7 +304,7 @@ public final class ConcordCacheManager implements CacheManager, StoreHolder {
         checkOpen();
         Objects.requireNonNull(keyType, "the key type is null");
         Objects.requireNonNull(valueType, "the value type is null");
-        Cache<?, ?> cache = open(cacheName);
+        Cache<?, ?> cache = open(cacheName, this::applySettings);
         if (cache == null) {
             return null;
         }
@@ -324,11 +325,29 @@ public final class ConcordCacheManager implements CacheManager, StoreHolder {
     @SuppressWarnings({"unchecked", "NullAway"}) // the caller says which types; null is what the interface promises
     public <K, V> Cache<K, V> getCache(String cacheName) {
         checkOpen();
-        return (Cache<K, V>) open(cacheName);
+        return (Cache<K, V>) open(cacheName, this::applySettings);
+    }
+
+    /**
+     * As {@link #getCache(String)}, but leaves the cache's bounds and TTL as they are, whatever the settings say. Blocks unless it is open.
+     *
+     * @param cacheName not null
+     * @return null if there is no such cache
+     * @throws CacheException if the store does not answer
+     */
+    public @Nullable Cache<?, ?> getCacheAsDefined(String cacheName) {
+        checkOpen();
+        return open(cacheName, name -> node().store().cache(name));
+    }
+
+    private @Nullable CacheInfo applySettings(String cacheName) {
+        return cacheName.isEmpty()
+                ? null
+                : new CacheCreation(node().store(), watch()).open(Wish.of(cacheName, settings));
     }
 
     /** The cache if this manager has it open, or can open it since somebody created it; null if there is none. */
-    private @Nullable Cache<?, ?> open(String cacheName) {
+    private @Nullable Cache<?, ?> open(String cacheName, Function<String, @Nullable CacheInfo> lookup) {
         Objects.requireNonNull(cacheName, "the cache name is null");
         OpenCache<?, ?> opened = caches.get(cacheName);
         if (opened != null && !opened.isGone()) {
@@ -339,9 +358,7 @@ public final class ConcordCacheManager implements CacheManager, StoreHolder {
             if (still != null) {
                 return still.facade;
             }
-            CacheCreation creation = new CacheCreation(node().store(), watch());
-            CacheInfo info =
-                    cacheName.isEmpty() ? null : inStore(cacheName, () -> creation.open(Wish.of(cacheName, settings)));
+            CacheInfo info = inStore(cacheName, () -> lookup.apply(cacheName));
             if (info == null) {
                 return null;
             }

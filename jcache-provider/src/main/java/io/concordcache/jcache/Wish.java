@@ -19,9 +19,9 @@ import javax.cache.CacheException;
  * How the settings and the code of this node want a cache to be.
  *
  * @param definition for a cache that does not exist yet, with the origin of each value
- * @param knownUpTo {@code CODE} if the node has the cache's configuration
+ * @param hasConfiguration false for a cache that is opened by name
  */
-record Wish(CacheDefinition definition, Source knownUpTo) {
+record Wish(CacheDefinition definition, boolean hasConfiguration) {
     static final String KEY_TYPE = "key-type";
     static final String VALUE_TYPE = "value-type";
     private static final String EXPIRY = "expiry";
@@ -59,19 +59,20 @@ record Wish(CacheDefinition definition, Source knownUpTo) {
                     ? Source.CODE.mark(property, definition)
                     : property.withOrigin(definition, property.origin(ofSettings));
         }
-        return new Wish(definition, Source.CODE);
+        return new Wish(definition, true);
     }
 
     /** For a cache that is opened without a configuration. */
     static Wish of(String cacheName, ConcordSettings settings) {
-        return new Wish(CacheResolver.specifiedBy(Source.APPLICATION, settings, cacheName), Source.APPLICATION);
+        return new Wish(CacheResolver.specifiedBy(Source.APPLICATION, settings, cacheName), false);
     }
 
     /** With the server's settings for what this node leaves open. Blocks on a client. */
     Wish withServerSettings(CacheStore store) {
         return CacheResolver.specified(definition).size() == CacheProperty.values().length
                 ? this
-                : new Wish(CacheResolver.merge(definition, store.serverDefinition(definition.name())), knownUpTo);
+                : new Wish(
+                        CacheResolver.merge(definition, store.serverDefinition(definition.name())), hasConfiguration);
     }
 
     /** Where its values come from; empty if all are defaults. */
@@ -83,8 +84,8 @@ record Wish(CacheDefinition definition, Source knownUpTo) {
     }
 
     /** What nodes ask for from now on, given what they asked for last. */
-    CacheDefinition saidOf(CacheDefinition last) {
-        return CacheResolver.update(last, definition, knownUpTo);
+    CacheDefinition saidOf(CacheDefinition last, CacheDefinition inForce) {
+        return CacheResolver.update(last, inForce, definition, hasConfiguration);
     }
 
     /** @throws CacheException if the cache is there and has other types, which cannot be changed */

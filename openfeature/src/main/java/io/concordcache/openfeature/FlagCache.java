@@ -5,6 +5,7 @@ import io.concordcache.jcache.CacheOutcomeUnknownException;
 import io.concordcache.jcache.CacheRejectedException;
 import io.concordcache.jcache.CacheUnavailableException;
 import io.concordcache.jcache.ConcordCache;
+import io.concordcache.jcache.ConcordCacheManager;
 import io.concordcache.jcache.ConcordConfiguration;
 import io.concordcache.raft.core.CacheInfo;
 import io.concordcache.raft.core.Change;
@@ -206,8 +207,8 @@ final class FlagCache implements AutoCloseable {
     }
 
     private ConcordCache<String, Object> reopen() {
-        // Opens an existing cache as it is. The handle would apply this node's default TTL and bounds to it.
-        var unused = manager.getCache(handle.name());
+        // The handle would change the bounds and the TTL of an existing cache.
+        var unused = manager.unwrap(ConcordCacheManager.class).getCacheAsDefined(handle.name());
         return handle.get();
     }
 

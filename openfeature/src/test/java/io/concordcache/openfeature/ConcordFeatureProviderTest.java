@@ -12,11 +12,15 @@ import dev.openfeature.sdk.OpenFeatureAPI;
 import dev.openfeature.sdk.ProviderState;
 import dev.openfeature.sdk.Value;
 import dev.openfeature.sdk.exceptions.OpenFeatureError;
+import io.concordcache.raft.core.CacheDefinition;
+import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.ExpiryRule;
+import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.StoreHolder;
 import java.net.URI;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
 import javax.cache.Cache;
@@ -179,13 +183,18 @@ class ConcordFeatureProviderTest {
     void theDefaultTtlOfCachesDoesNotExpireFlags() {
         URI uri = URI.create("concord:local?cluster.name=expiring&caches.default.time-to-live=1h");
         try (CacheManager expiring = manager.getCachingProvider().getCacheManager(uri, null)) {
-            api.setProviderAndWait("expiring", new ConcordFeatureProvider(expiring));
-            assertThat(expiring.unwrap(StoreHolder.class)
-                            .store()
-                            .cache("flags")
-                            .definition()
-                            .expiry())
-                    .isEqualTo(ExpiryRule.ETERNAL);
+            CacheStore store = expiring.unwrap(StoreHolder.class).store();
+            store.execute(new Command.CreateCache(new CacheDefinition(
+                    "older",
+                    ExpiryRule.ETERNAL,
+                    10_000,
+                    1 << 20,
+                    new TreeMap<>(Map.of("key-type", "java.lang.String")))));
+            expiring.createCache("flags", new MutableConfiguration<>());
+            for (String name : List.of("flags", "older", "newer")) {
+                api.setProviderAndWait(name, new ConcordFeatureProvider(expiring, name));
+                assertThat(store.cache(name).definition().expiry()).as(name).isEqualTo(ExpiryRule.ETERNAL);
+            }
         }
     }
 

@@ -121,7 +121,7 @@ class CacheSettingsTest {
         assertThat(minutesToLive(application("&caches.default.time-to-live=40m").getCache(name)))
                 .isEqualTo(40);
         assertThat(minutesToLive(application("").getCache(name))).isEqualTo(40);
-        assertThat(run("cache describe " + name)).contains("time-to-live-from application (URI)");
+        assertThat(run("cache describe " + name)).contains("time-to-live-from application default (URI)");
 
         ConcordConfiguration<Object, Object> byCode = ConcordConfiguration.builder(Object.class, Object.class)
                 .timeToLive(Duration.ofMinutes(30))
@@ -163,10 +163,41 @@ class CacheSettingsTest {
     }
 
     @Test
+    void aServersBoundNeverUndoesAnAlteredOne() {
+        createAsTheReleaseBefore("altered-old");
+        run("cache alter altered-old --max-entries 500000");
+        application("").getCache("altered-old");
+        application("&caches.default.max-entries=20000").getCache("altered-old");
+        assertThat(server.cache("altered-old").definition().maxEntries()).isEqualTo(500_000);
+    }
+
+    @Test
+    void aReadersDefaultsLeaveWhatTheOwnerHasSet() {
+        application("&caches.owned.max-entries=1000").createCache("owned", new MutableConfiguration<>());
+        run("cache create coded");
+        application("")
+                .createCache(
+                        "coded",
+                        ConcordConfiguration.builder(Object.class, Object.class)
+                                .unbounded()
+                                .build());
+        CacheManager reader = application("&caches.default.max-entries=1&caches.default.max-bytes=1MB");
+        reader.getCache("owned");
+        reader.getCache("coded");
+        assertThat(server.cache("owned").definition().maxEntries()).isEqualTo(1000);
+        assertThat(server.cache("coded").definition().isBounded()).isFalse();
+    }
+
+    @Test
     void defaultsLeaveSessionsAndRegionsAlone() {
         CacheDefinition sessions = CacheDefinition.named("spring-sessions");
         server.execute(new Command.CreateCache(sessions));
         application("&caches.default.time-to-live=1s").getCache(sessions.name());
         assertThat(server.cache(sessions.name()).definition()).isEqualTo(sessions);
+        run("cache create flags");
+        application("&caches.default.max-entries=1").createCache("spring-sessions-shop", new MutableConfiguration<>());
+        assertThat(server.cache("flags").definition().isBounded()).isFalse();
+        assertThat(server.cache("spring-sessions-shop").definition().isBounded())
+                .isFalse();
     }
 }

@@ -13,11 +13,14 @@ import org.jspecify.annotations.Nullable;
  * @param cache a name or a pattern, as it was written
  */
 record CacheProperty(String cache, KnownSetting setting) {
-    private static final Pattern PREFIX = Pattern.compile("(?i)concord\\.caches(?:\\.?\\[(.+)]|\\.(.+))");
+    private static final Pattern SEPARATOR = Pattern.compile("[.\\[]");
+    private static final Pattern PREFIX = Pattern.compile("(?i)concord\\.caches(?:\\.?\\[(.+)]|\\.([^\\[].*))");
 
     /** Null if it is no setting of a cache. */
     static @Nullable CacheProperty parse(String name) {
-        for (int end = name.indexOf('.'); end >= 0; end = name.indexOf('.', end + 1)) {
+        Matcher separator = SEPARATOR.matcher(name);
+        while (separator.find()) {
+            int end = separator.start();
             Matcher start = PREFIX.matcher(name.substring(0, end));
             String rest = uniform(name.substring(end));
             for (KnownSetting setting : KnownSetting.ofCaches()) {

@@ -108,7 +108,7 @@ class PropertiesTest {
                   größen: {max-entries: 4}
                   userProfiles: {max-entries: 5}
                   user-profiles: {max-entries: 6}
-                  "[a.max-entries]": {MAX_ENTRIES: "${ten}"}
+                  "[a.max-entries]": {"[MAX_ENTRIES]": "${ten}"}
                 """, Map.of());
         assertThat(List.of(
                         "orders.eu",

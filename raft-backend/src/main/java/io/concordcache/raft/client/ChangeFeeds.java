@@ -264,10 +264,7 @@ final class ChangeFeeds {
             }
             LOG.debug("the changes of cache {} do not come any more from {}", cacheId, asked, failure);
             interruptedBefore = opened.isDone();
-            if (servers.isIndirect()) {
-                channels.reconnectStreams(asked);
-            }
-            servers.next(asked);
+            servers.streamFailed(asked);
             try {
                 long pause = servers.isInOutage() ? OUTAGE_PAUSE_MILLIS : Servers.PAUSE_MILLIS;
                 var unused = scheduler.schedule(this::open, pause, TimeUnit.MILLISECONDS);

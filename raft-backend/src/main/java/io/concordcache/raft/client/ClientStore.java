@@ -239,7 +239,7 @@ public final class ClientStore implements CacheStore {
                     if (failure != null) {
                         servers.failed(asked);
                     }
-                    if (isForwarded && response instanceof Response.NotLeader) {
+                    if (isForwarded && response instanceof Response.NotLeader not && not.leader() != null) {
                         throw new GroupCommit.NotAppendedException(
                                 "the leader cannot be reached, and " + asked
                                         + " runs an older release that does not forward writes; upgrade it, or connect to the leader",
@@ -342,7 +342,7 @@ public final class ClientStore implements CacheStore {
         if (failure != null) {
             stream[0].close();
             if (failure instanceof StoreUnavailableException) {
-                servers.next(asked);
+                servers.streamFailed(asked);
             }
             throw failure;
         }
@@ -374,6 +374,9 @@ public final class ClientStore implements CacheStore {
                 throw new StoreUnavailableException(
                         "not copied: " + asked + " does not answer any more", (Throwable) failure.get());
             }
+        } catch (StoreUnavailableException e) {
+            servers.streamFailed(asked);
+            throw e;
         }
     }
 

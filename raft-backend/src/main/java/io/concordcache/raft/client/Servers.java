@@ -308,11 +308,6 @@ final class Servers {
         return leader;
     }
 
-    /** Whether the configured addresses are in use, because no advertised one answers. */
-    boolean isIndirect() {
-        return indirect;
-    }
-
     /** Whether writes must reach the leader through another member. */
     boolean needsForwarding() {
         Member target = leader;
@@ -339,9 +334,28 @@ final class Servers {
     void next(Member failed) {
         int now = turn.get();
         if (current().equals(failed)) {
-            var unused = turn.compareAndSet(now, now + 1);
+            var unused = turn.compareAndSet(now, now + stepsToReachable(now));
         }
         learnFromAll();
+    }
+
+    /** A client that cannot reach the leader skips the members whose last probe failed, and may come back to the same one. */
+    private int stepsToReachable(int from) {
+        List<Member> all = known;
+        for (int steps = 1; needsForwarding() && !indirect && steps <= all.size(); steps++) {
+            if (!isUnreachable(all.get(Math.floorMod(from + steps, all.size())))) {
+                return steps;
+            }
+        }
+        return 1;
+    }
+
+    /** A stream has failed. Behind a load balancer the next one needs a new connection to reach another member. */
+    void streamFailed(Member asked) {
+        if (indirect) {
+            channels.reconnectStreams(asked);
+        }
+        next(asked);
     }
 
     /** The probe has found a quorum through this member; after an outage the others may still be silent. */
@@ -361,6 +375,9 @@ final class Servers {
 
     /** The answer to a forwarded entry does not tell who leads. */
     void forwarded(Member asked, Response response) {
+        if (indirect && response instanceof Response.NotLeader) {
+            channels.reconnect(asked); // a member of 0.2.0; a load balancer may have one that forwards
+        }
         if (response instanceof Response.NotLeader || Replies.failure(response) instanceof StoreUnavailableException) {
             next(asked);
         }

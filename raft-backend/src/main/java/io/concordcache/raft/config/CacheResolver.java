@@ -24,6 +24,7 @@ public final class CacheResolver {
     public enum Source {
         DEFAULT("default"),
         SERVER("server"),
+        APPLICATION_DEFAULT("application default"),
         COMMAND("cache create"),
         APPLICATION("application"),
         CODE("code");
@@ -67,22 +68,22 @@ public final class CacheResolver {
                 values.maxBytes(),
                 new TreeMap<>());
         for (CacheProperty property : CacheProperty.values()) {
-            Origin origin = origin(settings, cacheName, property);
-            definition = origin == null
-                    ? Source.DEFAULT.mark(property, definition)
-                    : property.withOrigin(definition, source.origin + " (" + origin + ")");
+            definition = property.withOrigin(definition, origin(source, settings, cacheName, property));
         }
         return definition;
     }
 
-    /** Null if the settings leave it to the default. */
-    private static @Nullable Origin origin(ConcordSettings settings, String cacheName, CacheProperty property) {
-        return settings.caches().stream()
-                .filter(layer -> layer.matches(cacheName))
-                .flatMap(layer -> settings.origin("caches." + layer.pattern() + "." + property.key()).stream())
-                .findFirst()
-                .filter(origin -> origin.source() != Origin.Source.DEFAULT)
-                .orElse(null);
+    private static String origin(Source source, ConcordSettings settings, String cacheName, CacheProperty property) {
+        for (CacheLayer layer : settings.limitingLayers(cacheName).toList()) {
+            Origin origin = settings.origin("caches." + layer.pattern() + "." + property.key())
+                    .orElse(Origin.DEFAULT);
+            if (origin.source() != Origin.Source.DEFAULT) {
+                boolean isDefault =
+                        source == Source.APPLICATION && layer.pattern().equals(SettingTable.DEFAULT_CACHE);
+                return (isDefault ? Source.APPLICATION_DEFAULT : source).origin + " (" + origin + ")";
+            }
+        }
+        return Source.DEFAULT.origin;
     }
 
     /** The keys under {@code caches} that only count in the JVM that uses the cache. */
@@ -118,19 +119,25 @@ public final class CacheResolver {
      * What an existing cache becomes when a node opens it.
      *
      * @param last what nodes asked for last
-     * @param knownUpTo the highest source of which the node knows all: {@code CODE} with a configuration, else {@code APPLICATION}
+     * @param inForce differs from that where the cache was altered
+     * @param hasConfiguration whether the node knows the application's code, and so may replace a value of any source
      */
-    public static CacheDefinition update(CacheDefinition last, CacheDefinition wanted, Source knownUpTo) {
+    public static CacheDefinition update(
+            CacheDefinition last, CacheDefinition inForce, CacheDefinition wanted, boolean hasConfiguration) {
         CacheDefinition next = last;
         for (CacheProperty property : specified(wanted)) {
             Source source = Source.ofWanted(property, wanted);
             Source before = Source.of(property, last);
-            // An application without settings does not undo those of another, so a server's value replaces only a
-            // server's.
-            Source replaces = source == Source.SERVER ? Source.SERVER : knownUpTo;
-            if (before == null
-                    ? replaces == Source.CODE || replacesDefaultWithoutLoss(property, last, wanted)
-                    : before.compareTo(replaces) <= 0) {
+            boolean isAltered = !property.isSame(last, inForce);
+            boolean replaces;
+            if (hasConfiguration && source != Source.SERVER) {
+                replaces = true;
+            } else if (before == null) {
+                replaces = !isAltered && replacesDefaultWithoutLoss(property, last, wanted);
+            } else {
+                replaces = before.compareTo(source) <= 0 && (!isAltered || source == Source.APPLICATION);
+            }
+            if (replaces) {
                 next = property.copy(wanted, next);
             }
         }
@@ -141,7 +148,7 @@ public final class CacheResolver {
     public static List<CacheProperty> unresolved(CacheDefinition inForce, CacheDefinition wanted) {
         return specified(wanted).stream()
                 .filter(property -> property.origin(inForce) == null && !property.isSame(inForce, wanted))
-                .filter(property -> !property.isSame(Amendment.asked(inForce), wanted)) // else it was altered since
+                .filter(property -> property.isSame(Amendment.asked(inForce), inForce)) // else it was altered
                 .toList();
     }
 

@@ -1,5 +1,6 @@
 package io.concordcache.raft.config;
 
+import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.marshal.ClassFilter;
 import io.concordcache.raft.marshal.FilterMode;
 import io.concordcache.raft.settings.MemberSettings;
@@ -11,6 +12,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,10 +57,10 @@ public record ConcordSettings(
      * @param cacheName the name of a cache that exists or not
      */
     public CacheSettings cacheSettings(String cacheName) {
-        Duration timeToLive = first(cacheName, CacheLayer::timeToLive);
+        Duration timeToLive = firstLimit(cacheName, CacheLayer::timeToLive);
         return new CacheSettings(
-                Objects.requireNonNull(first(cacheName, CacheLayer::maxEntries)),
-                Objects.requireNonNull(first(cacheName, CacheLayer::maxBytes)),
+                Objects.requireNonNullElse(firstLimit(cacheName, CacheLayer::maxEntries), CacheSettings.UNLIMITED),
+                Objects.requireNonNullElse(firstLimit(cacheName, CacheLayer::maxBytes), CacheSettings.UNLIMITED),
                 CacheLayer.NO_TIME_TO_LIVE.equals(timeToLive) ? null : timeToLive,
                 first(cacheName, CacheLayer::statistics),
                 first(cacheName, CacheLayer::management),
@@ -118,6 +120,22 @@ public record ConcordSettings(
                     .append(")\n");
         }
         return out.toString();
+    }
+
+    /** The layers that may bound or expire a cache: {@code caches.default} never does so for flags and sessions. */
+    Stream<CacheLayer> limitingLayers(String cacheName) {
+        return caches.stream()
+                .filter(layer -> layer.matches(cacheName))
+                .filter(layer ->
+                        !layer.pattern().equals(SettingTable.DEFAULT_CACHE) || !CacheDefinition.isReserved(cacheName));
+    }
+
+    private <T> @Nullable T firstLimit(String cacheName, Function<CacheLayer, @Nullable T> component) {
+        return limitingLayers(cacheName)
+                .map(component)
+                .filter(Objects::nonNull)
+                .findFirst()
+                .orElse(null);
     }
 
     private <T> @Nullable T first(String cacheName, Function<CacheLayer, @Nullable T> component) {

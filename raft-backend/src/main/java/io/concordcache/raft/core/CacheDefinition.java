@@ -42,9 +42,14 @@ public record CacheDefinition(
 
     /**
      * Whether entries may be evicted to stay within {@code memory.max}. The default flag cache and the session caches never are, even
-     * with bounds: code that creates one of them by name gives it the default bounds without having asked for any.
+     * with bounds: 0.2.0 gave them the default bounds when code created one of them by name.
      */
     public boolean isEvictableForBudget() {
-        return isBounded() && !name.equals(FLAGS) && !name.equals(SESSIONS) && !name.startsWith(SESSIONS + "-");
+        return isBounded() && !isReserved(name);
+    }
+
+    /** Whether this is the name of the default flag cache or of a session cache, whose entries are the only copy. Not null. */
+    public static boolean isReserved(String name) {
+        return name.equals(FLAGS) || name.equals(SESSIONS) || name.startsWith(SESSIONS + "-");
     }
 }

@@ -69,7 +69,14 @@ final class AppendRequests {
             actions.forEach(action -> gate.tell(caller, action.what(), Audit.failed(e)));
             return CompletableFuture.completedFuture(Replies.response(e));
         }
-        return relayed.handle((logged, failure) -> response(request.append(), caller, actions, logged, failure));
+        // Not on the thread that reads the leader's answers, which a slow client would block.
+        return relayed.handleAsync(
+                (logged, failure) -> {
+                    boolean isRetried =
+                            failure != null && Causes.of(failure) instanceof GroupCommit.NotAppendedException;
+                    return response(request.append(), caller, isRetried ? List.of() : actions, logged, failure);
+                },
+                forwarding.relayReplies());
     }
 
     /** Must not wait. */

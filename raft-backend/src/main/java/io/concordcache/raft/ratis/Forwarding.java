@@ -2,6 +2,7 @@ package io.concordcache.raft.ratis;
 
 import io.concordcache.raft.commit.GroupCommit;
 import io.concordcache.raft.commit.Logged;
+import io.concordcache.raft.commit.Threads;
 import io.concordcache.raft.core.LogEntry;
 import io.concordcache.raft.ratis.link.Channels;
 import io.concordcache.raft.ratis.link.LinkCompression;
@@ -15,6 +16,9 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
@@ -29,6 +33,7 @@ public final class Forwarding implements AutoCloseable {
     /** What the leader has not answered: an entry of each {@link GroupCommit} of this member and its clients at most. */
     private final Map<Long, CompletableFuture<Logged>> open = new ConcurrentHashMap<>();
 
+    private final ExecutorService relayReplies = Executors.newCachedThreadPool(Threads.daemon("concord-relay"));
     private final AtomicLong sent = new AtomicLong();
 
     public Forwarding(String clusterName, LinkCompression compression, @Nullable Tls tls, Traces traces) {
@@ -47,6 +52,11 @@ public final class Forwarding implements AutoCloseable {
     /** Sends a client's entry to the leader, which treats it as if the client had sent it. */
     public CompletableFuture<Logged> relay(@Nullable Member leader, Member self, Request.Forward request) {
         return send(leader, self, request.append());
+    }
+
+    /** For the replies to relayed entries, which may wait for their clients. */
+    public Executor relayReplies() {
+        return relayReplies;
     }
 
     private CompletableFuture<Logged> send(@Nullable Member leader, Member self, Request.Append request) {
@@ -81,6 +91,7 @@ public final class Forwarding implements AutoCloseable {
 
     @Override
     public void close() {
+        relayReplies.shutdown();
         channels.close();
     }
 }

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Changes how caches are defined while they are in use: bounds and expiry. Entries stay, and keep the end of their life until
@@ -83,11 +84,20 @@ public final class Definitions {
                 asked.maxBytes() == last.maxBytes() ? now.maxBytes() : asked.maxBytes(),
                 expires ? asked.attributes() : now.attributes());
         for (CacheProperty property : CacheProperty.values()) {
-            boolean isSame = property.isSame(asked, last); // another origin alone is not worth an amendment
-            next = property.withOrigin(next, property.origin(isSame ? now : asked));
-            asked = property.withOrigin(asked, property.origin(isSame ? last : asked));
+            // Another source of the same value is recorded, but not another line of its file, nor a first origin.
+            boolean isSame = property.isSame(asked, last);
+            String before = property.origin(last);
+            boolean isKept = isSame && (before == null || source(before).equals(source(property.origin(asked))));
+            boolean isAltered = isSame && !property.isSame(last, now);
+            next = property.withOrigin(next, property.origin(isKept || isAltered ? now : asked));
+            asked = property.withOrigin(asked, property.origin(isKept ? last : asked));
         }
         return new Next(next, asked);
+    }
+
+    /** An origin without the place in parentheses. */
+    private static String source(@Nullable String origin) {
+        return origin == null ? "" : origin.replaceFirst("(?s) \\(.*", "");
     }
 
     private interface Decision {
