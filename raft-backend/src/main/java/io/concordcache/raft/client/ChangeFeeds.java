@@ -264,8 +264,9 @@ final class ChangeFeeds {
             }
             LOG.debug("the changes of cache {} do not come any more from {}", cacheId, asked, failure);
             interruptedBefore = opened.isDone();
-            servers.streamFailed(asked);
             try {
+                scheduler.execute(
+                        () -> servers.streamFailed(asked)); // it writes to sockets, and this is gRPC's event loop
                 long pause = servers.isInOutage() ? OUTAGE_PAUSE_MILLIS : Servers.PAUSE_MILLIS;
                 var unused = scheduler.schedule(this::open, pause, TimeUnit.MILLISECONDS);
             } catch (RejectedExecutionException e) {
