@@ -325,6 +325,7 @@ class StoreRegion implements Region, ExtendedStatisticsSupport {
     }
 
     /** @param ifRefused runs on a thread of the store if the command fails or does not hold, and must not block */
+    @SuppressWarnings("FutureReturnValueIgnored") // thenCompose awaits the nested future
     private boolean send(Bytes key, Command command, Supplier<CompletableFuture<List<Outcome>>> ifRefused) {
         CompletableFuture<List<Outcome>> offered = store().offer(this, command);
         if (offered == null) {
