@@ -173,7 +173,7 @@ public final class ClientStore implements CacheStore {
                 breaker);
         writes = new Writes(commit, settings.limits(), settings.operationTimeout(), observers);
         reads = new Reads(servers, settings.operationTimeout());
-        servers.onNewCluster(reads::beganAnew);
+        servers.onNewCluster(this::beganAnew);
         servers.onLoadStamp(reads::heardLoadStamp);
         joined = new JoinedReads(servers, channels, reads, settings.operationTimeout());
         lease = settings.readLease().isZero()
@@ -471,6 +471,7 @@ public final class ClientStore implements CacheStore {
     @Override
     public void beganAnew() {
         reads.beganAnew();
+        commit.resetLastStamp();
     }
 
     @Override

@@ -79,6 +79,7 @@ final class Reads {
     /** Sessions need not go on where they were. */
     void beganAnew() {
         newest.set(0);
+        lastStamp.set(0);
         loadStamp.set(0);
     }
 

@@ -332,6 +332,11 @@ public final class GroupCommit implements AutoCloseable {
         return lastStamp;
     }
 
+    /** For a cluster that has replaced the one whose stamps were seen; its clock may be behind. */
+    public void resetLastStamp() {
+        lastStamp = 0;
+    }
+
     /** One answer at a time comes here, as one entry at a time is under way. */
     private void observe(Applied applied) {
         long newest = lastStamp;

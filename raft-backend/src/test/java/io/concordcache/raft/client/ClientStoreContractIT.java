@@ -1,11 +1,21 @@
 package io.concordcache.raft.client;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.concordcache.raft.core.Bytes;
+import io.concordcache.raft.core.CacheDefinition;
+import io.concordcache.raft.core.Command;
+import io.concordcache.raft.core.Condition;
+import io.concordcache.raft.core.Expiry;
+import io.concordcache.raft.core.Mutation;
 import io.concordcache.raft.member.LocalCluster;
 import io.concordcache.raft.settings.ClientSettings;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.CacheStoreContract;
+import io.concordcache.raft.store.ReadLevel;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
 
 /** A client of a cluster keeps the contract of every store. */
 class ClientStoreContractIT extends CacheStoreContract {
@@ -24,5 +34,20 @@ class ClientStoreContractIT extends CacheStoreContract {
     @Override
     protected CacheStore open() {
         return ClientStore.connect(ClientSettings.of("concord", cluster.members()));
+    }
+
+    /** A new cluster's clock may be behind, and a load stamped by the old one would pass its invalidations. */
+    @Test
+    void theStampsOfAReplacedClusterAreForgotten() {
+        try (CacheStore client = open()) {
+            long id = client.execute(new Command.CreateCache(CacheDefinition.named("replaced")))
+                    .afterVersion();
+            Bytes key = Bytes.wrap(new byte[] {1});
+            client.execute(new Command.Write(id, key, Condition.ANY, new Mutation.Put(key, Expiry.ETERNAL)));
+            assertThat(client.get(id, key, ReadLevel.LINEARIZABLE).version()).isEqualTo(client.lastStamp());
+            client.beganAnew();
+            assertThat(client.lastStamp()).isZero();
+            client.execute(new Command.DestroyCache(id));
+        }
     }
 }
