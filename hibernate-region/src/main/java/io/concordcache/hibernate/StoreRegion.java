@@ -65,7 +65,7 @@ class StoreRegion implements Region, ExtendedStatisticsSupport {
     }
 
     /**
-     * The cache and its reads, which change together if the cache is made anew.
+     * The cache and its reads, which change together if the cache is recreated.
      *
      * @param sent null on a member, and without a near cache
      */

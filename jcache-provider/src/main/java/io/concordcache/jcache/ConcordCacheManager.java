@@ -50,8 +50,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The caches that one class loader has opened on one member (JSR-107 chapter 3). Caches live in the store, which all
  * managers of a URI share: {@link #createCache} opens one that exists if its types are the same, {@link #getCache}
- * one that somebody else created, to which both apply the settings; {@link #destroyCache} ends one for everybody, {@link #close} closes only here.
- * Thread-safe.
+ * one that somebody else created, {@link #destroyCache} ends one for everybody, {@link #close} closes only here.
+ * Opening a cache applies the settings of this node and of its server to the cache's bounds and TTL. Thread-safe.
  */
 public final class ConcordCacheManager implements CacheManager, StoreHolder {
     private static final AtomicInteger COUNTER = new AtomicInteger();

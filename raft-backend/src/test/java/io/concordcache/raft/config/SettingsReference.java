@@ -98,7 +98,9 @@ final class SettingsReference {
             `caches.NAME.…` counts for the cache of that name, `caches.PATTERN.…`, with `*` for any characters, for \
             every cache whose name matches, `caches.default.…` for all. Each setting is looked up by itself: the \
             name beats a pattern, a pattern with more characters besides `*` beats one with fewer, a pattern beats \
-            the default. What is more particular wins wherever it was set; sources compete only for the same key.
+            the default. What is more particular wins wherever it was set; sources compete only for the same key. \
+            That holds within one node; for bounds and TTL, \
+            [servers, applications and commands have a precedence](operations.md#changing-a-cache).
             """;
 
     private SettingsReference() {}

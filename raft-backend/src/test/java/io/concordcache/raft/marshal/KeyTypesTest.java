@@ -24,7 +24,6 @@ import java.util.Date;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import net.jqwik.api.ForAll;
@@ -137,10 +136,6 @@ class KeyTypesTest {
         assertThat(marshaller.marshal(new BigDecimal(new BigInteger("150"), 2)))
                 .isEqualTo(marshaller.marshal(new BigDecimal("1.50")));
         assertThat(marshaller.marshal(0.0)).isNotEqualTo(marshaller.marshal(-0.0));
-    }
-
-    static final class Unstable implements Serializable {
-        Map<String, String> map = new HashMap<>();
     }
 
     @Test
