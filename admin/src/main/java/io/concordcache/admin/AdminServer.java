@@ -7,6 +7,7 @@ import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsExchange;
 import com.sun.net.httpserver.HttpsParameters;
 import com.sun.net.httpserver.HttpsServer;
+import io.concordcache.admin.write.KeyLockedException;
 import io.concordcache.metrics.ConcordMetrics;
 import io.concordcache.raft.access.Access;
 import io.concordcache.raft.access.AuditLog;

@@ -2,6 +2,7 @@ package io.concordcache.admin;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
+import io.concordcache.admin.write.CacheUpdater;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.CacheInfo;
 import io.concordcache.raft.core.Command;

@@ -1,6 +1,7 @@
 package io.concordcache.admin;
 
 import com.google.gson.JsonObject;
+import io.concordcache.admin.write.CacheUpdater;
 import io.concordcache.raft.config.CacheResolver;
 import io.concordcache.raft.core.Amendment;
 import io.concordcache.raft.core.CacheDefinition;

@@ -1,6 +1,7 @@
 package io.concordcache.admin;
 
 import com.google.gson.JsonElement;
+import io.concordcache.admin.write.CacheUpdater;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.CacheInfo;
 import io.concordcache.raft.core.Condition;

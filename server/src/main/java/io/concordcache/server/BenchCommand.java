@@ -1,6 +1,6 @@
 package io.concordcache.server;
 
-import io.concordcache.admin.CacheUpdater;
+import io.concordcache.admin.write.CacheUpdater;
 import io.concordcache.raft.client.ClientStore;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.CacheDefinition;

@@ -1,7 +1,7 @@
 package io.concordcache.server;
 
 import io.concordcache.admin.CacheText;
-import io.concordcache.admin.CacheUpdater;
+import io.concordcache.admin.write.CacheUpdater;
 import io.concordcache.raft.client.ClientStore;
 import io.concordcache.raft.config.CacheResolver;
 import io.concordcache.raft.core.Amendment;

@@ -1,7 +1,7 @@
 package io.concordcache.server;
 
 import io.concordcache.admin.CacheText;
-import io.concordcache.admin.KeyLockedException;
+import io.concordcache.admin.write.KeyLockedException;
 import io.concordcache.raft.backup.BackupException;
 import io.concordcache.raft.config.ConfigurationException;
 import io.concordcache.raft.store.Member;

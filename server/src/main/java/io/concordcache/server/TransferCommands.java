@@ -1,8 +1,8 @@
 package io.concordcache.server;
 
-import io.concordcache.admin.CacheUpdater;
 import io.concordcache.admin.EntryText;
-import io.concordcache.admin.KeyLockedException;
+import io.concordcache.admin.write.CacheUpdater;
+import io.concordcache.admin.write.KeyLockedException;
 import io.concordcache.raft.client.ClientStore;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.CacheDefinition;

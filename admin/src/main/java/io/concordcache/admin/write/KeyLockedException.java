@@ -1,4 +1,4 @@
-package io.concordcache.admin;
+package io.concordcache.admin.write;
 
 /** A write was not applied because an application holds the lock of one of its keys. It can be retried. */
 public final class KeyLockedException extends RuntimeException {

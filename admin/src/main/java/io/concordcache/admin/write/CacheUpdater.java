@@ -1,4 +1,4 @@
-package io.concordcache.admin;
+package io.concordcache.admin.write;
 
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.CacheInfo;
