@@ -11,7 +11,7 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
 /** A mapped port on the loopback address; with {@link #switchTo} a TCP load balancer, with {@link #blockClients} a firewall. */
-final class TcpForwarder implements AutoCloseable {
+public final class TcpForwarder implements AutoCloseable {
     /**
      * The cluster name for clients. On loopback nothing else tells their connections from those of members; the forwarder replaces it
      * with the real name, which has the same length.
@@ -24,7 +24,7 @@ final class TcpForwarder implements AutoCloseable {
 
     private volatile boolean blocksClients;
 
-    TcpForwarder(Member backend) throws IOException {
+    public TcpForwarder(Member backend) throws IOException {
         this(0, backend);
     }
 
@@ -36,12 +36,12 @@ final class TcpForwarder implements AutoCloseable {
     }
 
     /** The address to give to a client. */
-    Member address() {
+    public Member address() {
         return Member.parse("127.0.0.1:" + server.getLocalPort());
     }
 
     /** Applies to new connections. */
-    void switchTo(Member next) {
+    public void switchTo(Member next) {
         backend = next;
     }
 
