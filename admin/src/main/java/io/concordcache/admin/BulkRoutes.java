@@ -44,23 +44,24 @@ final class BulkRoutes {
                 Route.write("POST", bulk + "delete", this::delete));
     }
 
-    private static List<Bytes> keys(JsonObject body) {
+    private static List<Bytes> keys(JsonObject body, CacheInfo cache) {
         EntryText.KeyType type = EntryRoutes.keyType(Json.optional(body, KEY_TYPE));
         List<Bytes> keys = new ArrayList<>();
         for (JsonElement each : Json.list(body, KEYS, MAX_KEYS)) {
             if (!each.isJsonPrimitive() || !each.getAsJsonPrimitive().isString()) {
                 throw Problem.bad("a key must be a text");
             }
-            keys.add(EntryText.key(type, each.getAsString()));
+            keys.add(EntryText.key(cache.definition(), type, each.getAsString()));
         }
         return keys;
     }
 
     private Answer get(HttpRequest request) throws IOException {
-        List<Bytes> keys = keys(Json.object(request.jsonBody(), Set.of(KEYS, KEY_TYPE)));
+        JsonObject body = Json.object(request.jsonBody(), Set.of(KEYS, KEY_TYPE));
         ReadLevel level = EntryRoutes.level(request.query("level"));
-        long cache = CacheRoutes.existing(store, request.path("cache"), level).id();
-        List<@Nullable Entry> entries = store.getAll(cache, keys, level);
+        CacheInfo cache = CacheRoutes.existing(store, request.path("cache"), level);
+        List<Bytes> keys = keys(body, cache);
+        List<@Nullable Entry> entries = store.getAll(cache.id(), keys, level);
         long bytes = entries.stream()
                 .mapToLong(entry -> entry == null ? 0 : entry.value().length())
                 .sum();
@@ -97,11 +98,9 @@ final class BulkRoutes {
             }
             writes.add(new Command.Write(
                     cache,
-                    EntryText.key(type, Json.string(entry, "key")),
+                    EntryText.key(info.definition(), type, Json.string(entry, "key")),
                     Condition.ANY,
-                    new Mutation.Put(
-                            EntryText.value(EntryRoutes.value(value)),
-                            EntryRoutes.expiry(Json.optional(entry, "ttl")))));
+                    new Mutation.Put(EntryRoutes.value(value, info), EntryRoutes.expiry(Json.optional(entry, "ttl")))));
         }
         List<String> versions = execute(info, writes).stream()
                 .map(outcome -> String.valueOf(outcome.afterVersion()))
@@ -110,9 +109,9 @@ final class BulkRoutes {
     }
 
     private Answer delete(HttpRequest request) throws IOException {
-        List<Bytes> keys = keys(Json.object(request.jsonBody(), Set.of(KEYS, KEY_TYPE)));
+        JsonObject body = Json.object(request.jsonBody(), Set.of(KEYS, KEY_TYPE));
         CacheInfo cache = CacheRoutes.existing(store, request.path("cache"));
-        List<Command.Write> writes = keys.stream()
+        List<Command.Write> writes = keys(body, cache).stream()
                 .map(key -> new Command.Write(cache.id(), key, Condition.PRESENT, Mutation.REMOVE))
                 .toList();
         long removed = execute(cache, writes).stream().filter(Outcome::held).count();

@@ -2,6 +2,7 @@ package io.concordcache.admin;
 
 import com.google.gson.JsonElement;
 import io.concordcache.admin.write.CacheUpdater;
+import io.concordcache.admin.write.DeclaredValueType;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.CacheInfo;
 import io.concordcache.raft.core.Condition;
@@ -58,9 +59,10 @@ final class EntryRoutes {
                 Route.write("PUT", one + "/ttl", this::touch, KEY_TYPE, TTL));
     }
 
-    static EntryText.KeyType keyType(@Nullable String text) {
+    /** Null if none is given, so that the cache's key type applies. */
+    static EntryText.@Nullable KeyType keyType(@Nullable String text) {
         if (text == null) {
-            return EntryText.KeyType.STRING;
+            return null;
         }
         for (EntryText.KeyType type : EntryText.KeyType.values()) {
             if (type.name().toLowerCase(Locale.ROOT).equals(text)) {
@@ -92,8 +94,8 @@ final class EntryRoutes {
                 : Expiry.after(CacheText.duration(ttl).toMillis());
     }
 
-    private static Bytes key(HttpRequest request) {
-        return EntryText.key(keyType(request.query(KEY_TYPE)), request.path("key"));
+    private static Bytes key(HttpRequest request, CacheInfo cache) {
+        return EntryText.key(cache.definition(), keyType(request.query(KEY_TYPE)), request.path("key"));
     }
 
     private static Problem noEntry(HttpRequest request) {
@@ -149,7 +151,7 @@ final class EntryRoutes {
     private Answer get(HttpRequest request) {
         ReadLevel level = level(request.query(LEVEL));
         CacheInfo cache = CacheRoutes.existing(store, request.path("cache"), level);
-        Bytes key = key(request);
+        Bytes key = key(request, cache);
         Entry entry = store.get(cache.id(), key, level);
         if (entry == null) {
             throw noEntry(request);
@@ -183,12 +185,14 @@ final class EntryRoutes {
         return Answer.json(shown(store, key, entry, Integer.MAX_VALUE));
     }
 
-    private static Bytes value(HttpRequest request) throws IOException {
-        byte[] body = request.body();
+    private static Bytes value(HttpRequest request, byte[] body, CacheInfo cache) {
         return switch (request.mediaType()) {
             case Answer.BINARY -> Bytes.wrap(body);
-            case "text/plain" -> EntryText.value(Json.utf8(body));
-            case Answer.JSON -> EntryText.value(value(Json.parse(body)));
+            case "text/plain" -> {
+                String text = Json.utf8(body);
+                yield EntryText.value(DeclaredValueType.parse(cache.definition(), text, text));
+            }
+            case Answer.JSON -> value(Json.parse(body), cache);
             default ->
                 throw Problem.of(
                         415,
@@ -198,12 +202,14 @@ final class EntryRoutes {
         };
     }
 
-    /** Texts, numbers and booleans as Java has them; of objects and lists their JSON. */
-    static Object value(JsonElement json) {
+    /** Of the cache's value type. Without one: texts, numbers and booleans as Java has them; of objects and lists their JSON. */
+    static Bytes value(JsonElement json, CacheInfo cache) {
         if (json.isJsonNull()) {
             throw Problem.bad("a value cannot be null");
         }
-        return json.isJsonPrimitive() ? Json.simple(json.getAsJsonPrimitive()) : json.toString();
+        String text = json.isJsonPrimitive() ? json.getAsString() : json.toString();
+        Object untyped = json.isJsonPrimitive() ? Json.simple(json.getAsJsonPrimitive()) : text;
+        return EntryText.value(DeclaredValueType.parse(cache.definition(), text, untyped));
     }
 
     private static @Nullable String timeToLiveOf(HttpRequest request) {
@@ -246,7 +252,7 @@ final class EntryRoutes {
 
     private Outcome write(HttpRequest request, Condition when, Mutation then) {
         CacheInfo cache = CacheRoutes.existing(store, request.path("cache"));
-        return new CacheUpdater(store, cache).write(key(request), when, then);
+        return new CacheUpdater(store, cache).write(key(request, cache), when, then);
     }
 
     private static Problem changed(Outcome outcome) {
@@ -260,8 +266,10 @@ final class EntryRoutes {
 
     private Answer put(HttpRequest request) throws IOException {
         Condition when = condition(request);
-        Mutation put = new Mutation.Put(value(request), expiry(timeToLiveOf(request)));
-        Outcome outcome = write(request, when, put);
+        byte[] body = request.body();
+        CacheInfo cache = CacheRoutes.existing(store, request.path("cache"));
+        Mutation put = new Mutation.Put(value(request, body, cache), expiry(timeToLiveOf(request)));
+        Outcome outcome = new CacheUpdater(store, cache).write(key(request, cache), when, put);
         if (!outcome.held()) {
             throw changed(outcome);
         }
@@ -295,7 +303,7 @@ final class EntryRoutes {
     private Answer timeToLive(HttpRequest request) {
         ReadLevel level = level(request.query(LEVEL));
         CacheInfo cache = CacheRoutes.existing(store, request.path("cache"), level);
-        Entry entry = store.get(cache.id(), key(request), level);
+        Entry entry = store.get(cache.id(), key(request, cache), level);
         if (entry == null) {
             throw noEntry(request);
         }

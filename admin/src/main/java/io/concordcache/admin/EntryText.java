@@ -1,6 +1,7 @@
 package io.concordcache.admin;
 
 import io.concordcache.raft.core.Bytes;
+import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.marshal.ClassFilter;
 import io.concordcache.raft.marshal.CompressingMarshaller;
 import io.concordcache.raft.marshal.Compression;
@@ -8,6 +9,7 @@ import io.concordcache.raft.marshal.Marshaller;
 import io.concordcache.raft.marshal.RecordText;
 import io.concordcache.raft.marshal.StandardMarshaller;
 import java.util.HexFormat;
+import java.util.Objects;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -20,6 +22,7 @@ public final class EntryText {
     private static final int MAX_VALUE_BYTES = 128 << 20;
 
     private static final int SHOWN_BYTES = 32;
+    private static final String KEY_TYPE = "key-type";
 
     private static final Marshaller MARSHALLER = new CompressingMarshaller(
             new StandardMarshaller(ClassFilter.forTypes(), EntryText.class.getClassLoader()),
@@ -60,6 +63,37 @@ public final class EntryText {
                             + ": it must be a whole number in its range",
                     e);
         }
+    }
+
+    /**
+     * The bytes of a key of this cache.
+     *
+     * @param type null for the {@linkplain #declaredKeyType declared key type}, or a string if there is none
+     * @throws IllegalArgumentException if the text is not of this type
+     */
+    public static Bytes key(CacheDefinition cache, @Nullable KeyType type, String text) {
+        if (type != null) {
+            return key(type, text);
+        }
+        try {
+            return key(Objects.requireNonNullElse(declaredKeyType(cache), KeyType.STRING), text);
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException(
+                    "'" + text + "' is not a valid " + cache.attributes().get(KEY_TYPE) + ", the key type of cache '"
+                            + cache.name() + "'; for a key that was stored as a string, specify the key type string",
+                    e);
+        }
+    }
+
+    /** The key type that a cache declares; null if it takes keys of any type, or of a type that has no text form. */
+    public static @Nullable KeyType declaredKeyType(CacheDefinition cache) {
+        return switch (cache.attributes().getOrDefault(KEY_TYPE, "")) {
+            case "java.lang.String" -> KeyType.STRING;
+            case "java.lang.Long" -> KeyType.LONG;
+            case "java.lang.Integer" -> KeyType.INT;
+            case "java.util.UUID" -> KeyType.UUID;
+            default -> null;
+        };
     }
 
     /** The bytes of a value of a simple type. */

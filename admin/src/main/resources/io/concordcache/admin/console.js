@@ -473,9 +473,10 @@ let shownKey = null;
 let nextPage = null;
 let pageOf = null;
 
-function entryPath(cache, key, type, more) {
-  return '/v1/caches/' + encodeURIComponent(cache) + '/entries/' + encodeURIComponent(key) + (more || '')
-    + '?key-type=' + type;
+// Without a type the server uses the cache's key type.
+function entryPath(cache, key, type, more = '') {
+  return '/v1/caches/' + encodeURIComponent(cache) + '/entries/' + encodeURIComponent(key) + more
+    + (type ? (more.includes('?') ? '&' : '?') + 'key-type=' + type : '');
 }
 
 async function show(cache, key, type) {
@@ -530,8 +531,8 @@ $('set-ttl').addEventListener('submit', event => {
   event.preventDefault();
   const {cache, key, type} = shownKey;
   act(async () => {
-    await ask('PUT', entryPath(cache, key, type, '/ttl') + '&ttl='
-      + encodeURIComponent(event.target.elements.ttl.value.trim()));
+    const ttl = encodeURIComponent(event.target.elements.ttl.value.trim());
+    await ask('PUT', entryPath(cache, key, type, '/ttl?ttl=' + ttl));
     await show(cache, key, type);
   });
 });

@@ -2,6 +2,7 @@ package io.concordcache.server;
 
 import io.concordcache.admin.EntryText;
 import io.concordcache.admin.write.CacheUpdater;
+import io.concordcache.admin.write.DeclaredValueType;
 import io.concordcache.raft.client.ClientStore;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.CacheInfo;
@@ -28,15 +29,15 @@ final class EntryCommands {
     abstract static class OneKey extends CacheCommand {
         @Option(
                 names = "--key-type",
-                defaultValue = "string",
-                description = "string, long, int, uuid, or hex for raw bytes (${DEFAULT-VALUE})")
-        private EntryText.KeyType keyType;
+                description = "string, long, int, uuid, or hex for raw bytes; if not given, the cache's key type if it is"
+                        + " one of these, else string")
+        private EntryText.@Nullable KeyType keyType;
 
         @Parameters(index = "1", paramLabel = "KEY")
         protected String key;
 
-        protected Bytes key() {
-            return EntryText.key(keyType, key);
+        protected Bytes key(CacheInfo cache) {
+            return EntryText.key(cache.definition(), keyType, key);
         }
 
         Main.NotFoundException notFound() {
@@ -66,17 +67,17 @@ final class EntryCommands {
     static final class Get extends OneKey {
         @Override
         void run(ClientStore store, CacheInfo cache) {
-            Entry entry = store.get(cache.id(), key(), ReadLevel.LINEARIZABLE);
+            Entry entry = store.get(cache.id(), key(cache), ReadLevel.LINEARIZABLE);
             if (entry == null) {
                 throw notFound();
             }
-            target.output().one(row(store, key(), entry));
+            target.output().one(row(store, key(cache), entry));
         }
     }
 
     @picocli.CommandLine.Command(
             name = "put",
-            description = "Stores a text.",
+            description = "Stores a text, or a value of the cache's value type such as Long or Boolean.",
             footerHeading = "%nExamples:%n",
             footer = {"  concord put orders order-17 shipped", "  concord put orders order-17 shipped --ttl 10m"})
     static final class Put extends OneKey {
@@ -89,8 +90,9 @@ final class EntryCommands {
         @Override
         void run(ClientStore store, CacheInfo cache) {
             Expiry life = timeToLive == null ? Expiry.BY_RULE : Expiry.after(timeToLive.toMillis());
-            Outcome outcome = new CacheUpdater(store, cache)
-                    .write(key(), Condition.ANY, new Mutation.Put(EntryText.value(value), life));
+            Bytes bytes = EntryText.value(DeclaredValueType.parse(cache.definition(), value, value));
+            Outcome outcome =
+                    new CacheUpdater(store, cache).write(key(cache), Condition.ANY, new Mutation.Put(bytes, life));
             print("key", key, "version", outcome.afterVersion());
         }
     }
@@ -103,7 +105,7 @@ final class EntryCommands {
     static final class Remove extends OneKey {
         @Override
         void run(ClientStore store, CacheInfo cache) {
-            Outcome outcome = new CacheUpdater(store, cache).write(key(), Condition.PRESENT, Mutation.REMOVE);
+            Outcome outcome = new CacheUpdater(store, cache).write(key(cache), Condition.PRESENT, Mutation.REMOVE);
             if (!outcome.held()) {
                 throw notFound();
             }
@@ -125,12 +127,12 @@ final class EntryCommands {
             if (timeToLive != null) {
                 Mutation touch = new Mutation.Touch(Expiry.after(timeToLive.toMillis()));
                 if (!new CacheUpdater(store, cache)
-                        .write(key(), Condition.PRESENT, touch)
+                        .write(key(cache), Condition.PRESENT, touch)
                         .held()) {
                     throw notFound();
                 }
             }
-            Entry entry = store.get(cache.id(), key(), ReadLevel.LINEARIZABLE);
+            Entry entry = store.get(cache.id(), key(cache), ReadLevel.LINEARIZABLE);
             if (entry == null) {
                 throw notFound();
             }

@@ -137,7 +137,7 @@ final class TransferCommands {
         int run(ClientStore store) {
             try (BufferedReader text = TextFile.open(file)) {
                 CacheInfo cache = Target.cache(store, cacheName);
-                EntryText.KeyType type = keyType == null ? declaredKeyType(cache.definition()) : keyType;
+                EntryText.KeyType type = keyType == null ? EntryText.declaredKeyType(cache.definition()) : keyType;
                 Map<Bytes, Command.Write> batch = new LinkedHashMap<>();
                 EntryTexts texts = new EntryTexts(text);
                 for (EntryLine entry = next(texts, type); entry != null; entry = next(texts, type)) {
@@ -158,17 +158,6 @@ final class TransferCommands {
             } catch (IOException e) {
                 throw new IllegalArgumentException(file + " cannot be read: " + e + soFar(), e);
             }
-        }
-
-        /** Null if the cache takes keys of any type, or of a type that has no text form. */
-        private static EntryText.@Nullable KeyType declaredKeyType(CacheDefinition cache) {
-            return switch (cache.attributes().getOrDefault("key-type", "")) {
-                case "java.lang.String" -> EntryText.KeyType.STRING;
-                case "java.lang.Long" -> EntryText.KeyType.LONG;
-                case "java.lang.Integer" -> EntryText.KeyType.INT;
-                case "java.util.UUID" -> EntryText.KeyType.UUID;
-                default -> null;
-            };
         }
 
         /** An imported entry counts as new, so it does not inherit the deadline of one that it replaces. */

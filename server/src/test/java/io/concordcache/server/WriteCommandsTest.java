@@ -205,6 +205,43 @@ class WriteCommandsTest {
     }
 
     @Test
+    void entryCommandsReadKeysByTheKeyTypeOfTheCache() {
+        for (Object key : List.of(17L, 17, new UUID(1, 2))) {
+            String cache = "by" + key.getClass().getSimpleName();
+            create(cache, "key-type", key.getClass().getName());
+            String target = " " + cache + " " + key;
+
+            assertThat(run("put" + target + " typed")).isZero();
+            assertThat(entry(cache, key)).isNotNull();
+            assertThat(run("put --key-type string" + target + " plain")).isZero();
+            assertThat(entry(cache, key.toString())).isNotNull();
+            assertThat(run("ttl --set 1h" + target)).isZero();
+            assertThat(entry(cache, key).expiresAtMillis()).isNotEqualTo(Expiry.NEVER);
+            assertThat(run("get" + target)).isZero();
+            assertThat(out.toString()).contains("typed");
+            assertThat(run("remove" + target)).isZero();
+            assertThat(entry(cache, key)).isNull();
+            assertThat(run("remove --key-type string" + target)).isZero();
+
+            assertThat(run("get " + cache + " abc")).isOne();
+            assertThat(err.toString())
+                    .contains("'abc'", key.getClass().getName(), "key type string")
+                    .hasLineCount(1);
+        }
+    }
+
+    @Test
+    void putReadsTheValueByTheValueTypeOfTheCache() {
+        create("counts", "value-type", Integer.class.getName());
+
+        assertThat(run("put counts k 5")).isZero();
+        assertThat(run("put counts k five")).isOne();
+
+        assertThat(err.toString()).contains("java.lang.Integer").hasLineCount(1);
+        assertThat(EntryText.read(entry("counts", "k").value())).isEqualTo(5);
+    }
+
+    @Test
     void importDoesNotGuessTheTypeOfANumericKey() throws IOException {
         create("untyped");
 

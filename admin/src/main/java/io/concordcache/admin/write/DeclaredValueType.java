@@ -1,0 +1,67 @@
+package io.concordcache.admin.write;
+
+import io.concordcache.raft.core.CacheDefinition;
+import java.math.BigDecimal;
+import java.math.BigInteger;
+import java.util.Locale;
+import java.util.Map;
+import java.util.UUID;
+import java.util.function.Function;
+
+/** Parses text as the value type that a cache declares, so that its applications can read what an operator stores. */
+public final class DeclaredValueType {
+    /** Parsing a number takes quadratic time. */
+    private static final int MAX_DIGITS = 1000;
+
+    private static final Map<String, Function<String, Object>> PARSERS = Map.of(
+            String.class.getName(), text -> text,
+            Boolean.class.getName(), DeclaredValueType::parseBoolean,
+            Integer.class.getName(), Integer::valueOf,
+            Long.class.getName(), Long::valueOf,
+            Double.class.getName(), DeclaredValueType::parseDouble,
+            BigInteger.class.getName(), text -> new BigInteger(limited(text)),
+            BigDecimal.class.getName(), text -> new BigDecimal(limited(text)),
+            UUID.class.getName(), UUID::fromString);
+
+    private DeclaredValueType() {}
+
+    /**
+     * The text as a value of the cache's value type.
+     *
+     * @param fallback the result if the cache takes values of any type, or of a type that has no text form
+     * @throws IllegalArgumentException if the text is no value of that type
+     */
+    public static Object parse(CacheDefinition cache, String text, Object fallback) {
+        String type = cache.attributes().getOrDefault("value-type", "");
+        Function<String, Object> parser = PARSERS.get(type);
+        try {
+            return parser == null ? fallback : parser.apply(text);
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException(
+                    "the value is not a valid " + type + ", the value type of cache '" + cache.name() + "'", e);
+        }
+    }
+
+    private static boolean parseBoolean(String text) {
+        return switch (text.toLowerCase(Locale.ROOT)) {
+            case "true" -> true;
+            case "false" -> false;
+            default -> throw new IllegalArgumentException("neither true nor false");
+        };
+    }
+
+    private static double parseDouble(String text) {
+        double value = new BigDecimal(limited(text)).doubleValue();
+        if (Double.isInfinite(value)) {
+            throw new IllegalArgumentException("out of range");
+        }
+        return value;
+    }
+
+    private static String limited(String number) {
+        if (number.length() > MAX_DIGITS) {
+            throw new IllegalArgumentException("more than " + MAX_DIGITS + " digits");
+        }
+        return number;
+    }
+}

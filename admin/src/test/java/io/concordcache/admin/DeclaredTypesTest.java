@@ -1,0 +1,121 @@
+package io.concordcache.admin;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.concordcache.raft.core.CacheDefinition;
+import io.concordcache.raft.core.Command;
+import io.concordcache.raft.core.Entry;
+import io.concordcache.raft.core.ExpiryRule;
+import io.concordcache.raft.store.ReadLevel;
+import java.math.BigDecimal;
+import java.math.BigInteger;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.UUID;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** The entry routes read keys and values by the types that the cache declares. */
+@Timeout(60)
+class DeclaredTypesTest {
+    private static Port port;
+
+    @BeforeAll
+    static void start() throws Exception {
+        port = Port.start(null);
+    }
+
+    @AfterAll
+    static void stop() {
+        port.close();
+    }
+
+    private static String create(Class<?> keyType, Class<?> valueType) {
+        String name = keyType.getSimpleName() + "-" + valueType.getSimpleName();
+        port.store()
+                .execute(new Command.CreateCache(new CacheDefinition(
+                        name,
+                        ExpiryRule.ETERNAL,
+                        CacheDefinition.UNBOUNDED,
+                        CacheDefinition.UNBOUNDED,
+                        new TreeMap<>(Map.of("key-type", keyType.getName(), "value-type", valueType.getName())))));
+        return name;
+    }
+
+    private static Object stored(String cache, Object key) {
+        Entry entry = port.store().get(port.store().cache(cache).id(), EntryText.value(key), ReadLevel.LINEARIZABLE);
+        return entry == null ? null : EntryText.read(entry.value());
+    }
+
+    /** Single quotes in the body stand for double quotes. */
+    private static String call(String method, String path, String body, String... headers) throws Exception {
+        Port.Got got = port.call(method, "/v1/caches/" + path, body == null ? null : body.replace('\'', '"'), headers);
+        assertThat(got.status()).as(got.body()).isBetween(200, 204);
+        return got.body();
+    }
+
+    @Test
+    void aKeyHasTheDeclaredTypeUnlessAnotherIsNamed() throws Exception {
+        for (Object key : List.of(17L, 17, new UUID(1, 2))) {
+            String cache = create(key.getClass(), Object.class);
+            String entry = cache + "/entries/" + key;
+
+            call("PUT", entry, "'typed'");
+            call("PUT", entry + "?key-type=string", "'plain'");
+            assertThat(stored(cache, key)).isEqualTo("typed");
+            assertThat(stored(cache, key.toString())).isEqualTo("plain");
+            assertThat(call("GET", entry, null)).contains("typed");
+            assertThat(call("PUT", entry + "/ttl?ttl=1h", null)).doesNotContain("null");
+            call("DELETE", entry, null);
+            assertThat(stored(cache, key)).isNull();
+            assertThat(call("GET", entry + "?key-type=string", null)).contains("plain");
+            AdminIT.assertProblem(port.get("/v1/caches/" + cache + "/entries/abc"), 400, "bad-request");
+        }
+    }
+
+    @Test
+    void bulkRoutesUseTheDeclaredTypes() throws Exception {
+        String cache = create(Long.class, Integer.class);
+
+        call("POST", cache + "/bulk/put", "{'entries':[{'key':'1','value':5}]}");
+        call("POST", cache + "/bulk/put", "{'keyType':'string','entries':[{'key':'1','value':6}]}");
+
+        assertThat(stored(cache, 1L)).isEqualTo(5);
+        assertThat(call("POST", cache + "/bulk/get", "{'keys':['1']}")).contains("\"value\":5");
+        call("POST", cache + "/bulk/delete", "{'keys':['1']}");
+        assertThat(stored(cache, 1L)).isNull();
+        assertThat(stored(cache, "1")).isEqualTo(6);
+    }
+
+    @Test
+    void aValueHasTheDeclaredType() throws Exception {
+        for (Object value :
+                List.of("5", 5, 5L, 5.0, true, new BigDecimal("1.50"), BigInteger.TEN, new UUID(1, 2))) {
+            String cache = create(String.class, value.getClass());
+
+            call("PUT", cache + "/entries/json", value instanceof UUID ? "'" + value + "'" : value.toString());
+            call("PUT", cache + "/entries/text", value.toString(), "Content-Type", "text/plain");
+
+            assertThat(stored(cache, "json")).isEqualTo(value);
+            assertThat(stored(cache, "text")).isEqualTo(value);
+        }
+    }
+
+    @Test
+    void aValueOfAnotherTypeIsRefused() throws Exception {
+        Map<Class<?>, String> wrong = Map.of(
+                Integer.class, "3000000000", Long.class, "1.5", Boolean.class, "\"yes\"", Double.class, "\"1e999\"");
+        for (Map.Entry<Class<?>, String> each : wrong.entrySet()) {
+            String cache = create(Object.class, each.getKey());
+
+            Port.Got got = port.call("PUT", "/v1/caches/" + cache + "/entries/k", each.getValue());
+
+            AdminIT.assertProblem(got, 400, "bad-request");
+            assertThat(got.body()).contains(each.getKey().getName());
+            assertThat(stored(cache, "k")).isNull();
+        }
+    }
+}
