@@ -10,6 +10,7 @@ import io.concordcache.raft.ratis.link.Replies;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.Traces;
 import io.concordcache.raft.tls.Tls;
+import io.concordcache.raft.wire.CommandCodec;
 import io.concordcache.raft.wire.Request;
 import io.concordcache.raft.wire.Response;
 import java.time.Duration;
@@ -19,6 +20,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
@@ -29,7 +31,14 @@ public final class Forwarding implements AutoCloseable {
 
     private static final Duration POSITION_TIMEOUT = Duration.ofSeconds(1);
 
+    /**
+     * Bounds the clients' entries that await the leader's answer. They stay on the heap until then, and this member's own requests
+     * queue behind them on the connection. Above the largest log entry.
+     */
+    private static final int MAX_RELAYED_BYTES = 4 << 20;
+
     private final Channels channels;
+    private final Semaphore relayedBytes = new Semaphore(MAX_RELAYED_BYTES);
     /** What the leader has not answered: an entry of each {@link GroupCommit} of this member and its clients at most. */
     private final Map<Long, CompletableFuture<Logged>> open = new ConcurrentHashMap<>();
 
@@ -46,12 +55,28 @@ public final class Forwarding implements AutoCloseable {
 
     /** Sends an entry to the leader. */
     public CompletableFuture<Logged> append(@Nullable Member leader, Member self, LogEntry entry) {
-        return send(leader, self, new Request.Append(entry, self.id(), true));
+        return send(leader, self, new Request.Append(entry, self.id(), true), () -> {});
     }
 
-    /** Sends a client's entry to the leader, which treats it as if the client had sent it. */
+    /**
+     * Sends a client's entry to the leader, which treats it as if the client had sent it. Fails with {@link
+     * GroupCommit.NotAppendedException}, so that the client retries, while too many bytes are in flight.
+     */
     public CompletableFuture<Logged> relay(@Nullable Member leader, Member self, Request.Forward request) {
-        return send(leader, self, request.append());
+        long size = request.entry().commands().stream()
+                .mapToLong(CommandCodec::sizeBound)
+                .sum();
+        int bytes = (int) Math.min(size, MAX_RELAYED_BYTES); // the leader rejects an entry that is too large
+        if (!relayedBytes.tryAcquire(bytes)) {
+            return CompletableFuture.failedFuture(new GroupCommit.NotAppendedException(
+                    "member " + self.id() + " is forwarding too many writes to the leader; try again", null));
+        }
+        try {
+            return send(leader, self, request.append(), () -> relayedBytes.release(bytes));
+        } catch (RuntimeException e) {
+            relayedBytes.release(bytes);
+            throw e;
+        }
     }
 
     /** For the replies to relayed entries, which may wait for their clients. */
@@ -59,13 +84,17 @@ public final class Forwarding implements AutoCloseable {
         return relayReplies;
     }
 
-    private CompletableFuture<Logged> send(@Nullable Member leader, Member self, Request.Append request) {
+    /** @param released runs when the connection no longer holds the request, unless this method throws */
+    private CompletableFuture<Logged> send(
+            @Nullable Member leader, Member self, Request.Append request, Runnable released) {
         if (leader == null || leader.equals(self)) {
+            released.run();
             return CompletableFuture.failedFuture(
                     new GroupCommit.NotAppendedException("no leader is known; perhaps one is being elected", null));
         }
-        CompletableFuture<Logged> result =
-                channels.call(leader, request, APPEND_TIMEOUT).handle(Replies::logged);
+        CompletableFuture<Logged> result = channels.call(leader, request, APPEND_TIMEOUT)
+                .whenComplete((response, failure) -> released.run())
+                .handle(Replies::logged);
         long number = sent.incrementAndGet();
         open.put(number, result);
         var unused = result.whenComplete((logged, failure) -> open.remove(number));

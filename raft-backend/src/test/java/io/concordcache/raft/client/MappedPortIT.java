@@ -129,6 +129,26 @@ class MappedPortIT {
         }
     }
 
+    /** Together they exceed what a follower forwards at a time. */
+    @Test
+    void largeWritesOfSeveralClientsPassThroughAFollower() throws Exception {
+        Mutation put = new Mutation.Put(Bytes.wrap(new byte[2_500_000]), Expiry.BY_RULE);
+        List<ClientStore> clients = new ArrayList<>();
+        try (TcpForwarder port = new TcpForwarder(listening.get(follower))) {
+            for (int i = 0; i < 4; i++) {
+                clients.add(ClientStore.connect(settings(port.address())));
+            }
+            var writes = clients.stream()
+                    .map(client -> client.submit(new Command.Write(cache, Texts.bytes("large"), Condition.ANY, put)))
+                    .toList();
+            for (var write : writes) {
+                assertThat(write.get().get(0).held()).isTrue();
+            }
+        } finally {
+            clients.forEach(ClientStore::close);
+        }
+    }
+
     @Test
     void commandsWorkThroughAFollower() throws Exception {
         try (TcpForwarder port = new TcpForwarder(listening.get(follower));
