@@ -41,9 +41,18 @@ abstract class AnnotationsContract {
 
     abstract Container container();
 
+    /** A manager without caches, for one test. */
+    CacheManager openManager() {
+        return Managers.fresh();
+    }
+
+    void release(CacheManager used) {
+        used.close();
+    }
+
     @BeforeEach
     void openCaches() {
-        manager = Managers.fresh();
+        manager = openManager();
         shop = manager.createCache("shop", new MutableConfiguration<>());
         other = manager.createCache("other", new MutableConfiguration<>());
         for (String name : List.of("numbers", "results", "failures", "resolved", "resolved-failures")) {
@@ -55,7 +64,8 @@ abstract class AnnotationsContract {
     @AfterEach
     void close() {
         started.forEach(SeContainer::close);
-        manager.close();
+        started.clear();
+        release(manager);
     }
 
     private <T> T start(Class<T> bean, Class<?>... others) {
