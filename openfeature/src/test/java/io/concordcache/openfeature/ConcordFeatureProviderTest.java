@@ -12,11 +12,13 @@ import dev.openfeature.sdk.OpenFeatureAPI;
 import dev.openfeature.sdk.ProviderState;
 import dev.openfeature.sdk.Value;
 import dev.openfeature.sdk.exceptions.OpenFeatureError;
+import io.concordcache.jcache.ConcordCachingProvider;
 import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.ExpiryRule;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.StoreHolder;
+import java.io.IOException;
 import java.net.URI;
 import java.util.List;
 import java.util.Map;
@@ -25,12 +27,14 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
 import javax.cache.Cache;
 import javax.cache.CacheManager;
-import javax.cache.Caching;
 import javax.cache.configuration.MutableConfiguration;
+import javax.cache.spi.CachingProvider;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -41,6 +45,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * flags that have the names and values of that suite.
  */
 @Timeout(60)
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ConcordFeatureProviderTest {
     private static final String WHO = "5c3d8535-f81a-4478-a6d3-afaa4d51199e";
     private static final Map<String, String> FLAGS = Map.ofEntries(
@@ -64,10 +69,11 @@ class ConcordFeatureProviderTest {
                     json("{'variants': {'miss': 'miss', 'hit': 'hit'}, 'defaultVariant': 'miss', 'targeting': {'if':"
                             + " [{'==': [{'var': 'targetingKey'}, '" + WHO + "']}, 'hit', null]}}")));
 
-    private static CacheManager manager;
-    private static Cache<String, Object> flags;
+    private final CachingProvider caching = new ConcordCachingProvider();
+    private CacheManager manager;
+    private Cache<String, Object> flags;
 
-    private final OpenFeatureAPI api = OpenFeatureAPI.createIsolated();
+    private OpenFeatureAPI api;
     private Client client;
 
     private static String json(String text) {
@@ -78,21 +84,28 @@ class ConcordFeatureProviderTest {
         return Map.entry(name, json("{'variants': {" + variants + "}, 'defaultVariant': '" + defaultVariant + "'}"));
     }
 
+    /** A single node; {@link RolesTest} has the other roles. */
+    CacheManager connect(CachingProvider provider, String settings) throws IOException {
+        return provider.getCacheManager(URI.create("concord:local?" + settings), null);
+    }
+
     @BeforeAll
-    static void fill() {
-        manager = manager("flags");
+    void fill() throws IOException {
+        manager = connect(caching, "cluster.name=flags&caches.default.time-to-live=1h");
         flags = manager.createCache(
                 "flags", new MutableConfiguration<String, Object>().setTypes(String.class, Object.class));
         flags.putAll(FLAGS);
     }
 
-    private static CacheManager manager(String name) {
-        return Caching.getCachingProvider().getCacheManager(URI.create("concord:local?cluster.name=" + name), null);
+    @AfterAll
+    void close() {
+        caching.close();
     }
 
-    @AfterAll
-    static void close() {
-        manager.close();
+    @BeforeEach
+    void begin() {
+        api = OpenFeatureAPI.createIsolated();
+        client = null;
     }
 
     private Client client() {
@@ -181,20 +194,12 @@ class ConcordFeatureProviderTest {
 
     @Test
     void theDefaultTtlOfCachesDoesNotExpireFlags() {
-        URI uri = URI.create("concord:local?cluster.name=expiring&caches.default.time-to-live=1h");
-        try (CacheManager expiring = manager.getCachingProvider().getCacheManager(uri, null)) {
-            CacheStore store = expiring.unwrap(StoreHolder.class).store();
-            store.execute(new Command.CreateCache(new CacheDefinition(
-                    "older",
-                    ExpiryRule.ETERNAL,
-                    10_000,
-                    1 << 20,
-                    new TreeMap<>(Map.of("key-type", "java.lang.String")))));
-            expiring.createCache("flags", new MutableConfiguration<>());
-            for (String name : List.of("flags", "older", "newer")) {
-                api.setProviderAndWait(name, new ConcordFeatureProvider(expiring, name));
-                assertThat(store.cache(name).definition().expiry()).as(name).isEqualTo(ExpiryRule.ETERNAL);
-            }
+        CacheStore store = manager.unwrap(StoreHolder.class).store();
+        store.execute(new Command.CreateCache(new CacheDefinition(
+                "older", ExpiryRule.ETERNAL, 10_000, 1 << 20, new TreeMap<>(Map.of("key-type", "java.lang.String")))));
+        for (String name : List.of("flags", "older", "newer")) {
+            api.setProviderAndWait(name, new ConcordFeatureProvider(manager, name));
+            assertThat(store.cache(name).definition().expiry()).as(name).isEqualTo(ExpiryRule.ETERNAL);
         }
     }
 
@@ -370,7 +375,7 @@ class ConcordFeatureProviderTest {
 
     @Test
     void aProviderWithoutStoreIsInError() {
-        CacheManager closed = manager("closed");
+        CacheManager closed = caching.getCacheManager(URI.create("concord:local?cluster.name=closed"), null);
         closed.close();
         try {
             api.setProviderAndWait(new ConcordFeatureProvider(closed));

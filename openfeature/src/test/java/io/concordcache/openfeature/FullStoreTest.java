@@ -11,14 +11,9 @@ import io.concordcache.jcache.CacheRejectedException;
 import io.concordcache.jcache.ConcordCachingProvider;
 import io.concordcache.jcache.ConcordConfiguration;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.URI;
-import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import javax.cache.Cache;
 import javax.cache.CacheManager;
 import javax.cache.configuration.MutableConfiguration;
@@ -27,7 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Flags while the store has reached its budget. */
 @Timeout(120)
@@ -54,28 +49,9 @@ class FullStoreTest {
     @Tag("slow")
     @Tag("long")
     @ParameterizedTest
-    @ValueSource(strings = {"member", "client"})
-    void inACluster(String role) throws IOException {
-        List<String> addresses;
-        InetAddress loopback = InetAddress.getLoopbackAddress();
-        try (ServerSocket a = new ServerSocket(0, 1, loopback);
-                ServerSocket b = new ServerSocket(0, 1, loopback);
-                ServerSocket c = new ServerSocket(0, 1, loopback)) {
-            addresses = Stream.of(a, b, c)
-                    .map(socket -> "127.0.0.1:" + socket.getLocalPort())
-                    .toList();
-        }
-        String all = String.join(",", addresses);
-        List<CacheManager> members = addresses.stream()
-                .map(address -> CompletableFuture.supplyAsync(
-                        () -> manager("concord:local?memory.max=4MB&members=" + all + "&member=" + address),
-                        task -> new Thread(task).start()))
-                .toList()
-                .stream()
-                .map(CompletableFuture::join)
-                .toList();
-        flagsWithDefaultBoundsStayAndCanBeSwitchedOff(
-                role.equals("member") ? members.get(0) : manager("concord://" + all));
+    @EnumSource
+    void inACluster(Role role) throws IOException {
+        flagsWithDefaultBoundsStayAndCanBeSwitchedOff(role.start(provider, "memory.max=4MB"));
     }
 
     private void flagsWithDefaultBoundsStayAndCanBeSwitchedOff(CacheManager manager) {
