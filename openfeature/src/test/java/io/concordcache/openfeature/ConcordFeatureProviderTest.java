@@ -84,7 +84,7 @@ class ConcordFeatureProviderTest {
         return Map.entry(name, json("{'variants': {" + variants + "}, 'defaultVariant': '" + defaultVariant + "'}"));
     }
 
-    /** A single node; {@link RolesTest} has the other roles. */
+    /** A single node; subclasses run the tests in the other roles. */
     CacheManager connect(CachingProvider provider, String settings) throws IOException {
         return provider.getCacheManager(URI.create("concord:local?" + settings), null);
     }

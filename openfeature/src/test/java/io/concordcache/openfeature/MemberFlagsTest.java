@@ -1,0 +1,15 @@
+package io.concordcache.openfeature;
+
+import java.io.IOException;
+import javax.cache.CacheManager;
+import javax.cache.spi.CachingProvider;
+import org.junit.jupiter.api.Tag;
+
+@Tag("slow")
+@Tag("long")
+class MemberFlagsTest extends ConcordFeatureProviderTest {
+    @Override
+    CacheManager connect(CachingProvider provider, String settings) throws IOException {
+        return Role.MEMBER.start(provider, settings);
+    }
+}
