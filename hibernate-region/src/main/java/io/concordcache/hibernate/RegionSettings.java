@@ -1,5 +1,9 @@
 package io.concordcache.hibernate;
 
+import io.concordcache.raft.store.CacheProperty;
+import io.concordcache.raft.config.CacheResolver.Source;
+import io.concordcache.raft.config.SettingsHolder;
+import io.concordcache.raft.config.ConcordSettings;
 import io.concordcache.raft.config.Durations;
 import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.Expiry;
@@ -30,6 +34,7 @@ import org.jspecify.annotations.Nullable;
  * @param namesUri false if the URI is the default: then the store is of this session factory alone, unless the environment
  *     has it be a member of a cluster or gives it a directory
  * @param store a running store in place of the URI, given itself or as a {@link StoreHolder}; it is not closed
+ * @param storeSettings the settings of the cache manager that was given as the store; null for any other store
  * @param missingRegion what to do if the store has no region of the name
  * @param onUnavailable what becomes of a transaction whose locks are not acknowledged
  * @param lockTimeout when a soft lock ends by itself, because whoever holds it is gone; for as long again nothing is loaded
@@ -50,6 +55,7 @@ record RegionSettings(
         URI uri,
         boolean namesUri,
         @Nullable CacheStore store,
+        @Nullable ConcordSettings storeSettings,
         MissingRegion missingRegion,
         FailurePolicy onUnavailable,
         Duration lockTimeout,
@@ -119,7 +125,6 @@ record RegionSettings(
     private static final List<String> OF_REGION = List.of(TIME_TO_LIVE, MAX_ENTRIES, NEAR_CACHE);
 
     private static final long DEFAULT_ENTRIES = 10_000;
-    private static final long DEFAULT_NEAR_ENTRIES = 10_000;
     private static final Duration SHORTEST_LOCK = Duration.ofSeconds(1);
     private static final Duration LONGEST_LOCK = Duration.ofHours(1);
     private static final Duration SHORTEST_POLL = Duration.ofMillis(50);
@@ -149,6 +154,7 @@ record RegionSettings(
                 parse(ours, URI_KEY, URI.create("concord:local"), URI::create, "a URI such as concord:local"),
                 ours.get(URI_KEY) != null,
                 store(ours.get(STORE)),
+                ours.get(STORE) instanceof SettingsHolder holder ? holder.settings() : null,
                 word(ours, MISSING_REGION, MissingRegion.CREATE),
                 word(ours, ON_UNAVAILABLE, FailurePolicy.FAIL),
                 parse(ours, LOCK_TIMEOUT, Duration.ofSeconds(60), between(SHORTEST_LOCK, LONGEST_LOCK), "1s to 1h"),
@@ -280,43 +286,39 @@ record RegionSettings(
                 .orElse(null);
     }
 
-    private <T> T ofRegion(String qualified, String name, Kind kind, String last, T unset, Function<String, T> parser) {
+    /** Null if no Hibernate property sets it. */
+    private @Nullable String valueOf(String qualified, String name, Kind kind, String last) {
         String key = keyOf(qualified, name, kind, last);
-        return key == null ? unset : Objects.requireNonNull(parser.apply(String.valueOf(ofRegions.get(key))));
+        return key == null ? null : ofRegions.get(key);
     }
 
-    /** The setting that bounds a region, null if none does and the default counts. */
+    /**
+     * What the Hibernate properties give a region's cache, with the origin of each value. Timestamps never expire and are never evicted.
+     */
+    CacheDefinition definition(String qualified, String name, Kind kind) {
+        boolean isTimestamps = kind == Kind.TIMESTAMPS;
+        String timeToLive = isTimestamps ? null : valueOf(qualified, name, kind, TIME_TO_LIVE);
+        String maxEntries = isTimestamps ? "unlimited" : valueOf(qualified, name, kind, MAX_ENTRIES);
+        Expiry expiry = timeToLive == null ? null : Expiry.after(duration(timeToLive).toMillis());
+        CacheDefinition definition = new CacheDefinition(
+                CacheDefinition.nameOfRegion(qualified),
+                expiry == null ? ExpiryRule.ETERNAL : new ExpiryRule(expiry, Expiry.UNCHANGED, expiry),
+                maxEntries == null ? DEFAULT_ENTRIES : number(MAX_ENTRIES, maxEntries),
+                CacheDefinition.UNBOUNDED,
+                new TreeMap<>(Map.of("kind", "hibernate")));
+        for (CacheProperty property : CacheProperty.values()) {
+            String key = isTimestamps ? null : keyOf(qualified, name, kind, property.key());
+            definition = key == null
+                    ? Source.DEFAULT.mark(property, definition)
+                    : Source.HIBERNATE.mark(property, definition, PREFIX + key);
+        }
+        return definition;
+    }
+
+    /** How many decoded values a node keeps, 0 for none; null if no Hibernate property sets it. */
     @Nullable
-    String boundedBy(String qualified, String name, Kind kind) {
-        String key = kind == Kind.TIMESTAMPS ? null : keyOf(qualified, name, kind, MAX_ENTRIES);
-        return key == null ? null : PREFIX + key;
-    }
-
-    /** How the cache of a region is made. Timestamps of query spaces never end and are never evicted. */
-    CacheDefinition definition(String cacheName, String qualified, String name, Kind kind) {
-        boolean plain = kind == Kind.TIMESTAMPS;
-        @Nullable Duration timeToLive = plain ? null : timeToLive(qualified, name, kind);
-        long entries = plain
-                ? CacheDefinition.UNBOUNDED
-                : ofRegion(qualified, name, kind, MAX_ENTRIES, DEFAULT_ENTRIES, text -> number(MAX_ENTRIES, text));
-        ExpiryRule rule = timeToLive == null
-                ? ExpiryRule.ETERNAL
-                : new ExpiryRule(
-                        Expiry.after(timeToLive.toMillis()), Expiry.UNCHANGED, Expiry.after(timeToLive.toMillis()));
-        return new CacheDefinition(
-                cacheName, rule, entries, CacheDefinition.UNBOUNDED, new TreeMap<>(Map.of("kind", "hibernate")));
-    }
-
-    /** Null if entries of the region do not expire. */
-    @Nullable
-    Duration timeToLive(String qualified, String name, Kind kind) {
-        Duration none = Duration.ofSeconds(-1);
-        Duration set = ofRegion(qualified, name, kind, TIME_TO_LIVE, none, RegionSettings::duration);
-        return set.equals(none) ? null : set;
-    }
-
-    /** How many decoded values lie beside the replica; 0 for none. */
-    long nearEntries(String qualified, String name, Kind kind) {
-        return ofRegion(qualified, name, kind, NEAR_CACHE, DEFAULT_NEAR_ENTRIES, text -> number(NEAR_CACHE, text));
+    Long nearEntries(String qualified, String name, Kind kind) {
+        String entries = valueOf(qualified, name, kind, NEAR_CACHE);
+        return entries == null ? null : number(NEAR_CACHE, entries);
     }
 }

@@ -1,5 +1,6 @@
 package io.concordcache.hibernate;
 
+import java.util.Objects;
 import io.concordcache.raft.config.ConcordSettings;
 import io.concordcache.raft.config.ConfigurationException;
 import io.concordcache.raft.config.ManagerUri;
@@ -54,7 +55,9 @@ final class RegionStore implements AutoCloseable {
     private final CacheStore store;
     private final Runnable closing;
     private final RegionSettings settings;
+    private final ConcordSettings storeSettings;
     private final Admitted admitted;
+    private final Set<String> reportedKeys = ConcurrentHashMap.newKeySet();
     private final long owner = new SecureRandom().nextLong();
     private final AtomicLong numbers = new AtomicLong();
     private final AtomicInteger offered = new AtomicInteger();
@@ -72,10 +75,11 @@ final class RegionStore implements AutoCloseable {
     /** Which classes values may be of. */
     private record Admitted(FilterMode mode, List<String> patterns) {}
 
-    private RegionStore(CacheStore store, Runnable closing, RegionSettings settings, Admitted admitted) {
+    private RegionStore(CacheStore store, Runnable closing, RegionSettings settings, ConcordSettings storeSettings, Admitted admitted) {
         this.store = store;
         this.closing = closing;
         this.settings = settings;
+        this.storeSettings = storeSettings;
         this.admitted = admitted;
         this.recovery = new RegionRecovery(store, timer, settings.lockTimeout());
         this.outages = store.onOutageChange(this::outageChanged);
@@ -96,7 +100,8 @@ final class RegionStore implements AutoCloseable {
         FilterMode filter = settings.filter();
         if (given != null) {
             Admitted admitted = new Admitted(filter == null ? FilterMode.DEFAULT : filter, List.of());
-            return new RegionStore(given, () -> {}, settings, admitted);
+            ConcordSettings ofStore = Objects.requireNonNullElseGet(settings.storeSettings(), ConcordSettings::defaults);
+            return new RegionStore(given, () -> {}, settings, ofStore, admitted);
         }
         try {
             ClassLoader loader = RegionStore.class.getClassLoader();
@@ -107,7 +112,7 @@ final class RegionStore implements AutoCloseable {
                     ? Nodes.open(ManagerUri.given(settings.uri()), ofUri.node())
                     : Nodes.open(settings.uri(), owner, ofUri.node());
             Admitted admitted = new Admitted(filter == null ? ofUri.filterMode() : filter, ofUri.serializationAllow());
-            return new RegionStore(node.store(), node::close, settings, admitted);
+            return new RegionStore(node.store(), node::close, settings, ofUri, admitted);
         } catch (ConfigurationException | StartException e) {
             throw new CacheException(RegionSettings.PREFIX + "uri=" + settings.uri() + ": " + e.getMessage(), e);
         }
@@ -115,6 +120,21 @@ final class RegionStore implements AutoCloseable {
 
     CacheStore store() {
         return store;
+    }
+
+    /** Resolves a region's settings, and warns once of each key that it ignores. See {@link RegionConfiguration#resolve}. */
+    RegionConfiguration configure(String qualified, String name, RegionSettings.Kind kind) {
+        RegionConfiguration configuration = RegionConfiguration.resolve(settings, storeSettings, qualified, name, kind);
+        List<String> unreported =
+                configuration.ignoredKeys().stream().filter(reportedKeys::add).toList();
+        if (!unreported.isEmpty()) {
+            LOG.warn(
+                    "Region {} ignores {}: regions take only bounds, TTL and near-cache size from 'caches', and the"
+                            + " timestamps region takes no bounds and no TTL",
+                    qualified,
+                    String.join(", ", unreported));
+        }
+        return configuration;
     }
 
     /** What the settings of the store and of the session factory admit in values. */

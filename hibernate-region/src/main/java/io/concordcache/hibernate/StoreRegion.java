@@ -1,5 +1,7 @@
 package io.concordcache.hibernate;
 
+import io.concordcache.raft.core.FeatureLevel;
+import io.concordcache.raft.config.DefinitionRequest;
 import io.concordcache.raft.core.Amendment;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.CacheDefinition;
@@ -39,12 +41,10 @@ import org.hibernate.stat.CacheRegionStatistics;
 import org.hibernate.type.Type;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.event.Level;
 
 /** A region is a cache of the store, which all nodes share. Its entries are read linearizably. */
 class StoreRegion implements Region, ExtendedStatisticsSupport {
     private static final Logger LOG = Log.of(StoreRegion.class);
-    private static final String NAME_PREFIX = "hibernate:";
     /** So long a read waits for what this node has loaded just before; then it loads anew. */
     private static final long ARRIVAL_MILLIS = 1_000;
 
@@ -91,31 +91,21 @@ class StoreRegion implements Region, ExtendedStatisticsSupport {
 
     private final ConcordRegionFactory factory;
     private final String name;
-    private final CacheDefinition definition;
-    private final @Nullable String boundedBy;
-    /** What a client may keep. */
-    private final @Nullable NearBounds copies;
+    private final RegionSettings.Kind kind;
+    private final String cacheName;
     /** What was loaded here and is on its way to the store. */
     private final Map<Bytes, CompletableFuture<?>> arriving = new ConcurrentHashMap<>();
 
     private volatile @Nullable Opened opened;
 
+    /** Null until the first attempt to open, because the store's settings are loaded in the background. Guarded by this. */
+    private @Nullable RegionConfiguration configuration;
+
     StoreRegion(ConcordRegionFactory factory, String name, RegionSettings.Kind kind) {
         this.factory = factory;
         this.name = name;
-        RegionSettings settings = factory.settings();
-        String qualified = factory.qualify(name);
-        definition = settings.definition(NAME_PREFIX + qualified, qualified, name, kind);
-        boundedBy = settings.boundedBy(qualified, name, kind);
-        if (settings.onUnavailable() == FailurePolicy.DEGRADE
-                && kind != RegionSettings.Kind.TIMESTAMPS
-                && settings.timeToLive(qualified, name, kind) == null) {
-            throw new CacheException("region " + qualified + " has no time to live, but with " + RegionSettings.PREFIX
-                    + "on-unavailable=degrade old data may stay there until it expires; set " + RegionSettings.PREFIX
-                    + qualified + ".time-to-live, or " + RegionSettings.PREFIX + "time-to-live for all regions");
-        }
-        long nearEntries = settings.nearEntries(qualified, name, kind);
-        copies = nearEntries == 0 ? null : new NearBounds(nearEntries, UNUSED);
+        this.kind = kind;
+        cacheName = CacheDefinition.nameOfRegion(factory.qualify(name));
     }
 
     /**
@@ -161,14 +151,20 @@ class StoreRegion implements Region, ExtendedStatisticsSupport {
     }
 
     private Opened findOrCreate() {
-        CacheInfo existing = store().store().cache(definition.name());
-        if (existing == null) {
-            existing = create();
-        }
-        if (opened == null && !existing.definition().equals(definition)) {
-            follow(existing);
+        if (configuration == null) {
+            configuration = store().configure(factory.qualify(name), name, kind);
         }
         CacheStore store = store().store();
+        CacheInfo existing = store.cache(cacheName);
+        DefinitionRequest request = configuration.request().withServerSettings(store);
+        if (existing == null) {
+            existing = create(request.definition());
+        }
+        if (opened == null && !existing.definition().equals(request.definition())) {
+            apply(request, existing);
+        }
+        NearBounds copies =
+                configuration.nearEntries() == 0 ? null : new NearBounds(configuration.nearEntries(), UNUSED);
         boolean isReplica = store.metrics().member() != null;
         return new Opened(
                 existing.id(),
@@ -182,43 +178,41 @@ class StoreRegion implements Region, ExtendedStatisticsSupport {
                 isReplica);
     }
 
-    /** Has a region that exists follow what is new in the settings of this node: see docs/adr/0016-changed-definitions.md. */
-    private void follow(CacheInfo existing) {
+    /** Changes an existing region by what is new in the settings of this node (ADR 16). */
+    private void apply(DefinitionRequest request, CacheInfo existing) {
         CacheStore store = store().store();
-        CacheDefinition now = existing.definition();
-        String origin = boundedBy;
-        if (origin != null) {
-            try {
-                Definitions.Changed changed =
-                        Definitions.say(store, now.name(), this::bounded, () -> Definitions.self(store, origin));
-                now = changed.now().definition();
-                if (!changed.what().isEmpty()) {
-                    LOG.info("Region {}: {}; changed by {}", factory.qualify(name), changed.what(), Amendment.by(now));
-                }
-            } catch (RequestRejectedException e) {
-                LOG.warn("Region {} cannot be bounded as {} says: {}", factory.qualify(name), origin, e.getMessage());
-            }
+        Definitions.Changed changed = request.applyTo(store, existing);
+        if (changed == null || changed.what().isEmpty()) {
+            return;
         }
-        String differences = Definitions.differences(definition, now);
-        if (!differences.isEmpty()) {
-            boolean endsOtherwise = !now.expiry().equals(definition.expiry());
-            LOG.atLevel(endsOtherwise ? Level.WARN : Level.INFO)
-                    .log(
-                            "Region {} stays as it is in the store, not as it would be by the settings here: {}{}",
-                            factory.qualify(name),
-                            differences,
-                            endsOtherwise
-                                    ? ". To change its time to live destroy it while no application uses it"
-                                    : "");
+        CacheDefinition now = changed.now().definition();
+        boolean hasNewTtl = !now.expiry().equals(changed.before().expiry());
+        LOG.info(
+                "Region {}: {}; changed by {}{}",
+                factory.qualify(name),
+                changed.what(),
+                Amendment.by(now),
+                hasNewTtl ? ". Existing entries keep their expiry time; clear the region to drop them" : "");
+        if (hasNewTtl && isBelowRegionTtlLevel(store, existing.id())) {
+            LOG.warn(
+                    "Region {} keeps its old TTL until the feature level is raised: run 'concord upgrade finalize', or"
+                            + " set feature-level to {}",
+                    factory.qualify(name),
+                    FeatureLevel.REGION_TTL);
         }
     }
 
-    private CacheDefinition bounded(CacheDefinition last) {
-        return new CacheDefinition(
-                last.name(), last.expiry(), definition.maxEntries(), last.maxBytes(), last.attributes());
+    /** Load stamps come with the same feature level, and a client learns them from a read. */
+    private static boolean isBelowRegionTtlLevel(CacheStore store, long cacheId) {
+        try {
+            var unused = store.get(cacheId, Bytes.EMPTY, ReadLevel.LINEARIZABLE);
+        } catch (RequestRejectedException e) {
+            return false; // destroyed meanwhile, or this node may not read
+        }
+        return store.loadStamp() == 0;
     }
 
-    private CacheInfo create() {
+    private CacheInfo create(CacheDefinition definition) {
         switch (factory.settings().missingRegion()) {
             case CREATE -> {}
             case CREATE_WARN -> LOG.warn("Region {} is missing and is created", factory.qualify(name));
@@ -268,7 +262,7 @@ class StoreRegion implements Region, ExtendedStatisticsSupport {
 
     /** The name in the store of the cache. */
     final String cacheName() {
-        return definition.name();
+        return cacheName;
     }
 
     final Slot slot(Bytes key) {

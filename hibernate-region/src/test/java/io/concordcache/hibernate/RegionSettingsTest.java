@@ -24,7 +24,7 @@ class RegionSettingsTest {
         assertThat(settings.uri()).isEqualTo(URI.create("concord:local"));
         assertThat(settings.onUnavailable()).isEqualTo(FailurePolicy.FAIL);
         assertThat(settings.lockTimeout()).isEqualTo(Duration.ofSeconds(60));
-        CacheDefinition definition = settings.definition("c", "q", "n", RegionSettings.Kind.ENTITY);
+        CacheDefinition definition = settings.definition("q", "n", RegionSettings.Kind.ENTITY);
         assertThat(definition.maxEntries()).isEqualTo(10_000);
         assertThat(definition.expiry().onCreation()).isEqualTo(Expiry.ETERNAL);
     }
@@ -43,19 +43,19 @@ class RegionSettingsTest {
                 .isEqualTo(3);
         assertThat(entries(settings, "shop.com.acme.Order", "com.acme.Order", RegionSettings.Kind.ENTITY))
                 .isEqualTo(CacheDefinition.UNBOUNDED);
-        assertThat(settings.timeToLive("x", "com.acme.Order", RegionSettings.Kind.ENTITY))
-                .isEqualTo(Duration.ofMinutes(30));
+        assertThat(settings.definition("x", "com.acme.Order", RegionSettings.Kind.ENTITY).expiry().onCreation())
+                .isEqualTo(Expiry.after(Duration.ofMinutes(30).toMillis()));
     }
 
     private static long entries(RegionSettings settings, String qualified, String name, RegionSettings.Kind kind) {
-        return settings.definition("c", qualified, name, kind).maxEntries();
+        return settings.definition(qualified, name, kind).maxEntries();
     }
 
     @Test
     void timestampsNeverEndAndAreNeverEvicted() {
         RegionSettings settings = RegionSettings.of(
                 Map.of(RegionSettings.PREFIX + "time-to-live", "1s", RegionSettings.PREFIX + "max-entries", "5"));
-        CacheDefinition definition = settings.definition("c", "t", "t", RegionSettings.Kind.TIMESTAMPS);
+        CacheDefinition definition = settings.definition("t", "t", RegionSettings.Kind.TIMESTAMPS);
         assertThat(definition.isBounded()).isFalse();
         assertThat(definition.expiry().onCreation()).isEqualTo(Expiry.ETERNAL);
     }

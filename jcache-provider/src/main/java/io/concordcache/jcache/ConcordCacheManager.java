@@ -1,5 +1,8 @@
 package io.concordcache.jcache;
 
+import io.concordcache.raft.log.Log;
+import io.concordcache.raft.config.SettingsHolder;
+import io.concordcache.raft.config.DefinitionRequest;
 import io.concordcache.jcache.management.CacheBeans;
 import io.concordcache.jcache.operation.ExpiryDecisions;
 import io.concordcache.jcache.operation.Failures;
@@ -53,7 +56,7 @@ import org.jspecify.annotations.Nullable;
  * one that somebody else created, {@link #destroyCache} ends one for everybody, {@link #close} closes only here.
  * Opening a cache applies the settings of this node and of its server to the cache's bounds and TTL. Thread-safe.
  */
-public final class ConcordCacheManager implements CacheManager, StoreHolder {
+public final class ConcordCacheManager implements CacheManager, StoreHolder, SettingsHolder {
     private static final AtomicInteger COUNTER = new AtomicInteger();
     private static final Set<Type> NO_TYPES = Set.of();
 
@@ -99,7 +102,13 @@ public final class ConcordCacheManager implements CacheManager, StoreHolder {
         });
     }
 
-    ConcordSettings settings() {
+    /**
+     * For Concord's other modules; not API.
+     *
+     * @hidden
+     */
+    @Override
+    public ConcordSettings settings() {
         return settings;
     }
 
@@ -232,9 +241,9 @@ public final class ConcordCacheManager implements CacheManager, StoreHolder {
             }
             try (Making making = new Making(cacheName)) { // before there is anything in the store
                 UserObjects<K, V> objects = UserObjects.of(complete, making);
-                Wish wish = Wish.of(cacheName, complete, !byCode.isEternal(), objects.expiry(), settings);
+                DefinitionRequest request = Wish.request(cacheName, complete, !byCode.isEternal(), objects.expiry(), settings);
                 CacheCreation creation = new CacheCreation(node().store(), watch());
-                CacheInfo info = inStore(cacheName, () -> creation.create(wish));
+                CacheInfo info = inStore(cacheName, () -> creation.create(request));
                 ConcordCache<K, V> cache = cache(info, complete, objects);
                 opened(cache.open(), info);
                 making.done();
@@ -343,7 +352,7 @@ public final class ConcordCacheManager implements CacheManager, StoreHolder {
     private @Nullable CacheInfo applySettings(String cacheName) {
         return cacheName.isEmpty()
                 ? null
-                : new CacheCreation(node().store(), watch()).open(Wish.of(cacheName, settings));
+                : new CacheCreation(node().store(), watch()).open(Wish.request(cacheName, settings));
     }
 
     /** The cache if this manager has it open, or can open it since somebody created it; null if there is none. */
@@ -374,6 +383,15 @@ public final class ConcordCacheManager implements CacheManager, StoreHolder {
         if (!Wish.isByRule(definition)) {
             throw new CacheException("the cache '" + name + "' expires its entries " + Wish.life(definition)
                     + ", which only the one who configures it can ask; open it by createCache with its configuration");
+        }
+        String integration = definition.attributes().get(Wish.INTEGRATION);
+        if (integration != null) {
+            Log.of(ConcordCacheManager.class)
+                    .warn(
+                            "Cache '{}' was created with {}, but getCache opens it without a loader or writer. Call"
+                                    + " createCache with its configuration, which also opens an existing cache",
+                            name,
+                            integration);
         }
         ExpiryPolicy policy = RulePolicy.of(definition.expiry());
         return cache(

@@ -1,5 +1,8 @@
 package io.concordcache.jcache;
 
+import io.concordcache.raft.config.DefinitionRequest;
+import java.util.EnumSet;
+import java.util.Set;
 import io.concordcache.jcache.operation.ExpiryDecisions;
 import io.concordcache.jcache.operation.KeyNames;
 import io.concordcache.raft.config.CacheResolver;
@@ -9,27 +12,27 @@ import io.concordcache.raft.core.Amendment;
 import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.ExpiryRule;
 import io.concordcache.raft.store.CacheProperty;
-import io.concordcache.raft.store.CacheStore;
 import java.util.List;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
 import javax.cache.CacheException;
 
 /**
- * How the settings and the code of this node want a cache to be.
- *
- * @param definition for a cache that does not exist yet, with the origin of each value
- * @param hasConfiguration false for a cache that is opened by name
+ * Translates between a JCache configuration and a {@link CacheDefinition}.
  */
-record Wish(CacheDefinition definition, boolean hasConfiguration) {
+final class Wish {
     static final String KEY_TYPE = "key-type";
     static final String VALUE_TYPE = "value-type";
+    /** Present if the cache's creator had a loader or a writer, which other nodes need too. */
+    static final String INTEGRATION = "created-with";
+
     private static final String EXPIRY = "expiry";
     private static final String BY_RULE = "by rule";
     private static final String BY_POLICY = "by policy ";
 
+    private Wish() {}
+
     /** @param configuration as the code has it, to which what the settings say of the life of entries was added */
-    static Wish of(
+    static DefinitionRequest request(
             String cacheName,
             ConcordConfiguration<?, ?> configuration,
             boolean expiresByCode,
@@ -39,6 +42,10 @@ record Wish(CacheDefinition definition, boolean hasConfiguration) {
         attributes.put(KEY_TYPE, configuration.getKeyType().getName());
         attributes.put(VALUE_TYPE, configuration.getValueType().getName());
         attributes.put(EXPIRY, expiry.isAsked() ? BY_POLICY + policy(expiry) : BY_RULE);
+        if (configuration.isReadThrough() || configuration.isWriteThrough()) {
+            String writes = configuration.isReadThrough() ? "read-through and write-through" : "write-through";
+            attributes.put(INTEGRATION, configuration.isWriteThrough() ? writes : "read-through");
+        }
         if (configuration.keyMarshaller() == null) {
             KeyNames.markCanonical(attributes);
         }
@@ -49,6 +56,7 @@ record Wish(CacheDefinition definition, boolean hasConfiguration) {
                 configuration.maxEntries().orElse(ofSettings.maxEntries()),
                 configuration.maxBytes().orElse(ofSettings.maxBytes()),
                 attributes);
+        Set<CacheProperty> newlyEffective = EnumSet.noneOf(CacheProperty.class);
         for (CacheProperty property : CacheProperty.values()) {
             boolean isByCode = switch (property) {
                 case MAX_ENTRIES -> configuration.maxEntries().isPresent();
@@ -58,38 +66,21 @@ record Wish(CacheDefinition definition, boolean hasConfiguration) {
             definition = isByCode
                     ? Source.CODE.mark(property, definition)
                     : property.withOrigin(definition, property.origin(ofSettings));
+            if (!isByCode && CacheResolver.isNewlyEffective(settings, cacheName, property)) {
+                newlyEffective.add(property);
+            }
         }
-        return new Wish(definition, true);
+        return new DefinitionRequest(definition, true, newlyEffective);
     }
 
     /** For a cache that is opened without a configuration. */
-    static Wish of(String cacheName, ConcordSettings settings) {
-        return new Wish(CacheResolver.specifiedBy(Source.APPLICATION, settings, cacheName), false);
-    }
-
-    /** With the server's settings for what this node leaves open. Blocks on a client. */
-    Wish withServerSettings(CacheStore store) {
-        return CacheResolver.specified(definition).size() == CacheProperty.values().length
-                ? this
-                : new Wish(
-                        CacheResolver.merge(definition, store.serverDefinition(definition.name())), hasConfiguration);
-    }
-
-    /** Where its values come from; empty if all are defaults. */
-    String origins() {
-        return CacheResolver.specified(definition).stream()
-                .map(property -> property.origin(definition))
-                .distinct()
-                .collect(Collectors.joining(", "));
-    }
-
-    /** What nodes ask for from now on, given what they asked for last. */
-    CacheDefinition saidOf(CacheDefinition last, CacheDefinition inForce) {
-        return CacheResolver.update(last, inForce, definition, hasConfiguration);
+    static DefinitionRequest request(String cacheName, ConcordSettings settings) {
+        return new DefinitionRequest(
+                CacheResolver.specifiedBy(Source.APPLICATION, settings, cacheName), false, Set.of());
     }
 
     /** @throws CacheException if the cache is there and has other types, which cannot be changed */
-    void refuseOtherTypes(CacheDefinition existing) {
+    static void refuseOtherTypes(CacheDefinition existing, CacheDefinition definition) {
         StringBuilder differences = new StringBuilder();
         for (String type : List.of(KEY_TYPE, VALUE_TYPE)) {
             String has = existing.attributes().getOrDefault(type, "not set");

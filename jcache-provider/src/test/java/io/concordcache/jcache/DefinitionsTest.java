@@ -1,5 +1,7 @@
 package io.concordcache.jcache;
 
+import javax.cache.configuration.MutableConfiguration;
+import javax.cache.integration.CacheLoader;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -89,6 +91,31 @@ class DefinitionsTest extends JCacheFixture {
         assertThat(size(before)).isEqualTo(100);
         Cache<String, Integer> after = opened(MAX_ENTRIES, "10");
         await().atMost(PATIENCE).until(() -> size(after) <= 10);
+    }
+
+    @Test
+    void getCacheWarnsThatItLacksTheCreatorsLoader() {
+        CacheLoader<String, Integer> loader = new CacheLoader<>() {
+            @Override
+            public Integer load(String key) {
+                return key.length();
+            }
+
+            @Override
+            public Map<String, Integer> loadAll(Iterable<? extends String> keys) {
+                return Map.of();
+            }
+        };
+        node(MAX_ENTRIES, "10")
+                .createCache(
+                        name,
+                        new MutableConfiguration<String, Integer>()
+                                .setReadThrough(true)
+                                .setCacheLoaderFactory(() -> loader));
+        try (LogLines log = new LogLines(ConcordCacheManager.class.getName())) {
+            assertThat(node(MAX_ENTRIES, "10").getCache(name).get("abc")).isNull();
+            assertThat(log.all()).singleElement().asString().contains(name, "read-through", "createCache");
+        }
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.concordcache.server;
 
+import io.concordcache.raft.core.FeatureLevel;
 import io.concordcache.admin.CacheText;
 import io.concordcache.admin.write.CacheUpdater;
 import io.concordcache.raft.client.ClientStore;
@@ -26,8 +27,6 @@ import picocli.CommandLine.Parameters;
 
 /** Commands about caches. */
 final class CacheCommands {
-    /** Begins the name of a region of Hibernate's second-level cache, where members write by the rule of the region. */
-    private static final String OF_DATABASES = "hibernate:";
 
     private CacheCommands() {}
 
@@ -166,11 +165,6 @@ final class CacheCommands {
             if (maxEntries == null && maxBytes == null && timeToLive == null) {
                 throw new IllegalArgumentException("say what to change: --max-entries, --max-bytes or --ttl");
             }
-            if (timeToLive != null && cacheName.startsWith(OF_DATABASES)) {
-                throw new IllegalArgumentException(
-                        "how long the entries of a region of Hibernate live is not changed here,"
-                                + " but by the settings of the session factories and a new region");
-            }
             var unused = wanted(); // fails before the cluster is asked
             return super.call();
         }
@@ -185,6 +179,12 @@ final class CacheCommands {
 
         @Override
         void run(ClientStore store, CacheInfo cache) {
+            if (timeToLive != null
+                    && CacheDefinition.isRegion(cacheName)
+                    && store.admin().status().featureLevel() < FeatureLevel.REGION_TTL) {
+                throw new IllegalArgumentException("the TTL of a Hibernate region cannot change below feature level "
+                        + FeatureLevel.REGION_TTL + "; upgrade all members, then run 'concord upgrade finalize'");
+            }
             Definitions.Changed changed = Definitions.change(
                     store, cache.definition().name(), now -> altered(now, wanted()), CacheAlter::self);
             String what = changed.what();

@@ -1,5 +1,6 @@
 package io.concordcache.server;
 
+import io.concordcache.raft.config.DefinitionRequest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordcache.admin.CacheText;
@@ -152,7 +153,7 @@ class CacheSettingsTest {
         assertThat(server.cache("tokens-old").definition().maxEntries()).isEqualTo(50_000);
 
         createAsTheReleaseBefore("small-old");
-        try (LogLines log = new LogLines("io.concordcache.jcache")) {
+        try (LogLines log = new LogLines(DefinitionRequest.class.getName())) {
             application("").createCache("small-old", new MutableConfiguration<>());
             application("&caches.default.max-entries=6").getCache("small-old");
             assertThat(log.all())

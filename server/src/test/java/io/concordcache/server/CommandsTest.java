@@ -121,12 +121,17 @@ class CommandsTest {
             assertThat(run("status --servers " + address)).isZero();
             assertThat(out())
                     .containsPattern("feature-level +1")
-                    .containsPattern("features-off +guarded loads .*upgrade finalize");
+                    .containsPattern("features-off +guarded loads.*upgrade finalize");
+            assertThat(run("cache create hibernate:items --servers " + address)).isZero();
+            String alter = "cache alter hibernate:items --ttl 5m --servers " + address;
+            assertThat(run(alter)).isNotZero();
+            assertThat(err.toString()).contains("concord upgrade finalize");
 
             assertThat(run("upgrade finalize --yes --servers " + address)).isZero();
             assertThat(store.loadStamp()).isPositive();
             assertThat(run("status --servers " + address)).isZero();
             assertThat(out()).containsPattern("feature-level +2").doesNotContain("guarded loads");
+            assertThat(run(alter)).isZero();
         }
     }
 

@@ -1,5 +1,7 @@
 package io.concordcache.spring;
 
+import java.util.HashSet;
+import java.util.Set;
 import io.concordcache.raft.config.ConcordSettings;
 import io.concordcache.raft.config.ConfigurationException;
 import io.concordcache.raft.config.KnownSetting;
@@ -55,6 +57,9 @@ final class ConcordProperties {
     private final List<ConfigurationPropertySource> sources;
     private final Properties found = new Properties();
 
+    /** The keys of caches whose names release 0.2.0 read differently. */
+    private final Set<String> newlyEffective = new HashSet<>();
+
     ConcordProperties(ConfigurableEnvironment environment) {
         this.environment = environment;
         binder = Binder.get(environment);
@@ -79,7 +84,7 @@ final class ConcordProperties {
             }
         }
         customizer.accept(found);
-        return new SettingsLoader(Map.of(), Map.of()).load(file(), loader, found);
+        return new SettingsLoader(Map.of(), Map.of()).load(file(), loader, found).withNewlyEffective(newlyEffective);
     }
 
     private @Nullable URI file() {
@@ -105,7 +110,8 @@ final class ConcordProperties {
         CacheProperty property = CacheProperty.parse(name);
         ConfigurationPropertyName parsed = ConfigurationPropertyName.adapt(name, '.');
         if (property != null && source.getUnderlyingSource() instanceof PropertySource<?> written) {
-            takeOfCache(property, written.getProperty(name), PropertySourceOrigin.get(written, name));
+            boolean hasPunctuation = !name.contains("[") && !property.cache().matches("[\\w.-]*");
+            takeOfCache(property, written.getProperty(name), PropertySourceOrigin.get(written, name), hasPunctuation);
         } else if (isKnown(parsed)) {
             checkList(parsed);
         } else {
@@ -124,7 +130,7 @@ final class ConcordProperties {
             Stream.concat(Stream.of(property.cache()), cacheNames())
                     .filter(cache -> CacheProperty.uniform(cache).equals(CacheProperty.uniform(property.cache())))
                     .forEach(cache -> takeOfCache(
-                            new CacheProperty(cache, property.setting()), variable.getValue(), variable.getOrigin()));
+                            new CacheProperty(cache, property.setting()), variable.getValue(), variable.getOrigin(), !cache.equals(property.cache())));
         } else if (isKnown(name)) {
             checkList(name);
         } else if (!isKnownVariable(name)) {
@@ -149,8 +155,11 @@ final class ConcordProperties {
     }
 
     /** The first source that has it counts. */
-    private void takeOfCache(CacheProperty property, @Nullable Object value, @Nullable Origin origin) {
+    private void takeOfCache(CacheProperty property, @Nullable Object value, @Nullable Origin origin, boolean isNewlyEffective) {
         if (value != null && !found.containsKey(PREFIX + property.key())) {
+            if (isNewlyEffective) {
+                newlyEffective.add(property.key());
+            }
             put(property.key(), property.setting(), environment.resolvePlaceholders(value.toString()), origin);
         }
     }

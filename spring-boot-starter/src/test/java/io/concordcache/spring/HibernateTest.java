@@ -160,13 +160,16 @@ class HibernateTest {
 
     @Test
     void entitiesAreInTheStoreOfTheApplication() {
-        application.withPropertyValues("concord.hibernate.enabled=true").run(context -> {
+        String[] properties = {"concord.hibernate.enabled=true", "concord.caches.default.time-to-live=1h"};
+        application.withPropertyValues(properties).run(context -> {
             assertThat(context).hasNotFailed();
             Statistics statistics = readTwice(context.getBean(EntityManagerFactory.class));
             assertThat(statistics.getSecondLevelCacheHitCount()).isEqualTo(1);
             assertThat(context.getBean(ConcordCacheManager.class).store().caches())
                     .extracting(CacheInfo::definition)
-                    .anySatisfy(cache -> assertThat(cache.name()).contains(Country.class.getName()));
+                    .filteredOn(cache -> cache.name().contains(Country.class.getName()))
+                    .map(cache -> cache.expiry().onCreation().millis())
+                    .containsExactly(3_600_000L);
         });
     }
 

@@ -83,7 +83,7 @@ final class CacheRestorer extends BackupVisitor {
 
     /** Hibernate regions are not restored: the database has changed since the backup. */
     static boolean isLeftOut(String cacheName) {
-        return cacheName.startsWith("hibernate:");
+        return CacheDefinition.isRegion(cacheName);
     }
 
     /** How many entries the store has acknowledged. */

@@ -1,5 +1,6 @@
 package io.concordcache.raft.config;
 
+import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.access.Glob;
 import io.concordcache.raft.marshal.Compression;
 import io.concordcache.raft.marshal.ValueFormat;
@@ -43,9 +44,12 @@ public record CacheLayer(
             .thenComparing(Comparator.comparingLong(CacheLayer::literals).reversed())
             .thenComparing(Comparator.naturalOrder());
 
-    /** Whether this layer counts for the cache of that name. */
+    /** Whether this layer applies to the cache. A Hibernate region matches by its cache's name and by its own. */
     public boolean matches(String cacheName) {
-        return isDefault(pattern) || Glob.matches(pattern, cacheName);
+        return isDefault(pattern)
+                || Glob.matches(pattern, cacheName)
+                || (CacheDefinition.isRegion(cacheName)
+                        && Glob.matches(pattern, cacheName.substring(cacheName.indexOf(':') + 1)));
     }
 
     private static boolean isDefault(String pattern) {

@@ -1,5 +1,7 @@
 package io.concordcache.raft.config;
 
+import java.util.stream.Stream;
+import java.util.Optional;
 import io.concordcache.raft.core.Amendment;
 import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.Expiry;
@@ -27,6 +29,7 @@ public final class CacheResolver {
         APPLICATION_DEFAULT("application default"),
         COMMAND("cache create"),
         APPLICATION("application"),
+        HIBERNATE("Hibernate"),
         CODE("code");
 
         private final String origin;
@@ -38,6 +41,11 @@ public final class CacheResolver {
         /** The definition with this source as the origin of the value. */
         public CacheDefinition mark(CacheProperty property, CacheDefinition definition) {
             return property.withOrigin(definition, origin);
+        }
+
+        /** As {@link #mark(CacheProperty, CacheDefinition)}, with the name of the setting. */
+        public CacheDefinition mark(CacheProperty property, CacheDefinition definition, String setting) {
+            return property.withOrigin(definition, origin + " (" + setting + ")");
         }
 
         /** Null if it is not recorded. */
@@ -74,22 +82,54 @@ public final class CacheResolver {
     }
 
     private static String origin(Source source, ConcordSettings settings, String cacheName, CacheProperty property) {
-        for (CacheLayer layer : settings.limitingLayers(cacheName).toList()) {
-            Origin origin = settings.origin("caches." + layer.pattern() + "." + property.key())
-                    .orElse(Origin.DEFAULT);
-            if (origin.source() != Origin.Source.DEFAULT) {
-                boolean isDefault =
-                        source == Source.APPLICATION && layer.pattern().equals(SettingTable.DEFAULT_CACHE);
-                return (isDefault ? Source.APPLICATION_DEFAULT : source).origin + " (" + origin + ")";
-            }
-        }
-        return Source.DEFAULT.origin;
+        return deciding(settings, cacheName, property)
+                .map(setting -> {
+                    boolean isDefault = source == Source.APPLICATION
+                            && setting.key().equals(key(SettingTable.DEFAULT_CACHE, property));
+                    return (isDefault ? Source.APPLICATION_DEFAULT : source).origin + " (" + setting.origin() + ")";
+                })
+                .orElse(Source.DEFAULT.origin);
+    }
+
+    /** Empty if the built-in default applies. */
+    private static Optional<EffectiveSetting> deciding(
+            ConcordSettings settings, String cacheName, CacheProperty property) {
+        return settings.limitingLayers(cacheName)
+                .flatMap(layer -> configured(settings)
+                        .filter(setting -> setting.key().equals(key(layer.pattern(), property))))
+                .findFirst();
+    }
+
+    private static String key(String pattern, CacheProperty property) {
+        return SettingTable.CACHES + pattern + "." + property.key();
+    }
+
+    private static Stream<EffectiveSetting> configured(ConcordSettings settings) {
+        return settings.effective().stream().filter(setting -> setting.origin().source() != Origin.Source.DEFAULT);
+    }
+
+    /** Whether the cache gets this value from a setting that release 0.2.0 ignored. */
+    public static boolean isNewlyEffective(ConcordSettings settings, String cacheName, CacheProperty property) {
+        return deciding(settings, cacheName, property)
+                .filter(setting -> setting.origin().isNewlyEffective())
+                .isPresent();
+    }
+
+    /** The full keys that are set for the cache's name or a pattern, which leaves out {@code caches.default}. */
+    public static List<String> specificKeys(ConcordSettings settings, String cacheName) {
+        List<String> layers = settings.caches().stream()
+                .filter(layer -> layer.matches(cacheName) && !layer.pattern().equals(SettingTable.DEFAULT_CACHE))
+                .map(layer -> SettingTable.CACHES + layer.pattern())
+                .toList();
+        return configured(settings)
+                .map(EffectiveSetting::key)
+                .filter(key -> layers.contains(key.substring(0, Math.max(0, key.lastIndexOf('.')))))
+                .toList();
     }
 
     /** The keys under {@code caches} that only count in the JVM that uses the cache. */
     public static List<String> applicationOnlyKeys(ConcordSettings settings) {
-        return settings.effective().stream()
-                .filter(setting -> setting.origin().source() != Origin.Source.DEFAULT)
+        return configured(settings)
                 .map(EffectiveSetting::key)
                 .filter(key -> key.startsWith(SettingTable.CACHES))
                 .filter(key ->
@@ -120,18 +160,18 @@ public final class CacheResolver {
      *
      * @param last what nodes asked for last
      * @param inForce differs from that where the cache was altered
-     * @param hasConfiguration whether the node knows the application's code, and so may replace a value of any source
      */
-    public static CacheDefinition update(
-            CacheDefinition last, CacheDefinition inForce, CacheDefinition wanted, boolean hasConfiguration) {
+    static CacheDefinition update(CacheDefinition last, CacheDefinition inForce, DefinitionRequest request) {
+        CacheDefinition wanted = request.definition();
         CacheDefinition next = last;
         for (CacheProperty property : specified(wanted)) {
             Source source = Source.ofWanted(property, wanted);
             Source before = Source.of(property, last);
             boolean isAltered = !property.isSame(last, inForce);
             boolean replaces;
-            if (hasConfiguration && source != Source.SERVER) {
-                replaces = true;
+            if (request.isOwner() && source != Source.SERVER) {
+                boolean isUpgrade = before == null && request.newlyEffective().contains(property);
+                replaces = !isUpgrade || (!isAltered && !evicts(property, last, wanted));
             } else if (before == null) {
                 replaces = !isAltered && replacesDefaultWithoutLoss(property, last, wanted);
             } else {
@@ -145,7 +185,7 @@ public final class CacheResolver {
     }
 
     /** The specified values that differ from those in force, whose origin is not recorded. */
-    public static List<CacheProperty> unresolved(CacheDefinition inForce, CacheDefinition wanted) {
+    static List<CacheProperty> unresolved(CacheDefinition inForce, CacheDefinition wanted) {
         return specified(wanted).stream()
                 .filter(property -> property.origin(inForce) == null && !property.isSame(inForce, wanted))
                 .filter(property -> property.isSame(Amendment.asked(inForce), inForce)) // else it was altered
@@ -156,10 +196,14 @@ public final class CacheResolver {
     private static boolean replacesDefaultWithoutLoss(
             CacheProperty property, CacheDefinition last, CacheDefinition wanted) {
         return property.isSame(last, specifiedBy(Source.DEFAULT, ConcordSettings.defaults(), last.name()))
-                && switch (property) {
-                    case MAX_ENTRIES -> wanted.maxEntries() >= last.maxEntries();
-                    case MAX_BYTES -> wanted.maxBytes() >= last.maxBytes();
-                    case TIME_TO_LIVE -> true;
-                };
+                && !evicts(property, last, wanted);
+    }
+
+    private static boolean evicts(CacheProperty property, CacheDefinition last, CacheDefinition wanted) {
+        return switch (property) {
+            case MAX_ENTRIES -> wanted.maxEntries() < last.maxEntries();
+            case MAX_BYTES -> wanted.maxBytes() < last.maxBytes();
+            case TIME_TO_LIVE -> false;
+        };
     }
 }

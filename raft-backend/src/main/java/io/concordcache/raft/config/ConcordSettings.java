@@ -1,5 +1,6 @@
 package io.concordcache.raft.config;
 
+import java.util.Set;
 import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.marshal.ClassFilter;
 import io.concordcache.raft.marshal.FilterMode;
@@ -36,6 +37,8 @@ public record ConcordSettings(
         SingleNodeFilter singleNodeFilter,
         int maxDepth,
         List<EffectiveSetting> effective) {
+
+    private static final String TIMESTAMPS_REGION = "default-update-timestamps-region";
 
     public ConcordSettings {
         caches = List.copyOf(caches);
@@ -122,8 +125,28 @@ public record ConcordSettings(
         return out.toString();
     }
 
-    /** The layers that may bound or expire a cache: {@code caches.default} never does so for flags and sessions. */
+    /** The same settings, with these full keys marked as {@linkplain Origin#isNewlyEffective newly effective}. */
+    public ConcordSettings withNewlyEffective(Set<String> keys) {
+        List<EffectiveSetting> marked = effective.stream()
+                .map(each -> keys.contains(each.key())
+                        ? new EffectiveSetting(
+                                each.key(),
+                                each.shown(),
+                                new Origin(each.origin().source(), each.origin().detail(), true))
+                        : each)
+                .toList();
+        return new ConcordSettings(
+                node, caches, serializationAllow, serializationFilter, singleNodeFilter, maxDepth, marked);
+    }
+
+    /**
+     * The layers that may bound or expire a cache. {@code caches.default} never does so for flags and sessions, and no layer for
+     * Hibernate's timestamps.
+     */
     Stream<CacheLayer> limitingLayers(String cacheName) {
+        if (CacheDefinition.isRegion(cacheName) && cacheName.endsWith(TIMESTAMPS_REGION)) {
+            return Stream.empty();
+        }
         return caches.stream()
                 .filter(layer -> layer.matches(cacheName))
                 .filter(layer ->

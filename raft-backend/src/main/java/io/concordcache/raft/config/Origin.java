@@ -5,8 +5,13 @@ package io.concordcache.raft.config;
  *
  * @param source the kind of place
  * @param detail what finds it there: file and line, or the name of the variable; empty where nothing is to add
+ * @param isNewlyEffective whether release 0.2.0 ignored a value in this place
  */
-public record Origin(Source source, String detail) {
+public record Origin(Source source, String detail, boolean isNewlyEffective) {
+    Origin(Source source, String detail) {
+        this(source, detail, false);
+    }
+
     /** The kinds of places. A later one overrides an earlier one. */
     public enum Source {
         /** Not configured. */

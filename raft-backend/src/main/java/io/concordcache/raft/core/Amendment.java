@@ -15,8 +15,9 @@ import org.jspecify.annotations.Nullable;
  * <p>In the log it is a cache of its own, which never has entries, and whose attributes say which cache it is about. So a
  * release that knows nothing of amendments carries it along as any other cache, and all replicas stay equal.
  *
- * <p>Replicas go on to evaluate {@link Expiry#BY_RULE} by the first definition of a cache, as older ones do. Whoever writes
- * to a cache that {@link #isIn is amended} says himself how long the entry lives: {@link #life}.
+ * <p>Replicas go on to evaluate {@link Expiry#BY_RULE} by the first definition of a cache, as older ones do. A writer to a cache
+ * that {@link #isIn is amended} sends the TTL itself: {@link #life}. Hibernate's regions are the exception, see
+ * {@link FeatureLevel#REGION_TTL}.
  */
 public final class Amendment {
     private static final String OWN = "amendment.";

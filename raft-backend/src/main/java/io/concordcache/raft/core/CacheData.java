@@ -26,6 +26,9 @@ final class CacheData {
 
     /** What the state keeps for all its caches. */
     interface Owner {
+        /** The rule that {@link Expiry#BY_RULE} stands for now. */
+        ExpiryRule expiryRule();
+
         /** An entry expires then. */
         void deadline(long millis);
 
@@ -109,7 +112,7 @@ final class CacheData {
         if (write.lock() != 0 && !isCheck) {
             locks.remove(key);
         }
-        Entry after = write.then().applyTo(before, info.definition().expiry(), stamp);
+        Entry after = write.then().applyTo(before, owner.expiryRule(), stamp);
         if (before != null || after != null) {
             set(key, before, after);
             tell(write.then(), key, before, after, stamp, changes);
@@ -279,7 +282,7 @@ final class CacheData {
     private void fill(Bytes key, Bytes value, long stamp, List<Change> changes) {
         Entry before = live(key, stamp, changes);
         Mutation put = new Mutation.Put(value, Expiry.BY_RULE);
-        Entry after = put.applyTo(before, info.definition().expiry(), stamp);
+        Entry after = put.applyTo(before, owner.expiryRule(), stamp);
         if (before != null || after != null) {
             set(key, before, after);
             tell(put, key, before, after, stamp, changes);

@@ -19,6 +19,7 @@ public record CacheDefinition(
 
     private static final String FLAGS = "flags";
     private static final String SESSIONS = "spring-sessions";
+    private static final String REGION_PREFIX = "hibernate:";
 
     public CacheDefinition {
         if (name.isEmpty()) {
@@ -51,5 +52,15 @@ public record CacheDefinition(
     /** Whether this is the name of the default flag cache or of a session cache, whose entries are the only copy. Not null. */
     public static boolean isReserved(String name) {
         return name.equals(FLAGS) || name.equals(SESSIONS) || name.startsWith(SESSIONS + "-");
+    }
+
+    /** The name of the cache that holds a Hibernate region. Not null. */
+    public static String nameOfRegion(String qualifiedRegionName) {
+        return REGION_PREFIX + qualifiedRegionName;
+    }
+
+    /** Whether this is the name of a cache that holds a Hibernate region. Not null. */
+    public static boolean isRegion(String name) {
+        return name.startsWith(REGION_PREFIX);
     }
 }

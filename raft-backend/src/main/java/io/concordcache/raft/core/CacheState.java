@@ -269,9 +269,17 @@ public final class CacheState {
     }
 
     private CacheData empty(CacheInfo info, Revisions revisions) {
+        boolean isRegion = CacheDefinition.isRegion(info.definition().name());
         return new CacheData(
                 info,
                 new CacheData.Owner() {
+                    /** A region's loads and fills carry no TTL, so only the replicas can apply a changed one. */
+                    @Override
+                    public ExpiryRule expiryRule() {
+                        CacheInfo deciding = isRegion && level >= FeatureLevel.REGION_TTL ? inForce(info) : info;
+                        return deciding.definition().expiry();
+                    }
+
                     @Override
                     public void deadline(long millis) {
                         dueBy(millis);

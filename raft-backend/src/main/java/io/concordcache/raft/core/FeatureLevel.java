@@ -13,6 +13,9 @@ public final class FeatureLevel {
     /** Adds {@link Condition.AbsentSince}, {@link Condition.UnwrittenSince} and {@link Command.FenceLoads}; key locks survive a {@link Command.Clear}. */
     public static final int GUARDED_LOADS = 2;
 
+    /** Replicas apply the changed TTL of a Hibernate region; below this level they apply the one that it was created with. */
+    public static final int REGION_TTL = 2;
+
     /** The highest level that this release supports. */
     public static final int LATEST = GUARDED_LOADS;
 
@@ -20,6 +23,6 @@ public final class FeatureLevel {
 
     /** The features of this release that are off at a level, in words; empty at {@link #LATEST}. */
     public static List<String> disabledAt(int level) {
-        return level < GUARDED_LOADS ? List.of("guarded loads") : List.of();
+        return level < GUARDED_LOADS ? List.of("guarded loads", "TTL changes of Hibernate regions") : List.of();
     }
 }

@@ -103,7 +103,7 @@ class GuardedLoadTest {
         return out.toByteArray();
     }
 
-    private static CacheMachine copy(CacheMachine machine, Path directory) throws IOException {
+    static CacheMachine copy(CacheMachine machine, Path directory) throws IOException {
         return SnapshotCodec.read(Files.write(directory.resolve("snapshot"), snapshot(machine)), "c");
     }
 

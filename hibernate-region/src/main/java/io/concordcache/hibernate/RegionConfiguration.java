@@ -1,0 +1,72 @@
+package io.concordcache.hibernate;
+
+import io.concordcache.raft.config.CacheResolver;
+import io.concordcache.raft.config.CacheSettings;
+import io.concordcache.raft.config.ConcordSettings;
+import io.concordcache.raft.config.DefinitionRequest;
+import io.concordcache.raft.core.CacheDefinition;
+import io.concordcache.raft.core.ExpiryRule;
+import io.concordcache.raft.store.CacheProperty;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.hibernate.cache.CacheException;
+
+/**
+ * The settings of one region on this node: its Hibernate properties, and below them the store's {@code caches.*}.
+ *
+ * @param nearEntries how many decoded values this node keeps; 0 for none
+ * @param ignoredKeys keys under {@code caches} that match the region's name, but have no meaning for it
+ */
+record RegionConfiguration(DefinitionRequest request, long nearEntries, List<String> ignoredKeys) {
+    private static final List<String> NEAR_CACHE_KEYS = List.of(".near-cache", ".near-cache-max-entries");
+
+    /**
+     * @param name the region's name without {@code hibernate.cache.region_prefix}
+     * @throws CacheException if the failure policy needs a TTL, and the region has none
+     */
+    static RegionConfiguration resolve(
+            RegionSettings hibernate, ConcordSettings store, String qualified, String name, RegionSettings.Kind kind) {
+        boolean isTimestamps = kind == RegionSettings.Kind.TIMESTAMPS;
+        List<String> cacheNames = List.of(CacheDefinition.nameOfRegion(qualified), CacheDefinition.nameOfRegion(name));
+        CacheDefinition definition = hibernate.definition(qualified, name, kind);
+        Set<CacheProperty> newlyEffective = EnumSet.allOf(CacheProperty.class);
+        CacheResolver.specified(definition).forEach(newlyEffective::remove);
+        for (String cacheName : cacheNames) {
+            definition = CacheResolver.merge(
+                    definition, CacheResolver.specifiedBy(CacheResolver.Source.APPLICATION, store, cacheName));
+        }
+        if (hibernate.onUnavailable() == FailurePolicy.DEGRADE
+                && !isTimestamps
+                && definition.expiry().equals(ExpiryRule.ETERNAL)) {
+            throw new CacheException("region " + qualified + " has no time to live, but with " + RegionSettings.PREFIX
+                    + "on-unavailable=degrade old data may stay there until it expires; set " + RegionSettings.PREFIX
+                    + qualified + ".time-to-live, or " + RegionSettings.PREFIX + "time-to-live for all regions");
+        }
+
+        List<String> keys = cacheNames.stream()
+                .flatMap(cacheName -> CacheResolver.specificKeys(store, cacheName).stream())
+                .distinct()
+                .toList();
+        boolean hasQualifiedNearKey = CacheResolver.specificKeys(store, cacheNames.get(0)).stream()
+                .anyMatch(RegionConfiguration::isNearCacheKey);
+        CacheSettings.Near near =
+                store.cacheSettings(cacheNames.get(hasQualifiedNearKey ? 0 : 1)).near();
+        Long nearEntries = hibernate.nearEntries(qualified, name, kind);
+        return new RegionConfiguration(
+                new DefinitionRequest(definition, true, newlyEffective),
+                nearEntries != null ? nearEntries : near.on() ? near.maxEntries() : 0,
+                keys.stream()
+                        .filter(key -> !isNearCacheKey(key) && (isTimestamps || !isSharedKey(key)))
+                        .toList());
+    }
+
+    private static boolean isNearCacheKey(String key) {
+        return NEAR_CACHE_KEYS.stream().anyMatch(key::endsWith);
+    }
+
+    private static boolean isSharedKey(String key) {
+        return Stream.of(CacheProperty.values()).anyMatch(property -> key.endsWith("." + property.key()));
+    }
+}

@@ -1,0 +1,120 @@
+package io.concordcache.raft.config;
+
+import io.concordcache.raft.core.Amendment;
+import io.concordcache.raft.core.CacheDefinition;
+import io.concordcache.raft.core.CacheInfo;
+import io.concordcache.raft.log.Log;
+import io.concordcache.raft.store.CacheProperty;
+import io.concordcache.raft.store.CacheStore;
+import io.concordcache.raft.store.Definitions;
+import io.concordcache.raft.store.RequestRejectedException;
+import io.concordcache.raft.store.StoreException;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/**
+ * The definition that a node requests for a cache or a Hibernate region when it opens it. Applies the decisions of {@link CacheResolver}
+ * to a store.
+ *
+ * @param definition for a cache that does not exist yet, with the origin of each value
+ * @param isOwner whether the node knows the application's code or Hibernate properties, and so may replace a value of any source
+ * @param newlyEffective the values from settings that release 0.2.0 ignored; they never lower a bound of a cache that it created
+ */
+public record DefinitionRequest(CacheDefinition definition, boolean isOwner, Set<CacheProperty> newlyEffective) {
+    private static final Logger LOG = Log.of(DefinitionRequest.class);
+
+    public DefinitionRequest {
+        newlyEffective = Set.copyOf(newlyEffective);
+    }
+
+    /**
+     * Adds the server's settings for the values that this node leaves open. Blocks on a client.
+     *
+     * @throws StoreException if no server answers
+     */
+    public DefinitionRequest withServerSettings(CacheStore store) {
+        return CacheResolver.specified(definition).size() == CacheProperty.values().length
+                ? this
+                : new DefinitionRequest(
+                        CacheResolver.merge(definition, store.serverDefinition(definition.name())),
+                        isOwner,
+                        newlyEffective);
+    }
+
+    /** Whether it has only built-in defaults, and so changes no existing cache. */
+    public boolean isEmpty() {
+        return CacheResolver.specified(definition).isEmpty();
+    }
+
+    /**
+     * Changes an existing cache by what is new in this request, and logs the values that are not applied. Blocks.
+     *
+     * @return null if the cache was destroyed meanwhile
+     * @throws StoreException if the store does not answer
+     */
+    public Definitions.@Nullable Changed applyTo(CacheStore store, CacheInfo existing) {
+        CacheDefinition before = existing.definition();
+        Definitions.Changed unchanged = new Definitions.Changed(existing, before);
+        try {
+            Definitions.Changed changed = isEmpty()
+                    ? unchanged
+                    : Definitions.say(
+                            store,
+                            before.name(),
+                            last -> CacheResolver.update(last, before, this),
+                            () -> Definitions.self(store, origins()));
+            logUnapplied(changed.now().definition());
+            return changed;
+        } catch (RequestRejectedException e) {
+            if (e.reason() == RequestRejectedException.Reason.NO_SUCH_CACHE) {
+                return null;
+            }
+            // A cache that cannot be changed can still be used.
+            if (e.reason() != RequestRejectedException.Reason.FORBIDDEN
+                    && e.reason() != RequestRejectedException.Reason.STORE_FULL) {
+                throw e;
+            }
+            LOG.warn(
+                    "cache '{}' stays as it is, this node cannot change it ({}): {}",
+                    before.name(),
+                    e.getMessage(),
+                    Definitions.differences(before, CacheResolver.update(before, before, this)));
+            return unchanged;
+        }
+    }
+
+    private String origins() {
+        return CacheResolver.specified(definition).stream()
+                .map(property -> property.origin(definition))
+                .distinct()
+                .collect(Collectors.joining(", "));
+    }
+
+    private void logUnapplied(CacheDefinition inForce) {
+        CacheDefinition wanted = inForce;
+        for (CacheProperty property : CacheResolver.unresolved(inForce, definition)) {
+            wanted = property.copy(definition, wanted);
+        }
+        if (!wanted.equals(inForce)) {
+            LOG.warn(
+                    "The settings of cache '{}' are not applied ({}; from {}): an earlier release created it, so its values may be"
+                            + " those of an application's code, or a lower bound would evict entries. Apply them with"
+                            + " 'concord cache alter', or destroy the cache",
+                    inForce.name(),
+                    Definitions.differences(inForce, wanted),
+                    origins());
+            return;
+        }
+        String differences = Definitions.differences(definition, inForce);
+        if (!differences.isEmpty()) {
+            String by = Amendment.by(inForce);
+            LOG.info(
+                    "cache '{}' stays as it is in the store, not as it would be by the settings here: {}{}",
+                    inForce.name(),
+                    differences,
+                    by == null ? "" : "; changed by " + by);
+        }
+    }
+}
