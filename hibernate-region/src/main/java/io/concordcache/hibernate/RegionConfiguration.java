@@ -7,7 +7,6 @@ import io.concordcache.raft.config.DefinitionRequest;
 import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.ExpiryRule;
 import io.concordcache.raft.store.CacheProperty;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -29,14 +28,11 @@ record RegionConfiguration(DefinitionRequest request, long nearEntries, List<Str
     static RegionConfiguration resolve(
             RegionSettings hibernate, ConcordSettings store, String qualified, String name, RegionSettings.Kind kind) {
         boolean isTimestamps = kind == RegionSettings.Kind.TIMESTAMPS;
-        List<String> cacheNames = List.of(CacheDefinition.nameOfRegion(qualified), CacheDefinition.nameOfRegion(name));
-        CacheDefinition definition = hibernate.definition(qualified, name, kind);
-        Set<CacheProperty> newlyEffective = EnumSet.allOf(CacheProperty.class);
-        CacheResolver.specified(definition).forEach(newlyEffective::remove);
-        for (String cacheName : cacheNames) {
-            definition = CacheResolver.merge(
-                    definition, CacheResolver.specifiedBy(CacheResolver.Source.APPLICATION, store, cacheName));
-        }
+        String cacheName = CacheDefinition.nameOfRegion(qualified);
+        String alias = CacheDefinition.nameOfRegion(name);
+        CacheDefinition definition = CacheResolver.merge(
+                hibernate.definition(qualified, name, kind),
+                CacheResolver.specifiedBy(CacheResolver.Source.APPLICATION, store, cacheName, alias));
         if (hibernate.onUnavailable() == FailurePolicy.DEGRADE
                 && !isTimestamps
                 && definition.expiry().equals(ExpiryRule.ETERNAL)) {
@@ -45,19 +41,12 @@ record RegionConfiguration(DefinitionRequest request, long nearEntries, List<Str
                     + qualified + ".time-to-live, or " + RegionSettings.PREFIX + "time-to-live for all regions");
         }
 
-        List<String> keys = cacheNames.stream()
-                .flatMap(cacheName -> CacheResolver.specificKeys(store, cacheName).stream())
-                .distinct()
-                .toList();
-        boolean hasQualifiedNearKey = CacheResolver.specificKeys(store, cacheNames.get(0)).stream()
-                .anyMatch(RegionConfiguration::isNearCacheKey);
-        CacheSettings.Near near =
-                store.cacheSettings(cacheNames.get(hasQualifiedNearKey ? 0 : 1)).near();
+        CacheSettings.Near near = store.cacheSettings(cacheName, alias).near();
         Long nearEntries = hibernate.nearEntries(qualified, name, kind);
         return new RegionConfiguration(
-                new DefinitionRequest(definition, true, newlyEffective),
+                new DefinitionRequest(definition, false, Set.of()),
                 nearEntries != null ? nearEntries : near.on() ? near.maxEntries() : 0,
-                keys.stream()
+                CacheResolver.specificKeys(store, cacheName, alias).stream()
                         .filter(key -> !isNearCacheKey(key) && (isTimestamps || !isSharedKey(key)))
                         .toList());
     }

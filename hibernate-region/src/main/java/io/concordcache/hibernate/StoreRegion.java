@@ -1,5 +1,8 @@
 package io.concordcache.hibernate;
 
+import io.concordcache.raft.store.CacheProperty;
+import io.concordcache.raft.config.CacheResolver;
+import io.concordcache.raft.core.ExpiryRule;
 import io.concordcache.raft.core.FeatureLevel;
 import io.concordcache.raft.config.DefinitionRequest;
 import io.concordcache.raft.core.Amendment;
@@ -182,20 +185,31 @@ class StoreRegion implements Region, ExtendedStatisticsSupport {
     private void apply(DefinitionRequest request, CacheInfo existing) {
         CacheStore store = store().store();
         Definitions.Changed changed = request.applyTo(store, existing);
-        if (changed == null || changed.what().isEmpty()) {
+        if (changed == null) {
             return;
         }
         CacheDefinition now = changed.now().definition();
-        boolean hasNewTtl = !now.expiry().equals(changed.before().expiry());
-        LOG.info(
-                "Region {}: {}; changed by {}{}",
-                factory.qualify(name),
-                changed.what(),
-                Amendment.by(now),
-                hasNewTtl ? ". Existing entries keep their expiry time; clear the region to drop them" : "");
-        if (hasNewTtl && isBelowRegionTtlLevel(store, existing.id())) {
+        if (!changed.what().isEmpty()) {
+            boolean hasNewTtl = !now.expiry().equals(changed.before().expiry());
+            LOG.info(
+                    "Region {}: {}; changed by {}{}",
+                    factory.qualify(name),
+                    changed.what(),
+                    Amendment.by(now),
+                    hasNewTtl ? ". Existing entries keep their expiry time; clear the region to drop them" : "");
+        }
+        if (factory.settings().onUnavailable() == FailurePolicy.DEGRADE
+                && kind != RegionSettings.Kind.TIMESTAMPS
+                && now.expiry().equals(ExpiryRule.ETERNAL)) {
             LOG.warn(
-                    "Region {} keeps its old TTL until the feature level is raised: run 'concord upgrade finalize', or"
+                    "Region {} has no TTL in the store, so on-unavailable=degrade may leave stale entries there forever."
+                            + " Set one with 'concord cache alter'",
+                    factory.qualify(name));
+        }
+        boolean mayHaveNewTtl = Amendment.isIn(now) && CacheResolver.specified(now).contains(CacheProperty.TIME_TO_LIVE);
+        if (mayHaveNewTtl && isBelowRegionTtlLevel(store, existing.id())) {
+            LOG.warn(
+                    "Region {} uses the TTL that it was created with until the feature level is raised: run 'concord upgrade finalize', or"
                             + " set feature-level to {}",
                     factory.qualify(name),
                     FeatureLevel.REGION_TTL);

@@ -125,8 +125,9 @@ class RegionConfigurationTest {
     @Test
     void hibernatePropertiesWin() {
         open(
-                "caches." + REGION + ".time-to-live=5m&caches." + REGION + ".max-entries=7",
+                "caches." + REGION + ".time-to-live=5m&caches." + REGION + ".max-entries=7&caches.*.max-entries=1",
                 Map.of("time-to-live", "9m", "hibernate.cache.region_prefix", "shop"));
+        open("caches.default.time-to-live=1h", Map.of("hibernate.cache.region_prefix", "shop"));
 
         CacheDefinition items = definition("hibernate:shop." + REGION);
         assertThat(items.expiry().onCreation().millis()).isEqualTo(540_000);
@@ -185,6 +186,18 @@ class RegionConfigurationTest {
 
         open("", Map.of("max-entries", "6"));
         assertThat(definition(ITEMS).maxEntries()).as("as in 0.2.0").isEqualTo(6);
+    }
+
+    @Test
+    void belowFeatureLevel2EachStartWarnsOfAChangedTtl() {
+        store = new LocalStore(System::currentTimeMillis); // stays at level 1
+        opened.push(store);
+        open("", Map.of(REGION + ".time-to-live", "1h"));
+        try (LogLines log = new LogLines(StoreRegion.class.getName())) {
+            open("", Map.of(REGION + ".time-to-live", "5m"));
+            open("", Map.of(REGION + ".time-to-live", "5m"));
+            assertThat(log.all()).filteredOn(line -> line.contains("upgrade finalize")).hasSize(2);
+        }
     }
 
     @Test

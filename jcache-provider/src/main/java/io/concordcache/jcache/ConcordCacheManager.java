@@ -1,5 +1,6 @@
 package io.concordcache.jcache;
 
+import io.concordcache.raft.store.CacheProperty;
 import io.concordcache.raft.log.Log;
 import io.concordcache.raft.config.SettingsHolder;
 import io.concordcache.raft.config.DefinitionRequest;
@@ -384,7 +385,7 @@ public final class ConcordCacheManager implements CacheManager, StoreHolder, Set
             throw new CacheException("the cache '" + name + "' expires its entries " + Wish.life(definition)
                     + ", which only the one who configures it can ask; open it by createCache with its configuration");
         }
-        String integration = definition.attributes().get(Wish.INTEGRATION);
+        String integration = definition.attributes().get(CacheProperty.CREATED_WITH);
         if (integration != null) {
             Log.of(ConcordCacheManager.class)
                     .warn(
@@ -472,6 +473,19 @@ public final class ConcordCacheManager implements CacheManager, StoreHolder, Set
         existing(cacheName).enableStatistics(enabled);
     }
 
+    /** Lends the store and its settings, without being a cache manager that a container would close. */
+    private final class BorrowedStore implements StoreHolder, SettingsHolder {
+        @Override
+        public CacheStore store() {
+            return ConcordCacheManager.this.store();
+        }
+
+        @Override
+        public ConcordSettings settings() {
+            return settings;
+        }
+    }
+
     void released(OpenCache<?, ?> cache) {
         caches.remove(cache.facade.getName(), cache);
     }
@@ -507,8 +521,7 @@ public final class ConcordCacheManager implements CacheManager, StoreHolder, Set
     @Override
     public <T> T unwrap(Class<T> type) {
         if (type.equals(StoreHolder.class)) {
-            StoreHolder holder = () -> store();
-            return type.cast(holder);
+            return type.cast(new BorrowedStore());
         }
         if (type.equals(DeferredInvalidations.class)) {
             return type.cast(deferred);

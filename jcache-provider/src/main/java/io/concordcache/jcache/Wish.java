@@ -22,9 +22,6 @@ import javax.cache.CacheException;
 final class Wish {
     static final String KEY_TYPE = "key-type";
     static final String VALUE_TYPE = "value-type";
-    /** Present if the cache's creator had a loader or a writer, which other nodes need too. */
-    static final String INTEGRATION = "created-with";
-
     private static final String EXPIRY = "expiry";
     private static final String BY_RULE = "by rule";
     private static final String BY_POLICY = "by policy ";
@@ -44,7 +41,7 @@ final class Wish {
         attributes.put(EXPIRY, expiry.isAsked() ? BY_POLICY + policy(expiry) : BY_RULE);
         if (configuration.isReadThrough() || configuration.isWriteThrough()) {
             String writes = configuration.isReadThrough() ? "read-through and write-through" : "write-through";
-            attributes.put(INTEGRATION, configuration.isWriteThrough() ? writes : "read-through");
+            attributes.put(CacheProperty.CREATED_WITH, configuration.isWriteThrough() ? writes : "read-through");
         }
         if (configuration.keyMarshaller() == null) {
             KeyNames.markCanonical(attributes);

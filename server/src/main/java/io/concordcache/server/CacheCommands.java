@@ -165,6 +165,9 @@ final class CacheCommands {
             if (maxEntries == null && maxBytes == null && timeToLive == null) {
                 throw new IllegalArgumentException("say what to change: --max-entries, --max-bytes or --ttl");
             }
+            if (timeToLive != null && !timeToLive.equals(NONE) && CacheDefinition.isTimestampsRegion(cacheName)) {
+                throw new IllegalArgumentException("Hibernate's timestamps never expire; alter the query region instead");
+            }
             var unused = wanted(); // fails before the cluster is asked
             return super.call();
         }

@@ -132,6 +132,8 @@ class CommandsTest {
             assertThat(run("status --servers " + address)).isZero();
             assertThat(out()).containsPattern("feature-level +2").doesNotContain("guarded loads");
             assertThat(run(alter)).isZero();
+            assertThat(run(alter.replace("items", "default-update-timestamps-region"))).isNotZero();
+            assertThat(err.toString()).contains("timestamps never expire");
         }
     }
 

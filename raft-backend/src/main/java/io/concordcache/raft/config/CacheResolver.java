@@ -1,7 +1,6 @@
 package io.concordcache.raft.config;
 
 import java.util.stream.Stream;
-import java.util.Optional;
 import io.concordcache.raft.core.Amendment;
 import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.Expiry;
@@ -65,8 +64,8 @@ public final class CacheResolver {
     private CacheResolver() {}
 
     /** What the settings of a server or an application give a cache, the built-in defaults included. */
-    public static CacheDefinition specifiedBy(Source source, ConcordSettings settings, String cacheName) {
-        CacheSettings values = settings.cacheSettings(cacheName);
+    public static CacheDefinition specifiedBy(Source source, ConcordSettings settings, String cacheName, String... aliases) {
+        CacheSettings values = settings.cacheSettings(cacheName, aliases);
         Duration timeToLive = values.timeToLive();
         Expiry expiry = timeToLive == null ? null : Expiry.after(timeToLive.toMillis());
         CacheDefinition definition = new CacheDefinition(
@@ -76,28 +75,28 @@ public final class CacheResolver {
                 values.maxBytes(),
                 new TreeMap<>());
         for (CacheProperty property : CacheProperty.values()) {
-            definition = property.withOrigin(definition, origin(source, settings, cacheName, property));
+            definition = property.withOrigin(definition, origin(source, deciding(settings, property, cacheName, aliases), property));
         }
         return definition;
     }
 
-    private static String origin(Source source, ConcordSettings settings, String cacheName, CacheProperty property) {
-        return deciding(settings, cacheName, property)
-                .map(setting -> {
-                    boolean isDefault = source == Source.APPLICATION
-                            && setting.key().equals(key(SettingTable.DEFAULT_CACHE, property));
-                    return (isDefault ? Source.APPLICATION_DEFAULT : source).origin + " (" + setting.origin() + ")";
-                })
-                .orElse(Source.DEFAULT.origin);
+    private static String origin(Source source, @Nullable EffectiveSetting setting, CacheProperty property) {
+        if (setting == null) {
+            return Source.DEFAULT.origin;
+        }
+        boolean isDefault =
+                source == Source.APPLICATION && setting.key().equals(key(SettingTable.DEFAULT_CACHE, property));
+        return (isDefault ? Source.APPLICATION_DEFAULT : source).origin + " (" + setting.origin() + ")";
     }
 
-    /** Empty if the built-in default applies. */
-    private static Optional<EffectiveSetting> deciding(
-            ConcordSettings settings, String cacheName, CacheProperty property) {
-        return settings.limitingLayers(cacheName)
+    /** Null if the built-in default applies. */
+    private static @Nullable EffectiveSetting deciding(
+            ConcordSettings settings, CacheProperty property, String cacheName, String... aliases) {
+        return settings.limitingLayers(cacheName, aliases)
                 .flatMap(layer -> configured(settings)
                         .filter(setting -> setting.key().equals(key(layer.pattern(), property))))
-                .findFirst();
+                .findFirst()
+                .orElse(null);
     }
 
     private static String key(String pattern, CacheProperty property) {
@@ -110,15 +109,14 @@ public final class CacheResolver {
 
     /** Whether the cache gets this value from a setting that release 0.2.0 ignored. */
     public static boolean isNewlyEffective(ConcordSettings settings, String cacheName, CacheProperty property) {
-        return deciding(settings, cacheName, property)
-                .filter(setting -> setting.origin().isNewlyEffective())
-                .isPresent();
+        EffectiveSetting setting = deciding(settings, property, cacheName);
+        return setting != null && setting.origin().isNewlyEffective();
     }
 
     /** The full keys that are set for the cache's name or a pattern, which leaves out {@code caches.default}. */
-    public static List<String> specificKeys(ConcordSettings settings, String cacheName) {
-        List<String> layers = settings.caches().stream()
-                .filter(layer -> layer.matches(cacheName) && !layer.pattern().equals(SettingTable.DEFAULT_CACHE))
+    public static List<String> specificKeys(ConcordSettings settings, String cacheName, String... aliases) {
+        List<String> layers = settings.matchingLayers(cacheName, aliases)
+                .filter(layer -> !layer.pattern().equals(SettingTable.DEFAULT_CACHE))
                 .map(layer -> SettingTable.CACHES + layer.pattern())
                 .toList();
         return configured(settings)
@@ -169,7 +167,7 @@ public final class CacheResolver {
             Source before = Source.of(property, last);
             boolean isAltered = !property.isSame(last, inForce);
             boolean replaces;
-            if (request.isOwner() && source != Source.SERVER) {
+            if (source == Source.HIBERNATE || (request.isOwner() && source != Source.SERVER)) {
                 boolean isUpgrade = before == null && request.newlyEffective().contains(property);
                 replaces = !isUpgrade || (!isAltered && !evicts(property, last, wanted));
             } else if (before == null) {

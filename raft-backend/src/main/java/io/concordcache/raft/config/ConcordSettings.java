@@ -38,8 +38,6 @@ public record ConcordSettings(
         int maxDepth,
         List<EffectiveSetting> effective) {
 
-    private static final String TIMESTAMPS_REGION = "default-update-timestamps-region";
-
     public ConcordSettings {
         caches = List.copyOf(caches);
         serializationAllow = List.copyOf(serializationAllow);
@@ -58,24 +56,27 @@ public record ConcordSettings(
      * {@code caches.default}.
      *
      * @param cacheName the name of a cache that exists or not
+     * @param aliases further names by which layers match the same cache
      */
-    public CacheSettings cacheSettings(String cacheName) {
-        Duration timeToLive = firstLimit(cacheName, CacheLayer::timeToLive);
+    public CacheSettings cacheSettings(String cacheName, String... aliases) {
+        List<CacheLayer> layers = matchingLayers(cacheName, aliases).toList();
+        List<CacheLayer> limiting = limitingLayers(cacheName, aliases).toList();
+        Duration timeToLive = first(limiting, CacheLayer::timeToLive);
         return new CacheSettings(
-                Objects.requireNonNullElse(firstLimit(cacheName, CacheLayer::maxEntries), CacheSettings.UNLIMITED),
-                Objects.requireNonNullElse(firstLimit(cacheName, CacheLayer::maxBytes), CacheSettings.UNLIMITED),
+                Objects.requireNonNullElse(first(limiting, CacheLayer::maxEntries), CacheSettings.UNLIMITED),
+                Objects.requireNonNullElse(first(limiting, CacheLayer::maxBytes), CacheSettings.UNLIMITED),
                 CacheLayer.NO_TIME_TO_LIVE.equals(timeToLive) ? null : timeToLive,
-                first(cacheName, CacheLayer::statistics),
-                first(cacheName, CacheLayer::management),
-                Objects.requireNonNull(first(cacheName, CacheLayer::readLevel)),
+                first(layers, CacheLayer::statistics),
+                first(layers, CacheLayer::management),
+                Objects.requireNonNull(first(layers, CacheLayer::readLevel)),
                 new CacheSettings.Near(
-                        Objects.requireNonNull(first(cacheName, CacheLayer::nearCache)),
-                        Objects.requireNonNull(first(cacheName, CacheLayer::nearCacheMaxEntries)),
-                        Objects.requireNonNull(first(cacheName, CacheLayer::nearCacheMaxStaleness))),
-                Objects.requireNonNull(first(cacheName, CacheLayer::compression)),
-                Objects.requireNonNull(first(cacheName, CacheLayer::compressionThreshold)),
-                Objects.requireNonNull(first(cacheName, CacheLayer::refreshAfter)),
-                Objects.requireNonNull(first(cacheName, CacheLayer::marshaller)));
+                        Objects.requireNonNull(first(layers, CacheLayer::nearCache)),
+                        Objects.requireNonNull(first(layers, CacheLayer::nearCacheMaxEntries)),
+                        Objects.requireNonNull(first(layers, CacheLayer::nearCacheMaxStaleness))),
+                Objects.requireNonNull(first(layers, CacheLayer::compression)),
+                Objects.requireNonNull(first(layers, CacheLayer::compressionThreshold)),
+                Objects.requireNonNull(first(layers, CacheLayer::refreshAfter)),
+                Objects.requireNonNull(first(layers, CacheLayer::marshaller)));
     }
 
     /**
@@ -143,27 +144,24 @@ public record ConcordSettings(
      * The layers that may bound or expire a cache. {@code caches.default} never does so for flags and sessions, and no layer for
      * Hibernate's timestamps.
      */
-    Stream<CacheLayer> limitingLayers(String cacheName) {
-        if (CacheDefinition.isRegion(cacheName) && cacheName.endsWith(TIMESTAMPS_REGION)) {
+    Stream<CacheLayer> limitingLayers(String cacheName, String... aliases) {
+        if (CacheDefinition.isTimestampsRegion(cacheName)) {
             return Stream.empty();
         }
-        return caches.stream()
-                .filter(layer -> layer.matches(cacheName))
+        return matchingLayers(cacheName, aliases)
                 .filter(layer ->
                         !layer.pattern().equals(SettingTable.DEFAULT_CACHE) || !CacheDefinition.isReserved(cacheName));
     }
 
-    private <T> @Nullable T firstLimit(String cacheName, Function<CacheLayer, @Nullable T> component) {
-        return limitingLayers(cacheName)
-                .map(component)
-                .filter(Objects::nonNull)
-                .findFirst()
-                .orElse(null);
+    /** The most specific first. */
+    Stream<CacheLayer> matchingLayers(String cacheName, String... aliases) {
+        return caches.stream()
+                .filter(layer -> layer.matches(cacheName) || Stream.of(aliases).anyMatch(layer::matches));
     }
 
-    private <T> @Nullable T first(String cacheName, Function<CacheLayer, @Nullable T> component) {
-        for (CacheLayer layer : caches) {
-            T value = layer.matches(cacheName) ? component.apply(layer) : null;
+    private static <T> @Nullable T first(List<CacheLayer> layers, Function<CacheLayer, @Nullable T> component) {
+        for (CacheLayer layer : layers) {
+            T value = component.apply(layer);
             if (value != null) {
                 return value;
             }

@@ -19,7 +19,7 @@ import org.slf4j.Logger;
  * to a store.
  *
  * @param definition for a cache that does not exist yet, with the origin of each value
- * @param isOwner whether the node knows the application's code or Hibernate properties, and so may replace a value of any source
+ * @param isOwner whether the node knows the application's code, and so may replace a value of any source
  * @param newlyEffective the values from settings that release 0.2.0 ignored; they never lower a bound of a cache that it created
  */
 public record DefinitionRequest(CacheDefinition definition, boolean isOwner, Set<CacheProperty> newlyEffective) {

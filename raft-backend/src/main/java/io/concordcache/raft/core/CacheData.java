@@ -318,7 +318,10 @@ final class CacheData {
             return new Outcome(Outcome.Status.FAILED, 0, null, stamp);
         }
         Entry before = live(key, stamp, changes);
+        ExpiryRule rule = owner.expiryRule();
+        boolean hasNewTtl = !rule.equals(ExpiryRule.ETERNAL) && !rule.equals(info.definition().expiry());
         if (before == null
+                || hasNewTtl
                 || before.expiresAtMillis() != Expiry.NEVER
                 || !before.value().equals(value)) {
             fill(key, value, stamp, changes);

@@ -63,4 +63,9 @@ public record CacheDefinition(
     public static boolean isRegion(String name) {
         return name.startsWith(REGION_PREFIX);
     }
+
+    /** Whether this is the name of a cache that holds Hibernate's update timestamps, which never expire. Not null. */
+    public static boolean isTimestampsRegion(String name) {
+        return isRegion(name) && name.endsWith("default-update-timestamps-region");
+    }
 }

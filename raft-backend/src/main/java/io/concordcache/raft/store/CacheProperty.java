@@ -17,6 +17,9 @@ public enum CacheProperty {
     /** The expiry rule, or the application's expiry policy. */
     TIME_TO_LIVE("time-to-live");
 
+    /** The attribute that says whether a cache's creator had a loader or a writer. Like an origin it only informs. */
+    public static final String CREATED_WITH = "created-with";
+
     private static final String EXPIRY = "expiry";
     private static final String BY_RULE = "by rule";
 
@@ -76,6 +79,7 @@ public enum CacheProperty {
     /** The attributes that are no origins, such as the types. */
     public static Map<String, String> attributesWithoutOrigins(CacheDefinition definition) {
         Map<String, String> attributes = new TreeMap<>(definition.attributes());
+        attributes.remove(CREATED_WITH);
         for (CacheProperty property : values()) {
             attributes.remove(property.attribute());
         }

@@ -45,6 +45,16 @@ class RegionTtlTest {
     }
 
     @Test
+    void aLoadOfAnUnchangedEternalValueGetsTheFirstTtl() {
+        client.one(new Command.SetLevel(FeatureLevel.REGION_TTL));
+        long region = client.create(CacheDefinition.named("hibernate:items"));
+        assertThat(ttlOfLoad(client, region, "k")).isGreaterThan(1_000_000);
+        CacheDefinition next = expiring("hibernate:items", 5_000);
+        client.create(Amendment.next(client.machine.state().cache(region), next, next, "test"));
+        assertThat(ttlOfLoad(client, region, "k")).isEqualTo(5_000);
+    }
+
+    @Test
     void otherCachesKeepTheirFirstRule() {
         client.one(new Command.SetLevel(FeatureLevel.REGION_TTL));
         assertThat(ttlOfLoad(client, createAndChange("items"), "k")).isEqualTo(60_000);

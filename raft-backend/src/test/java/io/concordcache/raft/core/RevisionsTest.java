@@ -18,6 +18,11 @@ class RevisionsTest {
         CacheData data = new CacheData(
                 new CacheInfo(1, CacheDefinition.named("c")),
                 new CacheData.Owner() {
+        @Override
+        public ExpiryRule expiryRule() {
+            return ExpiryRule.ETERNAL;
+        }
+
                     @Override
                     public void deadline(long millis) {
                         meanwhile.add(revisions.of(bytes("k")));
