@@ -1,12 +1,10 @@
 package io.concordcache.server;
 
 import io.concordcache.admin.AdminSettings;
-import io.concordcache.raft.config.CacheResolver;
 import io.concordcache.raft.config.CommandOption;
 import io.concordcache.raft.config.HostPort;
 import io.concordcache.raft.config.ServerSettings;
 import io.concordcache.raft.config.SettingsLoader;
-import io.concordcache.raft.log.Log;
 import io.concordcache.raft.member.MemberStore;
 import io.concordcache.raft.settings.ClusterSettings;
 import io.concordcache.raft.store.ClusterStatus;
@@ -15,7 +13,6 @@ import io.concordcache.raft.tls.Security;
 import io.concordcache.raft.tls.TlsSettings;
 import java.net.InetSocketAddress;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Callable;
@@ -92,13 +89,6 @@ final class ServerCommand implements Callable<Integer> {
     public Integer call() throws InterruptedException {
         ServerSettings settings = settings();
         AdminSettings adminSettings = adminSettings(settings);
-        List<String> ignored = CacheResolver.applicationOnlyKeys(settings.all());
-        if (!ignored.isEmpty()) {
-            Log.of(ServerCommand.class)
-                    .warn(
-                            "These settings have no effect on a server; set them in the applications: {}",
-                            String.join(", ", ignored));
-        }
         letTracingConfigureItself();
         ClusterSettings cluster = Objects.requireNonNull(settings.member().cluster());
         Member self = cluster.self();

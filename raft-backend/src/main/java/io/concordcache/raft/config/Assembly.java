@@ -34,30 +34,9 @@ import org.slf4j.Logger;
 final class Assembly {
     private static final Logger LOG = Log.of(Assembly.class);
 
-    private static final List<Setting<?>> MEMBERS_ONLY = List.of(
-            SettingTable.DURABILITY,
-            SettingTable.DIRECTORY,
-            SettingTable.LISTEN,
-            SettingTable.PLAINTEXT,
-            SettingTable.TLS_CLIENT_CERTIFICATE,
-            SettingTable.ACCESS_FILE,
-            SettingTable.CONNECTION_LIMIT,
-            SettingTable.ADDRESS_LIMIT,
-            SettingTable.CACHE_LIMIT,
-            SettingTable.MEMBERS,
-            SettingTable.MEMBERS_DNS,
-            SettingTable.MEMBERS_FILE,
-            SettingTable.MEMBERS_COUNT,
-            SettingTable.MEMBERS_VOTERS,
-            SettingTable.MEMBERS_AWAY,
-            SettingTable.LOST_MAJORITY,
-            SettingTable.MEMBER,
-            SettingTable.JOIN,
-            SettingTable.FEATURE_LEVEL,
-            SettingTable.LINK_COMPRESSION,
-            SettingTable.SNAPSHOT_ENTRIES,
-            SettingTable.SNAPSHOT_BYTES,
-            SettingTable.SNAPSHOT_INTERVAL);
+    private static final List<Setting<?>> MEMBERS_ONLY = SettingTable.NODE.stream()
+            .filter(setting -> setting.appliesTo(NodeRole.MEMBER) && !setting.appliesTo(NodeRole.CLIENT))
+            .toList();
 
     private static final List<Setting<?>> ONLY_WITH_TLS = List.of(
             SettingTable.TLS_CERTIFICATE,
@@ -66,9 +45,6 @@ final class Assembly {
             SettingTable.TLS_KEYSTORE_PASSWORD_FILE,
             SettingTable.TLS_KEYSTORE_PASSWORD,
             SettingTable.TLS_TRUST);
-
-    private static final List<Setting<?>> CLIENTS_ONLY =
-            List.of(SettingTable.TOKEN_FILE, SettingTable.TOKEN, SettingTable.START_WITHOUT_SERVERS);
 
     /** Where a password may stand: URIs and files are logged and copied, arguments of a process seen by all. */
     private static final Set<Origin.Source> PRIVATE = Set.of(Origin.Source.ENVIRONMENT, Origin.Source.PROPERTIES);
@@ -327,7 +303,7 @@ final class Assembly {
     }
 
     private MemberSettings member() {
-        for (Setting<?> setting : CLIENTS_ONLY) {
+        for (Setting<?> setting : SettingTable.CLIENTS_ONLY) {
             refuse(
                     Objects.equals(value(setting), setting.defaultValue())
                             ? null
@@ -362,13 +338,6 @@ final class Assembly {
                 Math.toIntExact(required(SettingTable.ADDRESS_LIMIT)),
                 Math.toIntExact(required(SettingTable.CACHE_LIMIT)));
         HostPort listen = value(SettingTable.LISTEN);
-        if (listen != null && cluster == null) {
-            LOG.warn(
-                    "listen = {} ({}) opens no port on a single node; to accept clients, also set members to this node's"
-                            + " address",
-                    listen,
-                    line(SettingTable.LISTEN.key(), SettingTable.LISTEN).origin());
-        }
         return new MemberSettings(
                 required(SettingTable.CLUSTER_NAME),
                 required(SettingTable.DURABILITY),

@@ -4,11 +4,11 @@ import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.settings.MemberSettings;
 import io.concordcache.raft.store.Member;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -26,9 +26,6 @@ public record ServerSettings(
     private static final String ALONE_AT = "127.0.0.1:7800";
     private static final Pattern NO_TIME = Pattern.compile("0+\\s*(ms|s|m|h|d)");
 
-    private static final Set<Setting<?>> OF_CLIENTS =
-            Set.of(SettingTable.SERVERS, SettingTable.TOKEN_FILE, SettingTable.TOKEN);
-
     /** The settings that can be given as options; passwords, which others would see, cannot. */
     public static List<CommandOption> options() {
         return SettingTable.NODE.stream()
@@ -39,7 +36,7 @@ public record ServerSettings(
 
     private static boolean isOption(Setting<?> setting) {
         return SettingTable.NODE.contains(setting)
-                && !OF_CLIENTS.contains(setting)
+                && !SettingTable.CLIENTS_ONLY.contains(setting)
                 && !setting.secret()
                 && !setting.equals(SettingTable.ALLOWED_CLASSES);
     }
@@ -64,10 +61,14 @@ public record ServerSettings(
     public static ServerSettings load(SettingsLoader sources, @Nullable String file, Map<String, String> options) {
         List<RawValue> all = new ArrayList<>(file == null ? List.of() : ConfigFile.read(file));
         // The same shell may have variables for the commands.
-        sources.fromEnvironment().stream()
-                .filter(value ->
-                        OF_CLIENTS.stream().noneMatch(client -> client.key().equals(value.key())))
-                .forEach(all::add);
+        Map<String, RawValue> ofClients = new LinkedHashMap<>();
+        for (RawValue value : sources.fromEnvironment()) {
+            if (SettingTable.CLIENTS_ONLY.contains(SettingTable.find(value.key()))) {
+                ofClients.put(value.key(), value);
+            } else {
+                all.add(value);
+            }
+        }
         all.addAll(sources.fromSystemProperties());
         options.forEach((key, text) -> all.add(CommandOption.raw(key, text)));
 
@@ -83,10 +84,15 @@ public record ServerSettings(
         }
         refuseClient(byKey);
         sources.expandPaths(byKey);
+        IgnoredSettings ignored = new IgnoredSettings(NodeRole.SERVER, byKey);
         if (value(byKey, SettingTable.MEMBERS) == null
                 && value(byKey, SettingTable.MEMBERS_DNS) == null
                 && value(byKey, SettingTable.MEMBERS_FILE) == null) {
             Member alone = Member.parse(aloneAt);
+            RawValue named = byKey.get(SettingTable.MEMBER.key());
+            if (named != null && !named.text().equals(alone.id()) && !named.text().equals(alone.address())) {
+                ignored.add(named, "members");
+            }
             set(byKey, SettingTable.MEMBERS, alone.toString());
             set(byKey, SettingTable.MEMBER, alone.id());
         }
@@ -94,8 +100,13 @@ public record ServerSettings(
             set(byKey, SettingTable.DURABILITY, "disk");
         }
         ConcordSettings settings = new Assembly(byKey).settings();
+        MemberSettings member = (MemberSettings) settings.node();
+        if (!namesThisServer(ofClients.get(SettingTable.SERVERS.key()), member)) {
+            ofClients.values().forEach(ignored::add);
+        }
+        ignored.warn();
         return new ServerSettings(
-                (MemberSettings) settings.node(),
+                member,
                 value(byKey, SettingTable.ADMIN),
                 Objects.equals(value(byKey, SettingTable.ADMIN_CLIENT_CERTIFICATE), "required"),
                 settings);
@@ -104,6 +115,12 @@ public record ServerSettings(
     /** What these settings give a cache that a client or a command creates or opens. */
     public CacheDefinition definition(String cacheName) {
         return CacheResolver.specifiedBy(CacheResolver.Source.SERVER, all, cacheName);
+    }
+
+    /** If so, the client variables are meant for commands that run beside this server, and need no warning. */
+    private static boolean namesThisServer(@Nullable RawValue servers, MemberSettings member) {
+        String own = Objects.requireNonNull(member.cluster()).self().address();
+        return servers != null && Arrays.asList(servers.text().split("[,=\\s]+", -1)).contains(own);
     }
 
     private static void refuseClient(Map<String, RawValue> byKey) {

@@ -1,6 +1,7 @@
 package io.concordcache.raft.config;
 
 import java.util.Locale;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param about what it is, in a sentence or more
  * @param tooSmall the harm of a value that is too small; empty if there is no such thing
  * @param tooLarge the harm of a value that is too large; empty if there is no such thing
+ * @param roles the roles in which it has an effect; in others it is refused or gets a warning
  */
 record Setting<T>(
         String key,
@@ -20,21 +22,30 @@ record Setting<T>(
         boolean secret,
         String about,
         String tooSmall,
-        String tooLarge) {
+        String tooLarge,
+        Set<NodeRole> roles) {
 
     private static final String MASK = "********";
 
     static <T> Setting<T> of(String key, ValueType<T> type, @Nullable T defaultValue, String about) {
-        return new Setting<>(key, type, defaultValue, false, about, "", "");
+        return new Setting<>(key, type, defaultValue, false, about, "", "", Set.of(NodeRole.values()));
     }
 
     Setting<T> harm(String whenTooSmall, String whenTooLarge) {
-        return new Setting<>(key, type, defaultValue, secret, about, whenTooSmall, whenTooLarge);
+        return new Setting<>(key, type, defaultValue, secret, about, whenTooSmall, whenTooLarge, roles);
+    }
+
+    Setting<T> onlyFor(Set<NodeRole> some) {
+        return new Setting<>(key, type, defaultValue, secret, about, tooSmall, tooLarge, some);
+    }
+
+    boolean appliesTo(NodeRole role) {
+        return roles.contains(role);
     }
 
     /** This setting, with a value that is never shown. */
     Setting<T> asSecret() {
-        return new Setting<>(key, type, defaultValue, true, about, tooSmall, tooLarge);
+        return new Setting<>(key, type, defaultValue, true, about, tooSmall, tooLarge, roles);
     }
 
     /** @throws ConfigurationException if the value is malformed or out of range */

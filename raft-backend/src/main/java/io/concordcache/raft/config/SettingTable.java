@@ -20,11 +20,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** All settings there are. To add one, add it here and to the record that carries it. */
+/** All settings there are. To add one, add it here, to the record that carries it, and to the tests' {@code SettingSamples}. */
 final class SettingTable {
     static final String PROPERTY_PREFIX = "concord.";
     static final String ENVIRONMENT_PREFIX = "CONCORD_";
@@ -34,6 +35,11 @@ final class SettingTable {
     private static final long KB = 1L << 10;
     private static final long MB = 1L << 20;
     private static final long GB = 1L << 30;
+
+    private static final Set<NodeRole> STORES = Set.of(NodeRole.SINGLE_NODE, NodeRole.MEMBER, NodeRole.SERVER);
+    private static final Set<NodeRole> CLUSTER_MEMBERS = Set.of(NodeRole.MEMBER, NodeRole.SERVER);
+    private static final Set<NodeRole> NETWORKED = Set.of(NodeRole.MEMBER, NodeRole.SERVER, NodeRole.CLIENT);
+    private static final Set<NodeRole> APPLICATIONS = Set.of(NodeRole.SINGLE_NODE, NodeRole.MEMBER, NodeRole.CLIENT);
 
     static final Setting<String> CLUSTER_NAME = Setting.of(
             "cluster.name",
@@ -55,14 +61,16 @@ final class SettingTable {
                     "`memory` loses every entry at the end of the process; `disk` may lose the last writes at a loss of"
                             + " power.",
                     "`fsync` makes every write wait for the disk, from tenths of a millisecond to tens of"
-                            + " milliseconds.");
+                            + " milliseconds.")
+            .onlyFor(STORES);
 
     static final Setting<Path> DIRECTORY = Setting.of(
             "directory",
             ValueType.directory().orWord("none", null),
             null,
             "Where the log and the snapshots are kept. Created if missing; one node per directory. Only with"
-                    + " durability `disk` or `fsync`. For a directory named `none` write `./none`.");
+                    + " durability `disk` or `fsync`. For a directory named `none` write `./none`.")
+            .onlyFor(STORES);
 
     static final Setting<HostPort> LISTEN = Setting.of(
             "listen",
@@ -71,7 +79,8 @@ final class SettingTable {
             "The address on which the node listens. With `none` a member listens on its own address. A single node in an"
                     + " application opens no port, and warns if this is set. Without"
                     + " TLS whoever reaches the port can read and write the entries, so only a loopback address is"
-                    + " accepted then, unless `plaintext` says otherwise.");
+                    + " accepted then, unless `plaintext` says otherwise.")
+            .onlyFor(CLUSTER_MEMBERS);
 
     static final Setting<Boolean> TLS = Setting.of(
             "tls.enabled",
@@ -80,7 +89,8 @@ final class SettingTable {
             "Whether all connections use TLS (1.3): those of members with each other and those of clients. The same on"
                     + " all members and clients. The files are looked at each second; when they have changed, new"
                     + " connections use what they hold, and when they are broken, what they held before. See"
-                    + " `SECURITY.md`.");
+                    + " `SECURITY.md`.")
+            .onlyFor(NETWORKED);
 
     static final Setting<Path> TLS_CERTIFICATE = Setting.of(
             "tls.certificate",
@@ -88,28 +98,32 @@ final class SettingTable {
             null,
             "PEM file with the certificate of this node, followed by those between it and its authority. That of a"
                     + " member must name the host by which the others reach it, as a subject alternative name, and must"
-                    + " be good for servers and clients.");
+                    + " be good for servers and clients.")
+            .onlyFor(NETWORKED);
 
     static final Setting<Path> TLS_KEY = Setting.of(
             "tls.key",
             ValueType.directory().orWord("none", null),
             null,
             "PEM file with the private key of `tls.certificate`: as PKCS #8, with a password or without, as PKCS #1 or as"
-                    + " SEC 1. Let nobody but the account of the node read it.");
+                    + " SEC 1. Let nobody but the account of the node read it.")
+            .onlyFor(NETWORKED);
 
     static final Setting<Path> TLS_KEYSTORE = Setting.of(
             "tls.keystore",
             ValueType.directory().orWord("none", null),
             null,
             "PKCS #12 or JKS file with the certificate and the key of this node, in place of `tls.certificate` and"
-                    + " `tls.key`.");
+                    + " `tls.key`.")
+            .onlyFor(NETWORKED);
 
     static final Setting<Path> TLS_KEYSTORE_PASSWORD_FILE = Setting.of(
             "tls.keystore-password-file",
             ValueType.directory().orWord("none", null),
             null,
             "File whose first line is the password of `tls.keystore`, or of `tls.key` if that is encrypted, and of"
-                    + " `tls.trust` if that is a PKCS #12 or JKS file.");
+                    + " `tls.trust` if that is a PKCS #12 or JKS file.")
+            .onlyFor(NETWORKED);
 
     static final Setting<String> TLS_KEYSTORE_PASSWORD = Setting.of(
                     "tls.keystore-password",
@@ -117,21 +131,24 @@ final class SettingTable {
                     null,
                     "The password itself, in place of `tls.keystore-password-file`. Only as an environment variable or"
                             + " in the `Properties`: anywhere else it could be seen. It is never shown.")
-            .asSecret();
+            .asSecret()
+            .onlyFor(NETWORKED);
 
     static final Setting<Path> TLS_TRUST = Setting.of(
             "tls.trust",
             ValueType.directory().orWord("none", null),
             null,
             "PEM, PKCS #12 or JKS file with the certificates of the authorities that others must be signed by. Whoever has"
-                    + " a certificate from one of them is let in: use an authority for this cluster alone.");
+                    + " a certificate from one of them is let in: use an authority for this cluster alone.")
+            .onlyFor(NETWORKED);
 
     static final Setting<String> TLS_CLIENT_CERTIFICATE = Setting.of(
             "tls.client-certificate",
             ValueType.choiceOf("word", "required", "optional"),
             "required",
             "Whether members refuse clients that show no certificate. Members must show theirs to each other in any"
-                    + " case.");
+                    + " case.")
+            .onlyFor(CLUSTER_MEMBERS);
 
     static final Setting<Path> ACCESS_FILE = Setting.of(
             "access.file",
@@ -140,14 +157,16 @@ final class SettingTable {
             "File that says which clients may read, write and administer which caches, by the names in their"
                     + " certificates or by tokens; see `SECURITY.md` for its lines. With `none` every client may do"
                     + " everything. Only with `tls.enabled`. The admin port of a server goes by it, too. Read again when"
-                    + " it has changed; the same on all members makes sense.");
+                    + " it has changed; the same on all members makes sense.")
+            .onlyFor(CLUSTER_MEMBERS);
 
     static final Setting<Path> TOKEN_FILE = Setting.of(
             "token.file",
             ValueType.directory().orWord("none", null),
             null,
             "File whose first line is the token that this client shows to the members. Only with `tls.enabled`. Read at"
-                    + " the start.");
+                    + " the start.")
+            .onlyFor(Set.of(NodeRole.CLIENT));
 
     static final Setting<String> TOKEN = Setting.of(
                     "token.value",
@@ -155,7 +174,8 @@ final class SettingTable {
                     null,
                     "The token itself, in place of `token.file`. Only as an environment variable or in the"
                             + " `Properties`: anywhere else it could be seen. It is never shown.")
-            .asSecret();
+            .asSecret()
+            .onlyFor(Set.of(NodeRole.CLIENT));
 
     static final Setting<Long> CONNECTION_LIMIT = Setting.of(
                     "limits.connections",
@@ -163,7 +183,8 @@ final class SettingTable {
                     (long) Security.Limits.DEFAULT.connections(),
                     "How many connections others may have to the port of a member; more are closed at once. A client"
                             + " has two to each member that it uses, members have a few to each other.")
-            .harm("Clients, and members too, are turned away.", "Each takes a thread and some hundred KB.");
+            .harm("Clients, and members too, are turned away.", "Each takes a thread and some hundred KB.")
+            .onlyFor(CLUSTER_MEMBERS);
 
     static final Setting<Long> ADDRESS_LIMIT = Setting.of(
                     "limits.connections-per-address",
@@ -172,20 +193,23 @@ final class SettingTable {
                     "How many of them may come from one address.")
             .harm(
                     "Many clients behind one address are turned away.",
-                    "One faulty machine can use up the connections of all.");
+                    "One faulty machine can use up the connections of all.")
+            .onlyFor(CLUSTER_MEMBERS);
 
     static final Setting<Long> CACHE_LIMIT = Setting.of(
                     "limits.caches",
                     ValueType.count("number of caches", 1, Integer.MAX_VALUE),
                     (long) Security.Limits.DEFAULT.caches(),
                     "How many caches there may be; one more is refused. The member that leads decides.")
-            .harm("Caches cannot be created.", "A faulty caller can fill the memory with empty caches.");
+            .harm("Caches cannot be created.", "A faulty caller can fill the memory with empty caches.")
+            .onlyFor(STORES);
 
     static final Setting<String> PLAINTEXT = Setting.of(
             "plaintext",
             ValueType.choiceOf("word", "loopback", "allowed"),
             "loopback",
-            "Where a member may listen without TLS: on a loopback address alone, or anywhere.");
+            "Where a member may listen without TLS: on a loopback address alone, or anywhere.")
+            .onlyFor(CLUSTER_MEMBERS);
 
     static final Setting<List<Member>> MEMBERS = Setting.of(
             "members",
@@ -193,7 +217,8 @@ final class SettingTable {
             null,
             "The members with which the cluster starts, this one included: 1, 3, 5 or 7, the same list on each. With"
                     + " `none` the node stands alone. Once the cluster exists its log knows its members, and the list"
-                    + " only tells whom to ask. A DNS name that resolves to all members is given by `members.dns`, a file by `members.file`.");
+                    + " only tells whom to ask. A DNS name that resolves to all members is given by `members.dns`, a file by `members.file`.")
+            .onlyFor(CLUSTER_MEMBERS);
 
     static final Setting<HostPort> MEMBERS_DNS = Setting.of(
             "members.dns",
@@ -204,7 +229,8 @@ final class SettingTable {
                     + " addresses. Members whose addresses have names of their own below this one in DNS, as the pods of"
                     + " a StatefulSet of Kubernetes do (`concord-0.concord.…`), are known by these names, and come back"
                     + " with another address; others are known by their addresses, which then must stay. Certificates"
-                    + " must name what a member is known by.");
+                    + " must name what a member is known by.")
+            .onlyFor(CLUSTER_MEMBERS);
 
     static final Setting<Path> MEMBERS_FILE = Setting.of(
             "members.file",
@@ -212,7 +238,8 @@ final class SettingTable {
             null,
             "A file that names the members as `members` does, one a line, in place of it. Read at each start, so it can change"
                     + " while members run: the cluster knows who belongs to it, and the file tells those who come whom to ask. `#`"
-                    + " begins a comment.");
+                    + " begins a comment.")
+            .onlyFor(CLUSTER_MEMBERS);
 
     static final Setting<Long> MEMBERS_COUNT = Setting.of(
             "members.count",
@@ -221,7 +248,8 @@ final class SettingTable {
             "How many members `members.dns` stands for. Addresses come one by one while a cluster is deployed, so the"
                     + " name alone does not tell. Where `members.voters` is a number, there may be more, and fewer once the"
                     + " cluster exists. A list that stays shorter for 30 s is used as it is: members without a directory may"
-                    + " bootstrap from it, members with one only join.");
+                    + " bootstrap from it, members with one only join.")
+            .onlyFor(CLUSTER_MEMBERS);
 
     static final Setting<Long> MEMBERS_VOTERS = Setting.of(
                     "members.voters",
@@ -234,7 +262,8 @@ final class SettingTable {
                             + " member votes, and an operator adds and removes members.")
             .harm(
                     "With 1 the loss of one member may lose writes and stops the cluster.",
-                    "Each write waits for more members.");
+                    "Each write waits for more members.")
+            .onlyFor(CLUSTER_MEMBERS);
 
     static final Setting<Duration> MEMBERS_AWAY = Setting.of(
                     "members.away",
@@ -245,7 +274,8 @@ final class SettingTable {
                             + " members that have lost their data wait so long for the others.")
             .harm(
                     "A restart or a pause is enough to lose the place, and everything is sent again.",
-                    "The cluster survives one failure less for so long.");
+                    "The cluster survives one failure less for so long.")
+            .onlyFor(CLUSTER_MEMBERS);
 
     static final Setting<LostMajority> LOST_MAJORITY = Setting.of(
                     "lost-majority",
@@ -259,7 +289,8 @@ final class SettingTable {
             .harm(
                     "`wait` stops the cluster until somebody acts.",
                     "`start-empty` loses everything. If two instances of one name run at a time, or an old directory comes"
-                            + " back, two clusters may answer.");
+                            + " back, two clusters may answer.")
+            .onlyFor(CLUSTER_MEMBERS);
 
     static final Setting<String> MEMBER = Setting.of(
             "member",
@@ -267,28 +298,32 @@ final class SettingTable {
             null,
             "Which of the members this node is. With `none` it is the only one whose address belongs to this"
                     + " machine. Where `members.voters` is a number, a member that the list does not name gives its address,"
-                    + " too: `d=host:7800`.");
+                    + " too: `d=host:7800`.")
+            .onlyFor(CLUSTER_MEMBERS);
 
     static final Setting<Boolean> JOIN = Setting.of(
             "join",
             ValueType.bool(),
             false,
             "Whether this node waits, with an empty directory, to be added to a cluster that exists; `members` then"
-                    + " names this node and members to ask.");
+                    + " names this node and members to ask.")
+            .onlyFor(CLUSTER_MEMBERS);
 
     static final Setting<List<Member>> SERVERS = Setting.of(
             "servers",
             ValueType.members().orWord("none", null),
             null,
             "The servers of a cluster that this JVM uses as a client, without being a member; the same as a URI of the"
-                    + " form `concord://host:port,host:port`. Some are enough, the others are learnt from them.");
+                    + " form `concord://host:port,host:port`. Some are enough, the others are learnt from them.")
+            .onlyFor(Set.of(NodeRole.CLIENT));
 
     static final Setting<Boolean> START_WITHOUT_SERVERS = Setting.of(
             "start-without-servers",
             ValueType.bool(),
             false,
             "Whether a client starts although no server answers within `operation-timeout`. Its calls then fail at once, as in"
-                    + " any outage, until it has connected. Servers that refuse the client still fail the start.");
+                    + " any outage, until it has connected. Servers that refuse the client still fail the start.")
+            .onlyFor(Set.of(NodeRole.CLIENT));
 
     static final Setting<Duration> OPERATION_TIMEOUT = Setting.of(
                     "operation-timeout",
@@ -314,7 +349,8 @@ final class SettingTable {
                             + " `off` there, or here, it asks a member for each linearizable read.")
             .harm(
                     "In a pause for garbage collection the lease lapses, and reads ask a majority until the next one.",
-                    "When a member or a client ends without notice, writes wait as long.");
+                    "When a member or a client ends without notice, writes wait as long.")
+            .onlyFor(NETWORKED);
 
     static final Setting<Long> FEATURE_LEVEL = Setting.of(
                     "feature-level",
@@ -326,7 +362,8 @@ final class SettingTable {
                             + " `concord upgrade finalize`. The level never falls.")
             .harm(
                     "Newer features are off; at 1 a slow load can store a stale value.",
-                    "Members cannot be rolled back to a release that lacks the level.");
+                    "Members cannot be rolled back to a release that lacks the level.")
+            .onlyFor(STORES);
 
     static final Setting<Compression> LINK_COMPRESSION = Setting.of(
             "link-compression",
@@ -337,7 +374,8 @@ final class SettingTable {
                     + " `at.yawk.lz4:lz4-java`, `zstd` makes it smaller and takes longer, and needs"
                     + " `com.github.luben:zstd-jni`. A member without the library is sent everything as it is, and the"
                     + " log says so. The same on all members makes sense, since each may lead. Values that are"
-                    + " compressed already, by the setting `compression`, gain nothing.");
+                    + " compressed already, by the setting `compression`, gain nothing.")
+            .onlyFor(CLUSTER_MEMBERS);
 
     static final Setting<Long> SNAPSHOT_ENTRIES = Setting.of(
                     "snapshot.entries",
@@ -348,7 +386,8 @@ final class SettingTable {
                             + " fires only when the last snapshot and the log together are twice as large as a new snapshot.")
             .harm(
                     "The node is busy writing snapshots; each holds all entries.",
-                    "The log grows, and a restart replays it.");
+                    "The log grows, and a restart replays it.")
+            .onlyFor(STORES);
 
     static final Setting<Long> SNAPSHOT_BYTES = Setting.of(
                     "snapshot.bytes",
@@ -358,7 +397,8 @@ final class SettingTable {
                             + " snapshot's size. If it is not set, it waits as `snapshot.entries` does.")
             .harm(
                     "As for `snapshot.entries`.",
-                    "The log fills the disk, or the memory where the temporary directory is a tmpfs.");
+                    "The log fills the disk, or the memory where the temporary directory is a tmpfs.")
+            .onlyFor(STORES);
 
     static final Setting<Duration> SNAPSHOT_INTERVAL = Setting.of(
                     "snapshot.interval",
@@ -366,7 +406,8 @@ final class SettingTable {
                     SnapshotTriggers.DEFAULT.interval(),
                     "A snapshot is taken after this time if anything was written since the last one. If it is not set, it waits as"
                             + " `snapshot.entries` does.")
-            .harm("As for `snapshot.entries`.", "A rarely written node replays a longer log at its restart.");
+            .harm("As for `snapshot.entries`.", "A rarely written node replays a longer log at its restart.")
+            .onlyFor(STORES);
 
     static final Setting<Long> KEY_LIMIT = Setting.of(
                     "limits.key",
@@ -418,21 +459,23 @@ final class SettingTable {
             .harm(
                     "Operations with such classes fail; the message names them.",
                     "A class that runs code while it is read is a way in for whoever can write entries; `**` switches"
-                            + " the protection off.");
+                            + " the protection off.")
+            .onlyFor(APPLICATIONS);
 
     static final Setting<HostPort> ADMIN = Setting.of(
             "admin",
             ValueType.address().orWord("none", null),
             null,
             "Where `concord server` serves the console, the HTTP API, health and metrics; `none` for nowhere. On an"
-                    + " address that others reach only with `tls.enabled` and `access.file`. Applications have no such"
-                    + " port, and leave it alone.");
+                    + " address that others reach only with `tls.enabled` and `access.file`.")
+            .onlyFor(Set.of(NodeRole.SERVER));
 
     static final Setting<String> ADMIN_CLIENT_CERTIFICATE = Setting.of(
             "admin-client-certificate",
             ValueType.choiceOf("word", "required", "optional"),
             "optional",
-            "Whether callers of the port `admin` must show a certificate, health probes too.");
+            "Whether callers of the port `admin` must show a certificate, health probes too.")
+            .onlyFor(Set.of(NodeRole.SERVER));
     static final Setting<FilterMode> CLASS_FILTER = Setting.of(
                     "serialization.filter",
                     ValueType.choice("word", List.of(FilterMode.values())),
@@ -445,7 +488,8 @@ final class SettingTable {
                             + " warning for each that `default` refuses.")
             .harm(
                     "`strict` refuses what the application itself stores until it is declared or allowed.",
-                    "With `off` and `warn`, whoever can write entries can run code in each JVM that reads them.");
+                    "With `off` and `warn`, whoever can write entries can run code in each JVM that reads them.")
+            .onlyFor(APPLICATIONS);
 
     static final Setting<SingleNodeFilter> SINGLE_NODE_FILTER = Setting.of(
             "serialization.single-node",
@@ -453,7 +497,8 @@ final class SettingTable {
             SingleNodeFilter.WARN,
             "What a store alone without a port, whose entries come from this JVM, does with a class that"
                     + " `serialization.filter=default` refuses in a cluster. `warn`: stores it, and logs one warning for"
-                    + " each class. `reject`: refuses it as a cluster does; use this in tests.");
+                    + " each class. `reject`: refuses it as a cluster does; use this in tests.")
+            .onlyFor(Set.of(NodeRole.SINGLE_NODE));
 
     static final Setting<Long> MAX_DEPTH = Setting.of(
                     "serialization.max-depth",
@@ -464,7 +509,8 @@ final class SettingTable {
                             + " all nodes; release 0.2.0 reads up to 90. Hibernate's regions always have the default.")
             .harm(
                     "Deep graphs are refused.",
-                    "A level takes up to 1.5 KB of a thread's stack, so above the default `-Xss` must grow too.");
+                    "A level takes up to 1.5 KB of a thread's stack, so above the default `-Xss` must grow too.")
+            .onlyFor(APPLICATIONS);
 
     static final Setting<Long> MAX_ENTRIES = Setting.of(
                     "max-entries",
@@ -499,21 +545,24 @@ final class SettingTable {
                             + " read-through caches and to `get(key, loader)` on this node.")
             .harm(
                     "The source of the values is read often.",
-                    "Entries expire before they are refreshed, and a caller waits for the load.");
+                    "Entries expire before they are refreshed, and a caller waits for the load.")
+            .onlyFor(APPLICATIONS);
 
     static final Setting<Boolean> STATISTICS = Setting.of(
             "statistics",
             ValueType.bool(),
             null,
             "Whether statistics are collected from the creation of the cache on. Not set, its JCache configuration"
-                    + " decides.");
+                    + " decides.")
+            .onlyFor(APPLICATIONS);
 
     static final Setting<Boolean> MANAGEMENT = Setting.of(
             "management",
             ValueType.bool(),
             null,
             "Whether the configuration MXBean is registered at the creation of the cache. Not set, its JCache"
-                    + " configuration decides.");
+                    + " configuration decides.")
+            .onlyFor(APPLICATIONS);
 
     static final Setting<ReadLevel> READ_LEVEL = Setting.of(
                     "read-level",
@@ -523,7 +572,8 @@ final class SettingTable {
                             + " JVM's own writes, and never back in time. `eventual`: what the nearest replica has.")
             .harm(
                     "`session` and `eventual` may show old values, on a partitioned member for as long as it is.",
-                    "`linearizable` costs a message where there is no read lease; it fails without a majority.");
+                    "`linearizable` costs a message where there is no read lease; it fails without a majority.")
+            .onlyFor(Set.of(NodeRole.MEMBER, NodeRole.CLIENT));
 
     static final Setting<Boolean> NEAR_CACHE = Setting.of(
             "near-cache",
@@ -532,14 +582,16 @@ final class SettingTable {
             "Whether decoded values are kept near the caller, so that a hit need not decode. On a member it makes no"
                     + " difference to what a read promises: the current entry is looked up each time. A client keeps"
                     + " copies of entries too. `linearizable` reads get them while the client has a `read-lease`, and keep"
-                    + " their promise.");
+                    + " their promise.")
+            .onlyFor(APPLICATIONS);
 
     static final Setting<Long> NEAR_CACHE_MAX_ENTRIES = Setting.of(
                     "near-cache-max-entries",
                     ValueType.count("number of entries", 1, 1_000_000_000L),
                     10_000L,
                     "How many decoded values, and on a client copies, are kept near the caller.")
-            .harm("Hits decode their value, and on a client cost a message.", "They take heap beside the entries.");
+            .harm("Hits decode their value, and on a client cost a message.", "They take heap beside the entries.")
+            .onlyFor(APPLICATIONS);
 
     static final Setting<Duration> NEAR_CACHE_MAX_STALENESS = Setting.of(
                     "near-cache-max-staleness",
@@ -550,7 +602,8 @@ final class SettingTable {
                             + " over which it hears of changes; usually it hears within milliseconds.")
             .harm(
                     "A short pause of the connection makes every read ask a member.",
-                    "A client that is cut off serves old values for longer.");
+                    "A client that is cut off serves old values for longer.")
+            .onlyFor(Set.of(NodeRole.CLIENT));
 
     static final Setting<ValueFormat> MARSHALLER = Setting.of(
             "marshaller",
@@ -559,7 +612,8 @@ final class SettingTable {
             "How this JVM writes the values of a JCache or Spring cache. `java`: short forms and Java serialization."
                     + " `json`: by Jackson 3 or 2, which must be on the class path; for declared types, which need not be"
                     + " `Serializable`. A node with `json` reads both; to one with `java`, JSON entries are misses. A"
-                    + " `valueMarshaller` in the cache's configuration takes precedence.");
+                    + " `valueMarshaller` in the cache's configuration takes precedence.")
+            .onlyFor(APPLICATIONS);
 
     static final Setting<Compression> COMPRESSION = Setting.of(
             "compression",
@@ -569,14 +623,16 @@ final class SettingTable {
                     + " `at.yawk.lz4:lz4-java` on the class path. `zstd`: smaller, slower to write; needs"
                     + " `com.github.luben:zstd-jni`. Values that do not become smaller are written as they are. Nodes may"
                     + " differ: each reads what any has written, if it has the library. Not for values with a marshaller"
-                    + " of the application's own.");
+                    + " of the application's own.")
+            .onlyFor(APPLICATIONS);
 
     static final Setting<Long> COMPRESSION_THRESHOLD = Setting.of(
                     "compression-threshold",
                     ValueType.size(64, 128 * MB),
                     KB,
                     "Values of so many bytes and more, as stored, are compressed.")
-            .harm("Small values cost time and gain little.", "Large values stay as large as they are.");
+            .harm("Small values cost time and gain little.", "Large values stay as large as they are.")
+            .onlyFor(APPLICATIONS);
 
     /** The settings of the node, in the order in which they are printed. */
     static final List<Setting<?>> NODE = List.of(
@@ -643,6 +699,11 @@ final class SettingTable {
             MARSHALLER,
             COMPRESSION,
             COMPRESSION_THRESHOLD);
+
+    /** The node settings that apply to clients only. */
+    static final List<Setting<?>> CLIENTS_ONLY = NODE.stream()
+            .filter(setting -> setting.roles().equals(Set.of(NodeRole.CLIENT)))
+            .toList();
 
     private static final Map<String, Setting<?>> NODE_BY_KEY = byKey(NODE);
     private static final Map<String, Setting<?>> CACHE_BY_KEY = byKey(CACHE);

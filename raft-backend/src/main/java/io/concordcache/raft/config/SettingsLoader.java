@@ -115,7 +115,9 @@ public final class SettingsLoader {
             byKey.put(value.key(), value);
         }
         expandPaths(byKey);
-        return new Assembly(byKey).settings();
+        ConcordSettings settings = new Assembly(byKey).settings();
+        new IgnoredSettings(NodeRole.ofApplication(settings.node()), byKey).warn();
+        return settings;
     }
 
     /** Expands the home directory and variables in the values that are paths. */

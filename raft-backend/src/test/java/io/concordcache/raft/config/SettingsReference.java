@@ -1,5 +1,7 @@
 package io.concordcache.raft.config;
 
+import java.util.stream.Collectors;
+
 /** The reference of all settings, written from the table that the parser uses. */
 final class SettingsReference {
     private static final String INTRODUCTION = """
@@ -27,6 +29,22 @@ final class SettingsReference {
 
             `manager.unwrap(ConcordCacheManager.class).describeSettings()` gives the values in force, each with its origin.
 
+            ## Roles
+
+            Each setting below lists the roles that it applies to:
+
+            | role | what it is |
+            |---|---|
+            | single node | an application without `members` or `servers`; it opens no port |
+            | member | an application with `members`, `members.dns` or `members.file` |
+            | server | `concord server` |
+            | client | an application with `servers` |
+
+            A client refuses the node settings of members, and the other roles refuse the node settings of clients. \
+            Other settings that do not apply to the role are ignored, as are those that lack a prerequisite, such as \
+            `members.count` without `members.dns`. One warning at the start lists them with their origins. A value \
+            that equals the default is neither refused nor listed.
+
             ## The cache manager's URI
 
             | URI | meaning |
@@ -53,7 +71,8 @@ final class SettingsReference {
             `CONCORD_CONFIG` names, from variables, from system properties (`CONCORD_JAVA_OPTS`), and from options, \
             which come last: `--snapshot-entries 50000` is `snapshot.entries`. Without `members` it is a member alone \
             at `listen`, or at 127.0.0.1:7800. With a `directory`, `durability` is `disk` unless you say otherwise. \
-            Variables that are for clients, such as `CONCORD_SERVERS`, it leaves alone.
+            It ignores variables that are for clients, and warns of them unless `CONCORD_SERVERS` names this server, \
+            as it does for commands that run beside it.
 
             The other commands take `servers`, `cluster.name`, `tls.…` and `token.…` from the same places, and leave \
             alone what is for members.
@@ -123,6 +142,7 @@ final class SettingsReference {
         out.append("\n### `").append(key).append("`\n\n");
         out.append(setting.about()).append("\n\n");
         String written = setting.shownDefault();
+        line(out, "Applies to", setting.roles().stream().sorted().map(NodeRole::label).collect(Collectors.joining(", ")));
         line(out, "Value", setting.type().unit());
         line(out, "Allowed", setting.type().allowed().replace("*", "\\*"));
         line(out, "Default", written.isEmpty() ? "empty" : written);

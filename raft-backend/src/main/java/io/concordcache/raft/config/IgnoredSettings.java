@@ -1,0 +1,103 @@
+package io.concordcache.raft.config;
+
+import io.concordcache.raft.log.Log;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/**
+ * Collects the configured values that have no effect, and logs them in one warning. They are not errors, because nodes of different
+ * roles often share a file or an environment.
+ */
+final class IgnoredSettings {
+    private static final Logger LOG = Log.of(IgnoredSettings.class);
+
+    private final NodeRole role;
+    private final Map<String, RawValue> byKey;
+    private final List<String> ignored = new ArrayList<>();
+
+    /** Finds the values whose setting does not apply to the role, or lacks a prerequisite. */
+    IgnoredSettings(NodeRole role, Map<String, RawValue> byKey) {
+        this.role = role;
+        this.byKey = byKey;
+        for (RawValue value : byKey.values()) {
+            Setting<?> setting = settingOf(value);
+            if (!setting.appliesTo(role)) {
+                add(value);
+            } else {
+                String missing = missingPrerequisite(setting);
+                if (missing != null) {
+                    add(value, missing);
+                }
+            }
+        }
+    }
+
+    /** Adds a value that is for another role. */
+    void add(RawValue value) {
+        if (!isDefault(value)) {
+            ignored.add(value.key() + " (" + value.origin() + ")");
+        }
+    }
+
+    /** Adds a value that counts only together with other settings. */
+    void add(RawValue value, String prerequisite) {
+        if (!isDefault(value)) {
+            ignored.add(value.key() + " (" + value.origin() + "; needs " + prerequisite + ")");
+        }
+    }
+
+    /** Logs keys and origins, never values, which may be secrets. */
+    void warn() {
+        if (ignored.isEmpty()) {
+            return;
+        }
+        String hint = role == NodeRole.SINGLE_NODE && isSet(SettingTable.LISTEN)
+                ? ". A single node opens no port, though listen makes it filter classes as a cluster does; to accept"
+                        + " clients, also set members to this node's address"
+                : "";
+        LOG.warn("These settings have no effect on this {}: {}{}", role.label(), String.join(", ", ignored), hint);
+    }
+
+    private @Nullable String missingPrerequisite(Setting<?> setting) {
+        if (setting.equals(SettingTable.TLS_CLIENT_CERTIFICATE)) {
+            return isSet(SettingTable.TLS) ? null : "tls.enabled";
+        }
+        if (setting.equals(SettingTable.ADMIN_CLIENT_CERTIFICATE)) {
+            return isSet(SettingTable.ADMIN) && isSet(SettingTable.TLS) ? null : "admin and tls.enabled";
+        }
+        if (setting.equals(SettingTable.MEMBERS_COUNT)) {
+            return isSet(SettingTable.MEMBERS_DNS) ? null : "members.dns";
+        }
+        if (setting.equals(SettingTable.MEMBERS_AWAY)) {
+            return isSet(SettingTable.MEMBERS_VOTERS) || isSet(SettingTable.LOST_MAJORITY)
+                    ? null
+                    : "members.voters or lost-majority";
+        }
+        if (setting.equals(SettingTable.COMPRESSION_THRESHOLD)) {
+            return isSet(SettingTable.COMPRESSION) ? null : "compression";
+        }
+        return null;
+    }
+
+    /** Whether the setting differs from its default; a cache setting, for any cache. */
+    private boolean isSet(Setting<?> setting) {
+        return byKey.values().stream().anyMatch(value -> settingOf(value).equals(setting) && !isDefault(value));
+    }
+
+    private static boolean isDefault(RawValue value) {
+        Setting<?> setting = settingOf(value);
+        try {
+            return Objects.equals(setting.parse(value), setting.defaultValue());
+        } catch (ConfigurationException e) {
+            return false; // a server does not check the variables of clients
+        }
+    }
+
+    private static Setting<?> settingOf(RawValue value) {
+        return Objects.requireNonNull(SettingTable.find(value.key()), value.key());
+    }
+}
