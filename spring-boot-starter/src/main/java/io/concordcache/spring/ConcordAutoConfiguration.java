@@ -14,6 +14,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
+import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.Environment;
 
 /**
@@ -68,7 +69,19 @@ public class ConcordAutoConfiguration {
     }
 
     @Bean
-    CacheSetup concordCacheSetup(Environment environment, ObjectProvider<Configuration<?, ?>> configuration) {
-        return new CacheSetup(environment, configuration);
+    CacheVariableCheck concordCacheVariableCheck(ConfigurableEnvironment environment, ConcordSettings settings) {
+        return new CacheVariableCheck(new ConcordProperties(environment).cacheVariables(), settings);
+    }
+
+    /** Covers the caches that beans have created through JCache. */
+    @Bean
+    SmartInitializingSingleton concordChecksCacheVariables(ConcordCacheManager manager, CacheVariableCheck variables) {
+        return () -> manager.getCacheNames().forEach(variables::check);
+    }
+
+    @Bean
+    CacheSetup concordCacheSetup(
+            Environment environment, ObjectProvider<Configuration<?, ?>> configuration, CacheVariableCheck variables) {
+        return new CacheSetup(environment, configuration, variables::check);
     }
 }

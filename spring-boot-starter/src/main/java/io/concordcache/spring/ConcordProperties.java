@@ -16,6 +16,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Properties;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -76,15 +77,36 @@ final class ConcordProperties {
     ConcordSettings settings(ClassLoader loader, Consumer<Properties> customizer) {
         OF_NODE.forEach(this::takeOfNode);
         for (ConfigurationPropertySource source : sources) {
-            if (source instanceof IterableConfigurationPropertySource listed
-                    && source.getUnderlyingSource() instanceof SystemEnvironmentPropertySource) {
-                listed.stream().filter(ROOT::isAncestorOf).forEach(name -> takeVariable(source, name));
+            if (source.getUnderlyingSource() instanceof SystemEnvironmentPropertySource) {
+                variableNames(source).forEach(name -> takeVariable(source, name));
             } else {
                 writtenNames(source).forEach(name -> takeProperty(source, name));
             }
         }
         customizer.accept(found);
         return new SettingsLoader(Map.of(), Map.of()).load(file(), loader, found).withNewlyEffective(newlyEffective);
+    }
+
+    /** The cache settings among the environment variables, by the names of the variables. */
+    Map<String, CacheProperty> cacheVariables() {
+        Map<String, CacheProperty> variables = new TreeMap<>();
+        for (ConfigurationPropertySource source : sources) {
+            variableNames(source).forEach(name -> {
+                CacheProperty property = CacheProperty.parse(joined(name, "."));
+                if (property != null) {
+                    variables.put(joined(name, "_").toUpperCase(Locale.ROOT), property);
+                }
+            });
+        }
+        return variables;
+    }
+
+    /** The names under {@code concord}, if the source is the environment. */
+    private static Stream<ConfigurationPropertyName> variableNames(ConfigurationPropertySource source) {
+        return source instanceof IterableConfigurationPropertySource listed
+                        && source.getUnderlyingSource() instanceof SystemEnvironmentPropertySource
+                ? listed.stream().filter(ROOT::isAncestorOf)
+                : Stream.empty();
     }
 
     private @Nullable URI file() {

@@ -152,7 +152,7 @@ class PropertiesTest {
                             "CONCORD_SERVER", "a:7800",
                             "CONCORD_SERVICE_HOST", "10.0.0.1",
                             "CONCORD_PORT", "tcp://10.0.0.1:7800",
-                            "CONCORD_READ_LEASE", "2s",
+                            "CONCORD_FEATURE_LEVEL", "1",
                             "CONCORD_OPERATIONTIMEOUT", "7s",
                             "CONCORD_ANNOTATIONS_ON_UNAVAILABLE", "fail"));
             assertThat(log.messages()).singleElement().asString().contains("CONCORD_SERVER ", "CONCORD_SERVERS");

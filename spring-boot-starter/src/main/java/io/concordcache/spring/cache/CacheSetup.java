@@ -43,6 +43,7 @@ public final class CacheSetup {
 
     private final List<String> names;
     private final ObjectProvider<Configuration<?, ?>> configuration;
+    private final Consumer<String> nameCheck;
     private final Set<JCacheCacheManager> ofBoot =
             Collections.synchronizedSet(Collections.newSetFromMap(new IdentityHashMap<>()));
 
@@ -55,12 +56,21 @@ public final class CacheSetup {
     /** Guarded by this. */
     private @Nullable Refusal refusal;
 
-    /** @param configuration a bean of the application for new caches, as Spring Boot's own support of JCache takes it */
-    public CacheSetup(Environment environment, ObjectProvider<Configuration<?, ?>> configuration) {
+    /**
+     * @param configuration a bean of the application for new caches, as Spring Boot's own support of JCache takes it
+     * @param nameCheck gets the name of each of Spring's caches; must not block
+     */
+    public CacheSetup(
+            Environment environment, ObjectProvider<Configuration<?, ?>> configuration, Consumer<String> nameCheck) {
         this.names = Binder.get(environment)
                 .bind("spring.cache.cache-names", Bindable.listOf(String.class))
                 .orElse(List.of());
         this.configuration = configuration;
+        this.nameCheck = nameCheck;
+    }
+
+    void checkName(String cache) {
+        nameCheck.accept(cache);
     }
 
     /** Those that {@code spring.cache.cache-names} lists. */

@@ -106,6 +106,9 @@ final class SpringCacheManager extends JCacheCacheManager {
         if (known != null) {
             return known;
         }
+        if (setup != null) {
+            setup.checkName(name);
+        }
         listeners.forEach(listener -> listener.accept(made));
         if (!EventLoops.isCurrent()) {
             try {

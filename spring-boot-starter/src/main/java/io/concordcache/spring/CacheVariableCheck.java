@@ -1,0 +1,43 @@
+package io.concordcache.spring;
+
+import io.concordcache.raft.config.ConcordSettings;
+import io.concordcache.raft.log.Log;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.slf4j.Logger;
+
+/**
+ * Warns of an environment variable that misses its cache, because the cache's name has capitals or punctuation and no property
+ * spells it. Thread-safe.
+ */
+final class CacheVariableCheck {
+    private static final Logger LOG = Log.of(CacheVariableCheck.class);
+
+    private final Map<String, CacheProperty> variables;
+    private final ConcordSettings settings;
+    private final Set<String> reported = ConcurrentHashMap.newKeySet();
+
+    /** @param variables the cache settings in the environment, by the names of their variables */
+    CacheVariableCheck(Map<String, CacheProperty> variables, ConcordSettings settings) {
+        this.variables = variables;
+        this.settings = settings;
+    }
+
+    /** Logs once for each variable that misses this cache. */
+    void check(String cache) {
+        variables.forEach((variable, property) -> {
+            String key = new CacheProperty(cache, property.setting()).key();
+            if (CacheProperty.uniform(cache).equals(CacheProperty.uniform(property.cache()))
+                    && settings.origin(key).isEmpty()
+                    && reported.add(key)) {
+                LOG.warn(
+                        "The environment variable {} has no effect on cache '{}', whose name it cannot spell; set"
+                                + " concord.{} in the application's properties, which the variable then overrides",
+                        variable,
+                        cache,
+                        key);
+            }
+        });
+    }
+}
