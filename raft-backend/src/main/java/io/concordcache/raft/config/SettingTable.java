@@ -414,7 +414,7 @@ final class SettingTable {
                     ValueType.size(64, MB),
                     (long) SizeLimits.DEFAULT.keyBytes(),
                     "The largest key, as stored. A larger one is refused before anything is written. At most half of"
-                            + " `limits.log-entry`.")
+                            + " `limits.log-entry`. Each node checks its own writes, as for `limits.value`.")
             .harm(
                     "Operations with legitimate keys fail.",
                     "Every key is kept in memory and in each log entry that touches it; a faulty caller can fill"
@@ -424,7 +424,9 @@ final class SettingTable {
                     "limits.value",
                     ValueType.size(KB, 128 * MB),
                     (long) SizeLimits.DEFAULT.valueBytes(),
-                    "The largest value, as stored. A larger one is refused before anything is written.")
+                    "The largest value, as stored. A larger one is refused before anything is written. Each node checks its"
+                            + " own writes: a server those of its HTTP API, not those of its clients. Use the same on all"
+                            + " nodes.")
             .harm(
                     "Operations with legitimate values fail.",
                     "One huge value holds up all operations behind it and takes several times its size in memory.");
