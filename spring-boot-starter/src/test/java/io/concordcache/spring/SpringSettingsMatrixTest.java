@@ -22,6 +22,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
@@ -61,6 +62,8 @@ class SpringSettingsMatrixTest {
     }
 
     @TestFactory
+    @Tag("slow")
+    @Tag("long")
     Stream<DynamicTest> noCellIsSilent() throws IOException {
         List<Cell> cells = new SettingsMatrix(directory).applicationCells();
         return Stream.of(
