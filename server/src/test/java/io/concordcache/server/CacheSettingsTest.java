@@ -7,7 +7,6 @@ import io.concordcache.admin.CacheText;
 import io.concordcache.jcache.ConcordCache;
 import io.concordcache.jcache.ConcordCachingProvider;
 import io.concordcache.jcache.ConcordConfiguration;
-import io.concordcache.raft.config.CacheResolver;
 import io.concordcache.raft.config.ServerSettings;
 import io.concordcache.raft.config.SettingsLoader;
 import io.concordcache.raft.core.CacheDefinition;
@@ -53,7 +52,6 @@ class CacheSettingsTest {
                 caches:
                   "tokens*":
                     time-to-live: 1h
-                    near-cache: off
                   "small*":
                     max-entries: 5
                 """);
@@ -110,7 +108,6 @@ class CacheSettingsTest {
         }
         assertThat(run("cache describe tokens-a")).contains("max-bytes-from default");
         assertThat(run("cache describe tokens-b")).contains("max-bytes 100000", "max-bytes-from cache create");
-        assertThat(CacheResolver.applicationOnlyKeys(settings.all())).containsExactly("caches.tokens*.near-cache");
     }
 
     @Test

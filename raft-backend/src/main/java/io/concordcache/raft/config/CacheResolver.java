@@ -125,16 +125,6 @@ public final class CacheResolver {
                 .toList();
     }
 
-    /** The keys under {@code caches} that only count in the JVM that uses the cache. */
-    public static List<String> applicationOnlyKeys(ConcordSettings settings) {
-        return configured(settings)
-                .map(EffectiveSetting::key)
-                .filter(key -> key.startsWith(SettingTable.CACHES))
-                .filter(key ->
-                        Arrays.stream(CacheProperty.values()).noneMatch(shared -> key.endsWith("." + shared.key())))
-                .toList();
-    }
-
     /** The base, with those values of the other whose source has the higher precedence. */
     public static CacheDefinition merge(CacheDefinition base, CacheDefinition other) {
         CacheDefinition merged = base;
