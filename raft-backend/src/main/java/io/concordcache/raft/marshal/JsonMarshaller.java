@@ -19,7 +19,6 @@ import org.jspecify.annotations.Nullable;
  * left to the standard marshaller, which also reads what it has written before. Internal. Thread-safe.
  */
 public final class JsonMarshaller implements Marshaller, ValueTemplate.Factory {
-    static final byte TAG = 57;
 
     private static final Set<Class<?>> UNSPECIFIC = Set.of(Object.class, Serializable.class, Comparable.class);
     private static final String SPRING_NULL = "org.springframework.cache.support.NullValue";
@@ -133,7 +132,7 @@ public final class JsonMarshaller implements Marshaller, ValueTemplate.Factory {
                     + ". Declare the exact type with its type arguments, annotate a base type with @JsonTypeInfo,"
                     + " or exclude the field by transient or @JsonIgnore");
         }
-        return new EncodingWriter(TAG, json.length + 63)
+        return new EncodingWriter(Tag.JSON, json.length + 63)
                 .writeNested(StringCodec.encode(type.getTypeName()))
                 .writeBytes(json)
                 .toBytes();
@@ -147,7 +146,7 @@ public final class JsonMarshaller implements Marshaller, ValueTemplate.Factory {
     /** {@inheritDoc} */
     @Override
     public Object unmarshal(byte[] bytes) {
-        if (bytes.length == 0 || bytes[0] != TAG) {
+        if (bytes.length == 0 || bytes[0] != Tag.JSON) {
             return standard.unmarshal(bytes);
         }
         EncodingReader body = new EncodingReader(bytes, 1, bytes.length);

@@ -16,7 +16,7 @@ public final class RecordText {
 
     /** The text, or null if the bytes are damaged, or of another kind. */
     public static @Nullable String of(byte[] bytes) {
-        if (bytes.length == 0 || (bytes[0] != Tag.RECORD && bytes[0] != Tag.ENUM && bytes[0] != JsonMarshaller.TAG)) {
+        if (bytes.length == 0 || (bytes[0] != Tag.RECORD && bytes[0] != Tag.ENUM && bytes[0] != Tag.JSON)) {
             return null;
         }
         try {
@@ -38,7 +38,7 @@ public final class RecordText {
             case Tag.TRUE -> "true";
             case Tag.ENUM -> simple(string(bytes, body)) + "." + string(bytes, body);
             case Tag.RECORD -> record(bytes, body, depth);
-            case JsonMarshaller.TAG -> {
+            case Tag.JSON -> {
                 body.skip(body.readNestedLength());
                 yield new String(body.readRest(), StandardCharsets.UTF_8);
             }

@@ -170,7 +170,7 @@ public final class StandardMarshaller implements Marshaller {
             case Tag.STRINGS -> decodeStrings(bytes, body);
             case Tag.RECORD -> decodeRecord(bytes, body, pass, depth);
             case Tag.SERIALIZED -> deserialize(bytes, from + 1, end, pass);
-            case JsonMarshaller.TAG ->
+            case Tag.JSON ->
                 throw MarshalException.ofOtherVersion(
                         "the value is JSON, and this node does not have the setting marshaller=json for the cache",
                         null);

@@ -46,5 +46,7 @@ final class Tag {
     /** The rest is a stream of the Java Object Serialization Specification, its header included. */
     static final byte SERIALIZED = 56;
 
+    static final byte JSON = 57;
+
     private Tag() {}
 }
