@@ -1,6 +1,5 @@
 package io.concordcache.server;
 
-import io.concordcache.raft.core.FeatureLevel;
 import io.concordcache.admin.CacheText;
 import io.concordcache.admin.write.CacheUpdater;
 import io.concordcache.raft.client.ClientStore;
@@ -9,6 +8,7 @@ import io.concordcache.raft.core.Amendment;
 import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.CacheInfo;
 import io.concordcache.raft.core.ExpiryRule;
+import io.concordcache.raft.core.FeatureLevel;
 import io.concordcache.raft.core.Outcome;
 import io.concordcache.raft.core.Stamp;
 import io.concordcache.raft.store.CacheProperty;
@@ -165,10 +165,12 @@ final class CacheCommands {
             if (maxEntries == null && maxBytes == null && timeToLive == null) {
                 throw new IllegalArgumentException("say what to change: --max-entries, --max-bytes or --ttl");
             }
-            if (timeToLive != null && !timeToLive.equals(NONE) && CacheDefinition.isTimestampsRegion(cacheName)) {
-                throw new IllegalArgumentException("Hibernate's timestamps never expire; alter the query region instead");
+            CacheDefinition wanted = wanted(); // fails before the cluster is asked
+            if (CacheDefinition.isTimestampsRegion(cacheName)
+                    && (wanted.isBounded() || !wanted.expiry().equals(ExpiryRule.ETERNAL))) {
+                throw new IllegalArgumentException(
+                        "Hibernate's timestamps never expire and are never evicted; alter the query region instead");
             }
-            var unused = wanted(); // fails before the cluster is asked
             return super.call();
         }
 

@@ -132,8 +132,13 @@ class CommandsTest {
             assertThat(run("status --servers " + address)).isZero();
             assertThat(out()).containsPattern("feature-level +2").doesNotContain("guarded loads");
             assertThat(run(alter)).isZero();
-            assertThat(run(alter.replace("items", "default-update-timestamps-region"))).isNotZero();
+            assertThat(run(alter.replace("items", "default-update-timestamps-region")))
+                    .isNotZero();
             assertThat(err.toString()).contains("timestamps never expire");
+            assertThat(run("cache alter hibernate:default-update-timestamps-region --max-entries 1 --servers "
+                            + address))
+                    .isNotZero();
+            assertThat(err.toString()).contains("never evicted");
         }
     }
 

@@ -1,6 +1,5 @@
 package io.concordcache.raft.config;
 
-import io.concordcache.raft.core.Amendment;
 import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.CacheInfo;
 import io.concordcache.raft.log.Log;
@@ -9,6 +8,7 @@ import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.Definitions;
 import io.concordcache.raft.store.RequestRejectedException;
 import io.concordcache.raft.store.StoreException;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -107,14 +107,15 @@ public record DefinitionRequest(CacheDefinition definition, boolean isOwner, Set
                     origins());
             return;
         }
-        String differences = Definitions.differences(definition, inForce);
-        if (!differences.isEmpty()) {
-            String by = Amendment.by(inForce);
-            LOG.info(
-                    "cache '{}' stays as it is in the store, not as it would be by the settings here: {}{}",
-                    inForce.name(),
-                    differences,
-                    by == null ? "" : "; changed by " + by);
+        for (CacheProperty property : CacheResolver.specified(definition)) {
+            if (!property.isSame(definition, inForce)) {
+                LOG.info(
+                        "Cache '{}' does not apply {} from {}: the current value, from {}, takes precedence",
+                        inForce.name(),
+                        Definitions.differences(inForce, property.copy(definition, inForce)),
+                        property.origin(definition),
+                        Objects.requireNonNullElse(property.origin(inForce), CacheResolver.ALTERED));
+            }
         }
     }
 }
