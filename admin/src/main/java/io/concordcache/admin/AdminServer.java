@@ -11,10 +11,10 @@ import io.concordcache.admin.write.KeyLockedException;
 import io.concordcache.metrics.ConcordMetrics;
 import io.concordcache.raft.access.Access;
 import io.concordcache.raft.access.AuditLog;
+import io.concordcache.raft.access.CallerIdentity;
 import io.concordcache.raft.access.Escaped;
-import io.concordcache.raft.access.SeldomLog;
+import io.concordcache.raft.access.RateLimitedLogger;
 import io.concordcache.raft.access.Token;
-import io.concordcache.raft.access.Who;
 import io.concordcache.raft.core.Needs;
 import io.concordcache.raft.log.Log;
 import io.concordcache.raft.store.CacheStore;
@@ -86,7 +86,8 @@ public final class AdminServer implements AutoCloseable {
     private final @Nullable Tls tls;
     private final @Nullable Access access;
     private final @Nullable ScheduledExecutorService accessTimer;
-    private final SeldomLog refusals = new SeldomLog(Log.of(AuditLog.NAME), REFUSALS, Duration.ofSeconds(1));
+    private final RateLimitedLogger refusals =
+            new RateLimitedLogger(Log.of(AuditLog.NAME), REFUSALS, Duration.ofSeconds(1));
     private final int maxBody;
     private final PayloadLimiter payloads;
     private final MetricsRoutes metrics;
@@ -278,7 +279,7 @@ public final class AdminServer implements AutoCloseable {
         String header = exchange.getRequestHeaders().getFirst("Authorization");
         String[] parts = header == null ? new String[0] : header.strip().split("\\s+", 2);
         Token token = parts.length == 2 && parts[0].equalsIgnoreCase("Bearer") ? Token.of(parts[1]) : null;
-        return new HttpCaller(new Who(peer, token), access == null ? null : access.grants());
+        return new HttpCaller(new CallerIdentity(peer, token), access == null ? null : access.grants());
     }
 
     /**

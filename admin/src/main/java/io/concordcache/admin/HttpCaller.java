@@ -1,8 +1,8 @@
 package io.concordcache.admin;
 
+import io.concordcache.raft.access.CallerIdentity;
 import io.concordcache.raft.access.Grants;
 import io.concordcache.raft.access.Grants.Grant;
-import io.concordcache.raft.access.Who;
 import io.concordcache.raft.core.Needs;
 import io.concordcache.raft.core.Role;
 import io.concordcache.raft.store.RequestRejectedException;
@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param grants null if whoever reaches the port may do all
  */
-record HttpCaller(Who who, @Nullable Grants grants) {
+record HttpCaller(CallerIdentity who, @Nullable Grants grants) {
     private static final Set<Role> ALL = EnumSet.allOf(Role.class);
 
     /** How the audit log calls them. */

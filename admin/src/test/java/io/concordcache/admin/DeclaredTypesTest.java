@@ -92,8 +92,7 @@ class DeclaredTypesTest {
 
     @Test
     void aValueHasTheDeclaredType() throws Exception {
-        for (Object value :
-                List.of("5", 5, 5L, 5.0, true, new BigDecimal("1.50"), BigInteger.TEN, new UUID(1, 2))) {
+        for (Object value : List.of("5", 5, 5L, 5.0, true, new BigDecimal("1.50"), BigInteger.TEN, new UUID(1, 2))) {
             String cache = create(String.class, value.getClass());
 
             call("PUT", cache + "/entries/json", value instanceof UUID ? "'" + value + "'" : value.toString());

@@ -52,19 +52,19 @@ public enum Canary {
             List.of(Fault.Kind.CUT_CLIENT, Fault.Kind.TRANSFER)),
     /** A write is acknowledged before those who hold leases have it. */
     NO_LEASE_WAIT(
-            Map.of("io/concordcache/raft/ratis/Followers", List.of("matching")),
+            Map.of("io/concordcache/raft/ratis/replication/FollowerTracker", List.of("matching")),
             List.of(Fault.Kind.CUT_FOLLOWER, Fault.Kind.CUT_IN, Fault.Kind.STOP_FOLLOWER, Fault.Kind.SLOW)),
     /** A follower says that it has entries which are not written yet, or could not be. */
     EARLY_ANSWER(
             Map.of(
-                    "io/concordcache/raft/ratis/FollowerLog",
+                    "io/concordcache/raft/ratis/transport/FollowerLog",
                     List.of("append/settled"),
-                    "io/concordcache/raft/ratis/FollowerLog$RatisServer",
+                    "io/concordcache/raft/ratis/transport/FollowerLog$RatisServer",
                     List.of("hasWritten")),
             List.of(Fault.Kind.AWAY_AND_DISK, Fault.Kind.AWAY_AND_STALL)),
     /** A member goes on to read its old state under its lease while it loads a snapshot of the leader. */
     LOAD_UNDER_LEASE(
-            Map.of("io/concordcache/raft/ratis/RatisStateMachine", List.of("pause/revoke")),
+            Map.of("io/concordcache/raft/ratis/statemachine/RatisStateMachine", List.of("pause/revoke")),
             List.of(Fault.Kind.SNAPSHOT_UNDER_LEASE),
             ReadLease.LONG);
 

@@ -1,14 +1,14 @@
 package io.concordcache.hibernate;
 
-import io.concordcache.raft.store.CacheProperty;
 import io.concordcache.raft.config.CacheResolver.Source;
-import io.concordcache.raft.config.SettingsHolder;
 import io.concordcache.raft.config.ConcordSettings;
 import io.concordcache.raft.config.Durations;
+import io.concordcache.raft.config.SettingsHolder;
 import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.core.ExpiryRule;
 import io.concordcache.raft.marshal.FilterMode;
+import io.concordcache.raft.store.CacheProperty;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.StoreHolder;
 import java.net.URI;
@@ -299,7 +299,8 @@ record RegionSettings(
         boolean isTimestamps = kind == Kind.TIMESTAMPS;
         String timeToLive = isTimestamps ? null : valueOf(qualified, name, kind, TIME_TO_LIVE);
         String maxEntries = isTimestamps ? "unlimited" : valueOf(qualified, name, kind, MAX_ENTRIES);
-        Expiry expiry = timeToLive == null ? null : Expiry.after(duration(timeToLive).toMillis());
+        Expiry expiry =
+                timeToLive == null ? null : Expiry.after(duration(timeToLive).toMillis());
         CacheDefinition definition = new CacheDefinition(
                 CacheDefinition.nameOfRegion(qualified),
                 expiry == null ? ExpiryRule.ETERNAL : new ExpiryRule(expiry, Expiry.UNCHANGED, expiry),

@@ -1,6 +1,5 @@
 package io.concordcache.hibernate;
 
-import java.util.Objects;
 import io.concordcache.raft.config.ConcordSettings;
 import io.concordcache.raft.config.ConfigurationException;
 import io.concordcache.raft.config.ManagerUri;
@@ -23,6 +22,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -75,7 +75,12 @@ final class RegionStore implements AutoCloseable {
     /** Which classes values may be of. */
     private record Admitted(FilterMode mode, List<String> patterns) {}
 
-    private RegionStore(CacheStore store, Runnable closing, RegionSettings settings, ConcordSettings storeSettings, Admitted admitted) {
+    private RegionStore(
+            CacheStore store,
+            Runnable closing,
+            RegionSettings settings,
+            ConcordSettings storeSettings,
+            Admitted admitted) {
         this.store = store;
         this.closing = closing;
         this.settings = settings;
@@ -100,7 +105,8 @@ final class RegionStore implements AutoCloseable {
         FilterMode filter = settings.filter();
         if (given != null) {
             Admitted admitted = new Admitted(filter == null ? FilterMode.DEFAULT : filter, List.of());
-            ConcordSettings ofStore = Objects.requireNonNullElseGet(settings.storeSettings(), ConcordSettings::defaults);
+            ConcordSettings ofStore =
+                    Objects.requireNonNullElseGet(settings.storeSettings(), ConcordSettings::defaults);
             return new RegionStore(given, () -> {}, settings, ofStore, admitted);
         }
         try {

@@ -1,9 +1,6 @@
 package io.concordcache.hibernate;
 
-import io.concordcache.raft.store.CacheProperty;
 import io.concordcache.raft.config.CacheResolver;
-import io.concordcache.raft.core.ExpiryRule;
-import io.concordcache.raft.core.FeatureLevel;
 import io.concordcache.raft.config.DefinitionRequest;
 import io.concordcache.raft.core.Amendment;
 import io.concordcache.raft.core.Bytes;
@@ -12,13 +9,16 @@ import io.concordcache.raft.core.CacheInfo;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Condition;
 import io.concordcache.raft.core.Entry;
+import io.concordcache.raft.core.ExpiryRule;
+import io.concordcache.raft.core.FeatureLevel;
 import io.concordcache.raft.core.Mutation;
 import io.concordcache.raft.core.Outcome;
 import io.concordcache.raft.core.Slot;
 import io.concordcache.raft.log.Log;
-import io.concordcache.raft.marshal.DecodedValue;
+import io.concordcache.raft.marshal.copy.DecodedValue;
 import io.concordcache.raft.near.HeapEstimator;
 import io.concordcache.raft.near.NearMap;
+import io.concordcache.raft.store.CacheProperty;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.Definitions;
 import io.concordcache.raft.store.EntryReader;
@@ -206,7 +206,8 @@ class StoreRegion implements Region, ExtendedStatisticsSupport {
                             + " Set one with 'concord cache alter'",
                     factory.qualify(name));
         }
-        boolean mayHaveNewTtl = Amendment.isIn(now) && CacheResolver.specified(now).contains(CacheProperty.TIME_TO_LIVE);
+        boolean mayHaveNewTtl =
+                Amendment.isIn(now) && CacheResolver.specified(now).contains(CacheProperty.TIME_TO_LIVE);
         if (mayHaveNewTtl && isBelowRegionTtlLevel(store, existing.id())) {
             LOG.warn(
                     "Region {} uses the TTL that it was created with until the feature level is raised: run 'concord upgrade finalize', or"

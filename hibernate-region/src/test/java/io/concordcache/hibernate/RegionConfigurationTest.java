@@ -68,7 +68,8 @@ class RegionConfigurationTest {
 
     private SessionFactory open(Map<String, ?> properties) {
         Map<String, Object> all = new HashMap<>(Map.of("hibernate.cache.region.factory_class", "concord"));
-        properties.forEach((key, value) -> all.put(key.startsWith("hibernate") ? key : RegionSettings.PREFIX + key, value));
+        properties.forEach(
+                (key, value) -> all.put(key.startsWith("hibernate") ? key : RegionSettings.PREFIX + key, value));
         SessionFactory factory = database.open(all, Item.class);
         opened.push(factory);
         return factory;
@@ -196,7 +197,9 @@ class RegionConfigurationTest {
         try (LogLines log = new LogLines(StoreRegion.class.getName())) {
             open("", Map.of(REGION + ".time-to-live", "5m"));
             open("", Map.of(REGION + ".time-to-live", "5m"));
-            assertThat(log.all()).filteredOn(line -> line.contains("upgrade finalize")).hasSize(2);
+            assertThat(log.all())
+                    .filteredOn(line -> line.contains("upgrade finalize"))
+                    .hasSize(2);
         }
     }
 

@@ -43,7 +43,9 @@ class RegionSettingsTest {
                 .isEqualTo(3);
         assertThat(entries(settings, "shop.com.acme.Order", "com.acme.Order", RegionSettings.Kind.ENTITY))
                 .isEqualTo(CacheDefinition.UNBOUNDED);
-        assertThat(settings.definition("x", "com.acme.Order", RegionSettings.Kind.ENTITY).expiry().onCreation())
+        assertThat(settings.definition("x", "com.acme.Order", RegionSettings.Kind.ENTITY)
+                        .expiry()
+                        .onCreation())
                 .isEqualTo(Expiry.after(Duration.ofMinutes(30).toMillis()));
     }
 

@@ -1,20 +1,20 @@
 package io.concordcache.jcache;
 
-import io.concordcache.raft.store.CacheProperty;
-import io.concordcache.raft.log.Log;
-import io.concordcache.raft.config.SettingsHolder;
-import io.concordcache.raft.config.DefinitionRequest;
 import io.concordcache.jcache.management.CacheBeans;
 import io.concordcache.jcache.operation.ExpiryDecisions;
 import io.concordcache.jcache.operation.Failures;
-import io.concordcache.jcache.operation.Making;
+import io.concordcache.jcache.operation.UserObjectFactory;
 import io.concordcache.raft.config.CacheNames;
 import io.concordcache.raft.config.CacheSettings;
 import io.concordcache.raft.config.ConcordSettings;
+import io.concordcache.raft.config.DefinitionRequest;
 import io.concordcache.raft.config.ManagerUri;
+import io.concordcache.raft.config.SettingsHolder;
 import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.CacheInfo;
+import io.concordcache.raft.log.Log;
 import io.concordcache.raft.node.Nodes;
+import io.concordcache.raft.store.CacheProperty;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.ClusterAdmin;
 import io.concordcache.raft.store.Definitions;
@@ -66,9 +66,9 @@ public final class ConcordCacheManager implements CacheManager, StoreHolder, Set
     private final ClassLoader loader;
     private final Properties properties;
     private final ConcordSettings settings;
-    private final Opening opening;
+    private final PendingStore opening;
     private final ExecutorService executor;
-    private final Remains remains;
+    private final ManagerCleanup remains;
     private final Map<String, OpenCache<?, ?>> caches = new ConcurrentHashMap<>();
     private final Set<String> everOpened = ConcurrentHashMap.newKeySet();
     private final Map<String, Set<Type>> declaredTypes = new ConcurrentHashMap<>();
@@ -81,7 +81,7 @@ public final class ConcordCacheManager implements CacheManager, StoreHolder, Set
             ClassLoader loader,
             Properties properties,
             ConcordSettings settings,
-            Opening opening) {
+            PendingStore opening) {
         this.provider = provider;
         this.uri = uri;
         this.loader = loader;
@@ -89,7 +89,7 @@ public final class ConcordCacheManager implements CacheManager, StoreHolder, Set
         this.settings = settings;
         this.opening = opening;
         this.executor = newExecutor();
-        this.remains = new Remains(opening, executor, uri.toString());
+        this.remains = new ManagerCleanup(opening, executor, uri.toString());
         CacheBeans.whenForgotten(this, remains::forgotten);
     }
 
@@ -138,12 +138,12 @@ public final class ConcordCacheManager implements CacheManager, StoreHolder, Set
         return new LoadMark(open == null ? null : open.store());
     }
 
-    private Watch watch() {
+    private DefinitionPoller watch() {
         return watch(node());
     }
 
-    private static Watch watch(Nodes.Node node) {
-        return node.shared(Watch.class, () -> new Watch(node.store()));
+    private static DefinitionPoller watch(Nodes.Node node) {
+        return node.shared(DefinitionPoller.class, () -> new DefinitionPoller(node.store()));
     }
 
     ExecutorService executor() {
@@ -240,10 +240,11 @@ public final class ConcordCacheManager implements CacheManager, StoreHolder, Set
             if (genericTypes.length == 2) {
                 declareValueType(cacheName, genericTypes[1]);
             }
-            try (Making making = new Making(cacheName)) { // before there is anything in the store
+            try (UserObjectFactory making = new UserObjectFactory(cacheName)) { // before there is anything in the store
                 UserObjects<K, V> objects = UserObjects.of(complete, making);
-                DefinitionRequest request = Wish.request(cacheName, complete, !byCode.isEternal(), objects.expiry(), settings);
-                CacheCreation creation = new CacheCreation(node().store(), watch());
+                DefinitionRequest request = DefinitionTranslator.request(
+                        cacheName, complete, !byCode.isEternal(), objects.expiry(), settings);
+                CacheCreator creation = new CacheCreator(node().store(), watch());
                 CacheInfo info = inStore(cacheName, () -> creation.create(request));
                 ConcordCache<K, V> cache = cache(info, complete, objects);
                 opened(cache.open(), info);
@@ -254,7 +255,7 @@ public final class ConcordCacheManager implements CacheManager, StoreHolder, Set
     }
 
     private void opened(OpenCache<?, ?> cache, CacheInfo info) {
-        Watch watch = watch();
+        DefinitionPoller watch = watch();
         watch.sees(info);
         cache.follow(info);
         caches.put(info.definition().name(), cache);
@@ -353,7 +354,7 @@ public final class ConcordCacheManager implements CacheManager, StoreHolder, Set
     private @Nullable CacheInfo applySettings(String cacheName) {
         return cacheName.isEmpty()
                 ? null
-                : new CacheCreation(node().store(), watch()).open(Wish.request(cacheName, settings));
+                : new CacheCreator(node().store(), watch()).open(DefinitionTranslator.request(cacheName, settings));
     }
 
     /** The cache if this manager has it open, or can open it since somebody created it; null if there is none. */
@@ -381,9 +382,10 @@ public final class ConcordCacheManager implements CacheManager, StoreHolder, Set
     private ConcordCache<?, ?> cache(CacheInfo info) {
         CacheDefinition definition = info.definition();
         String name = definition.name();
-        if (!Wish.isByRule(definition)) {
-            throw new CacheException("the cache '" + name + "' expires its entries " + Wish.life(definition)
-                    + ", which only the one who configures it can ask; open it by createCache with its configuration");
+        if (!DefinitionTranslator.isByRule(definition)) {
+            throw new CacheException(
+                    "the cache '" + name + "' expires its entries " + DefinitionTranslator.life(definition)
+                            + ", which only the one who configures it can ask; open it by createCache with its configuration");
         }
         String integration = definition.attributes().get(CacheProperty.CREATED_WITH);
         if (integration != null) {
@@ -397,8 +399,8 @@ public final class ConcordCacheManager implements CacheManager, StoreHolder, Set
         ExpiryPolicy policy = RulePolicy.of(definition.expiry());
         return cache(
                 info,
-                type(name, definition.attributes().get(Wish.KEY_TYPE)),
-                type(name, definition.attributes().get(Wish.VALUE_TYPE)),
+                type(name, definition.attributes().get(DefinitionTranslator.KEY_TYPE)),
+                type(name, definition.attributes().get(DefinitionTranslator.VALUE_TYPE)),
                 policy);
     }
 

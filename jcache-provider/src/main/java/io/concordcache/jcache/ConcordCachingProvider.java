@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ConcordCachingProvider implements CachingProvider {
     /**
-     * By class loader and URI. A manager knows its class loader, so it is not held from here but by {@link LoaderLife}: one that
+     * By class loader and URI. A manager knows its class loader, so it is not held from here but by {@link ClassLoaderAnchor}: one that
      * is never closed ends with its application. Guarded by this.
      */
     private final Map<ClassLoader, Reference<Map<URI, ConcordCacheManager>>> managers = new WeakHashMap<>();
@@ -77,7 +77,7 @@ public final class ConcordCachingProvider implements CachingProvider {
         ConcordCachingProvider own = new ConcordCachingProvider();
         URI uri = own.getDefaultURI();
         Object owner = Nodes.canBeOwn(settings.node()) ? own : settings.node();
-        Opening store = new Opening(() -> Nodes.open(uri, owner, settings.node()));
+        PendingStore store = new PendingStore(() -> Nodes.open(uri, owner, settings.node()));
         ConcordCacheManager manager = new ConcordCacheManager(own, uri, loader, new Properties(), settings, store);
         synchronized (own) {
             own.ofLoader(loader).put(uri, manager);
@@ -150,7 +150,7 @@ public final class ConcordCachingProvider implements CachingProvider {
         }
         try {
             Nodes.Node node = Nodes.open(uri, ownerOfStore(uri, loader, settings.node()), settings.node());
-            return new ConcordCacheManager(this, uri, loader, properties, settings, new Opening(node));
+            return new ConcordCacheManager(this, uri, loader, properties, settings, new PendingStore(node));
         } catch (StartException e) {
             throw new CacheException(e.getMessage(), e);
         }
@@ -162,7 +162,9 @@ public final class ConcordCachingProvider implements CachingProvider {
      * directory, a port.
      */
     private static @Nullable Object ownerOfStore(URI uri, ClassLoader loader, StoreSettings settings) {
-        return uri.equals(SettingsLoader.DEFAULT_URI) && Nodes.canBeOwn(settings) && !LoaderLife.isAsLongAsOurs(loader)
+        return uri.equals(SettingsLoader.DEFAULT_URI)
+                        && Nodes.canBeOwn(settings)
+                        && !ClassLoaderAnchor.isAsLongAsOurs(loader)
                 ? Nodes.ownerOf(loader)
                 : null;
     }
@@ -180,10 +182,10 @@ public final class ConcordCachingProvider implements CachingProvider {
             return known;
         }
         Map<URI, ConcordCacheManager> made = new HashMap<>();
-        if (LoaderLife.isAsLongAsOurs(loader)) {
+        if (ClassLoaderAnchor.isAsLongAsOurs(loader)) {
             held.add(made);
         } else {
-            LoaderLife.keep(loader, made);
+            ClassLoaderAnchor.keep(loader, made);
         }
         managers.put(loader, new WeakReference<>(made));
         return made;

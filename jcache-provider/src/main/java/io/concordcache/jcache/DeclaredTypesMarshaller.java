@@ -1,7 +1,7 @@
 package io.concordcache.jcache;
 
 import io.concordcache.raft.marshal.Marshaller;
-import io.concordcache.raft.marshal.ValueTemplate;
+import io.concordcache.raft.marshal.copy.ValueTemplate;
 import java.lang.reflect.Type;
 import java.util.Set;
 import java.util.function.Function;

@@ -233,12 +233,12 @@ final class OpenCache<K, V> {
             if (isDestroyed()) {
                 closeSoon();
             }
-        } else if (store.defined(now.definition()) && !Wish.follow(expiry, now.definition())) {
+        } else if (store.defined(now.definition()) && !DefinitionTranslator.follow(expiry, now.definition())) {
             LOG.warn(
                     "the entries of cache '{}' expire {} now, which this node does not have: what it writes lives as"
                             + " before",
                     name,
-                    Wish.life(now.definition()));
+                    DefinitionTranslator.life(now.definition()));
         }
     }
 

@@ -3,8 +3,8 @@ package io.concordcache.jcache;
 import io.concordcache.jcache.event.Registration;
 import io.concordcache.jcache.operation.ExpiryDecisions;
 import io.concordcache.jcache.operation.LoaderAndWriter;
-import io.concordcache.jcache.operation.Making;
 import io.concordcache.jcache.operation.UserObject;
+import io.concordcache.jcache.operation.UserObjectFactory;
 import java.util.ArrayList;
 import java.util.List;
 import javax.cache.CacheException;
@@ -24,7 +24,7 @@ record UserObjects<K, V>(
     }
 
     /** @throws CacheException if a factory fails */
-    static <K, V> UserObjects<K, V> of(ConcordConfiguration<K, V> configuration, Making making) {
+    static <K, V> UserObjects<K, V> of(ConcordConfiguration<K, V> configuration, UserObjectFactory making) {
         ExpiryDecisions expiry =
                 ExpiryDecisions.of(making.make(configuration.getExpiryPolicyFactory(), "expiry policy"));
         Factory<CacheLoader<K, V>> loader = configuration.getCacheLoaderFactory();

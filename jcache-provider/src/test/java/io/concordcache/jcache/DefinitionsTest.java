@@ -1,7 +1,5 @@
 package io.concordcache.jcache;
 
-import javax.cache.configuration.MutableConfiguration;
-import javax.cache.integration.CacheLoader;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -14,6 +12,8 @@ import java.util.Properties;
 import javax.cache.Cache;
 import javax.cache.CacheException;
 import javax.cache.CacheManager;
+import javax.cache.configuration.MutableConfiguration;
+import javax.cache.integration.CacheLoader;
 import org.junit.jupiter.api.Test;
 
 /** Caches that nodes define in different ways: each manager here has settings of its own, as a node has its file. */

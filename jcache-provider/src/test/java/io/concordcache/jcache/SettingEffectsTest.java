@@ -121,14 +121,31 @@ class SettingEffectsTest {
                 new Probe("limits.key", "1KB", (manager, own) -> writes(own, idOf(manager, "key"), 2000, 1)),
                 new Probe("limits.value", "64KB", (manager, own) -> writes(own, idOf(manager, "value"), 1, 100_000)),
                 new Probe("serialization.max-depth", "25", (manager, own) -> stores(manager, "deep", "k", nested(40))),
-                new Probe("serialization.single-node", "reject", (manager, own) -> stores(manager, "active", "k", new Active())),
-                new Probe("caches.a.max-entries", "5", (manager, own) -> definitionOf(manager, "a").maxEntries()),
-                new Probe("caches.b.max-bytes", "2KB", (manager, own) -> definitionOf(manager, "b").maxBytes()),
-                new Probe("caches.c.time-to-live", "1h", (manager, own) -> filled(manager, "c", 1)
-                        .remainingTtl(0)
-                        .equals(Optional.of(ConcordCache.ETERNAL))),
-                new Probe("caches.d.statistics", "true", (manager, own) -> configurationOf(manager, "d").isStatisticsEnabled()),
-                new Probe("caches.e.management", "true", (manager, own) -> configurationOf(manager, "e").isManagementEnabled()),
+                new Probe(
+                        "serialization.single-node",
+                        "reject",
+                        (manager, own) -> stores(manager, "active", "k", new Active())),
+                new Probe(
+                        "caches.a.max-entries",
+                        "5",
+                        (manager, own) -> definitionOf(manager, "a").maxEntries()),
+                new Probe(
+                        "caches.b.max-bytes",
+                        "2KB",
+                        (manager, own) -> definitionOf(manager, "b").maxBytes()),
+                new Probe(
+                        "caches.c.time-to-live",
+                        "1h",
+                        (manager, own) ->
+                                filled(manager, "c", 1).remainingTtl(0).equals(Optional.of(ConcordCache.ETERNAL))),
+                new Probe(
+                        "caches.d.statistics",
+                        "true",
+                        (manager, own) -> configurationOf(manager, "d").isStatisticsEnabled()),
+                new Probe(
+                        "caches.e.management",
+                        "true",
+                        (manager, own) -> configurationOf(manager, "e").isManagementEnabled()),
                 new Probe("caches.f.near-cache", "off", (manager, own) -> nearEntries(manager, "f")),
                 new Probe("caches.g.near-cache-max-entries", "2", (manager, own) -> nearEntries(manager, "g")),
                 new Probe("caches.h.marshaller", "json", (manager, own) -> storedBytes(manager, "h")),
@@ -140,20 +157,32 @@ class SettingEffectsTest {
                         (manager, own) -> storedBytes(manager, "j")));
         List<Probe> rest = List.of(
                 new Probe("listen", "127.0.0.1:" + port, (manager, own) -> accepts(port)),
-                new Probe("feature-level", "1", (manager, own) -> manager.store().admin().status().featureLevel()),
-                new Probe("memory.max", "32MB", (manager, own) -> own.memory().use().maxBytes() == 32L << 20),
+                new Probe(
+                        "feature-level",
+                        "1",
+                        (manager, own) -> manager.store().admin().status().featureLevel()),
+                new Probe(
+                        "memory.max",
+                        "32MB",
+                        (manager, own) -> own.memory().use().maxBytes() == 32L << 20),
                 new Probe(
                         "directory",
                         data.toString(),
-                        Map.of("durability", "disk", "directory", directory.resolve("other").toString()),
+                        Map.of(
+                                "durability",
+                                "disk",
+                                "directory",
+                                directory.resolve("other").toString()),
                         (manager, own) -> Files.isDirectory(data)),
                 new Probe(
                         "serialization.allow",
                         Active.class.getName(),
                         Map.of("serialization.filter", "strict"),
                         (manager, own) -> stores(manager, "active", "k", new Active())),
-                new Probe("limits.caches", "3", (manager, own) -> IntStream.range(0, 4)
-                        .allMatch(i -> stores(manager, "cache" + i, "k", "v"))));
+                new Probe(
+                        "limits.caches",
+                        "3",
+                        (manager, own) -> IntStream.range(0, 4).allMatch(i -> stores(manager, "cache" + i, "k", "v"))));
         return List.of(most, rest);
     }
 
@@ -177,13 +206,17 @@ class SettingEffectsTest {
         try {
             return role == Role.CLIENT
                     ? observe(application(role, address, settings), null, probes)
-                    : observe(application(Role.CLIENT, settings.getOrDefault("listen", address), Map.of()), store, probes);
+                    : observe(
+                            application(Role.CLIENT, settings.getOrDefault("listen", address), Map.of()),
+                            store,
+                            probes);
         } finally {
             store.close();
         }
     }
 
-    private static List<Object> observe(ConcordSettings settings, @Nullable CacheStore server, List<Probe> probes) throws IOException {
+    private static List<Object> observe(ConcordSettings settings, @Nullable CacheStore server, List<Probe> probes)
+            throws IOException {
         try (ConcordCacheManager manager = ConcordCachingProvider.opening(settings, LOADER)) {
             CacheStore own = server == null ? manager.store() : server;
             List<Object> observed = new ArrayList<>();

@@ -29,8 +29,9 @@ final class EntryCommands {
     abstract static class OneKey extends CacheCommand {
         @Option(
                 names = "--key-type",
-                description = "string, long, int, uuid, or hex for raw bytes; if not given, the cache's key type if it is"
-                        + " one of these, else string")
+                description =
+                        "string, long, int, uuid, or hex for raw bytes; if not given, the cache's key type if it is"
+                                + " one of these, else string")
         private EntryText.@Nullable KeyType keyType;
 
         @Parameters(index = "1", paramLabel = "KEY")

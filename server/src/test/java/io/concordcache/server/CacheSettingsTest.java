@@ -1,12 +1,12 @@
 package io.concordcache.server;
 
-import io.concordcache.raft.config.DefinitionRequest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordcache.admin.CacheText;
 import io.concordcache.jcache.ConcordCache;
 import io.concordcache.jcache.ConcordCachingProvider;
 import io.concordcache.jcache.ConcordConfiguration;
+import io.concordcache.raft.config.DefinitionRequest;
 import io.concordcache.raft.config.ServerSettings;
 import io.concordcache.raft.config.SettingsLoader;
 import io.concordcache.raft.core.CacheDefinition;

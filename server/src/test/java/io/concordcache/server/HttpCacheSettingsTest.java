@@ -69,7 +69,8 @@ class HttpCacheSettingsTest {
 
     private static long minutesToLive(String cache) throws Exception {
         call("PUT", "/" + cache + "/entries/k", "'v'");
-        long millis = call("GET", "/" + cache + "/entries/k", "").get("ttlMillis").getAsLong();
+        long millis =
+                call("GET", "/" + cache + "/entries/k", "").get("ttlMillis").getAsLong();
         return Math.round(millis / 60_000.0);
     }
 

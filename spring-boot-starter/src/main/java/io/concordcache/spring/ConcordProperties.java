@@ -1,7 +1,5 @@
 package io.concordcache.spring;
 
-import java.util.HashSet;
-import java.util.Set;
 import io.concordcache.raft.config.ConcordSettings;
 import io.concordcache.raft.config.ConfigurationException;
 import io.concordcache.raft.config.KnownSetting;
@@ -11,11 +9,13 @@ import java.io.UncheckedIOException;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Properties;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -84,7 +84,9 @@ final class ConcordProperties {
             }
         }
         customizer.accept(found);
-        return new SettingsLoader(Map.of(), Map.of()).load(file(), loader, found).withNewlyEffective(newlyEffective);
+        return new SettingsLoader(Map.of(), Map.of())
+                .load(file(), loader, found)
+                .withNewlyEffective(newlyEffective);
     }
 
     /** The cache settings among the environment variables, by the names of the variables. */
@@ -152,7 +154,10 @@ final class ConcordProperties {
             Stream.concat(Stream.of(property.cache()), cacheNames())
                     .filter(cache -> CacheProperty.uniform(cache).equals(CacheProperty.uniform(property.cache())))
                     .forEach(cache -> takeOfCache(
-                            new CacheProperty(cache, property.setting()), variable.getValue(), variable.getOrigin(), !cache.equals(property.cache())));
+                            new CacheProperty(cache, property.setting()),
+                            variable.getValue(),
+                            variable.getOrigin(),
+                            !cache.equals(property.cache())));
         } else if (isKnown(name)) {
             checkList(name);
         } else if (!isKnownVariable(name)) {
@@ -177,7 +182,8 @@ final class ConcordProperties {
     }
 
     /** The first source that has it counts. */
-    private void takeOfCache(CacheProperty property, @Nullable Object value, @Nullable Origin origin, boolean isNewlyEffective) {
+    private void takeOfCache(
+            CacheProperty property, @Nullable Object value, @Nullable Origin origin, boolean isNewlyEffective) {
         if (value != null && !found.containsKey(PREFIX + property.key())) {
             if (isNewlyEffective) {
                 newlyEffective.add(property.key());

@@ -71,8 +71,14 @@ class SpringSettingsMatrixTest {
                 column("camelCase", cells, cell -> load(cell, yaml(camelCase(cell.key()), cell))),
                 column("snake_case", cells, cell -> load(cell, yaml(cell.key().replace('-', '_'), cell))),
                 column("variable", cells, cell -> load(cell, variables(Map.of(cell.variable(), cell.value())))),
-                column("variable without dashes", cells, cell -> load(cell, variables(Map.of(dashless(cell), cell.value())))),
-                column("system property", cells, cell -> load(cell, map(Map.of("concord." + cell.key(), cell.value())))),
+                column(
+                        "variable without dashes",
+                        cells,
+                        cell -> load(cell, variables(Map.of(dashless(cell), cell.value())))),
+                column(
+                        "system property",
+                        cells,
+                        cell -> load(cell, map(Map.of("concord." + cell.key(), cell.value())))),
                 column("profile", cells, this::loadFromProfile));
     }
 
@@ -86,7 +92,11 @@ class SpringSettingsMatrixTest {
                 .forEach(mistyped -> {
                     log.messages().clear();
                     load(environment(variables(Map.of(mistyped, "1"))));
-                    assertThat(log.messages()).as(mistyped).singleElement().asString().contains(mistyped);
+                    assertThat(log.messages())
+                            .as(mistyped)
+                            .singleElement()
+                            .asString()
+                            .contains(mistyped);
                 });
     }
 
@@ -117,8 +127,10 @@ class SpringSettingsMatrixTest {
     }
 
     private DynamicTest column(String name, List<Cell> cells, SettingsMatrix.Source source) {
-        return dynamicTest(name, () -> assertThat(SettingsMatrix.problems(cells, source, log.messages()))
-                .isEmpty());
+        return dynamicTest(
+                name,
+                () -> assertThat(SettingsMatrix.problems(cells, source, log.messages()))
+                        .isEmpty());
     }
 
     /** The base file has another value, under another spelling. */

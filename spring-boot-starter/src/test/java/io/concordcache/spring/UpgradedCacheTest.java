@@ -30,7 +30,8 @@ class UpgradedCacheTest {
                         "concord.caches.orders.*.time-to-live=1h",
                         "concord.caches[carts.*].max-entries=6")
                 .run(context -> {
-                    CacheStore store = context.getBean(ConcordCacheManager.class).store();
+                    CacheStore store =
+                            context.getBean(ConcordCacheManager.class).store();
                     createAsRelease020(store, "orders.old");
                     createAsRelease020(store, "carts.old");
                     for (String name : new String[] {"orders.old", "orders.new", "carts.old"}) {
@@ -40,8 +41,10 @@ class UpgradedCacheTest {
                     CacheDefinition upgraded = store.cache("orders.old").definition();
                     assertThat(upgraded.maxEntries()).isEqualTo(10_000);
                     assertThat(upgraded.expiry().onCreation().millis()).isEqualTo(3_600_000);
-                    assertThat(store.cache("orders.new").definition().maxEntries()).isEqualTo(5);
-                    assertThat(store.cache("carts.old").definition().maxEntries()).isEqualTo(6);
+                    assertThat(store.cache("orders.new").definition().maxEntries())
+                            .isEqualTo(5);
+                    assertThat(store.cache("carts.old").definition().maxEntries())
+                            .isEqualTo(6);
                 });
     }
 }

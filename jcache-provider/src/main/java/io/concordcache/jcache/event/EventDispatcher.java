@@ -1,10 +1,10 @@
 package io.concordcache.jcache.event;
 
 import io.concordcache.jcache.operation.Binding;
+import io.concordcache.jcache.operation.DeadlockAwareLock;
 import io.concordcache.jcache.operation.Failures;
-import io.concordcache.jcache.operation.Making;
-import io.concordcache.jcache.operation.Turn;
 import io.concordcache.jcache.operation.UserObject;
+import io.concordcache.jcache.operation.UserObjectFactory;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.Change;
 import io.concordcache.raft.core.Entry;
@@ -60,7 +60,7 @@ public final class EventDispatcher<K, V> {
     /** Changes that came; written by the thread of the log alone. */
     private final AtomicLong received = new AtomicLong();
 
-    private final Turn delivery = new Turn();
+    private final DeadlockAwareLock delivery = new DeadlockAwareLock();
     private volatile boolean anySynchronous;
     private CacheStore.@Nullable Subscription subscription;
     /** Listener failures of the current delivery, for the waiting caller. Guarded by the lock. */
@@ -114,7 +114,7 @@ public final class EventDispatcher<K, V> {
             throw new IllegalArgumentException(
                     "a listener of this configuration is registered already: " + configuration);
         }
-        try (Making making = new Making(source.getName())) {
+        try (UserObjectFactory making = new UserObjectFactory(source.getName())) {
             register(new Registration<>(configuration, making));
             making.done();
         }

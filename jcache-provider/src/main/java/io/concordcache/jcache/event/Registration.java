@@ -1,8 +1,8 @@
 package io.concordcache.jcache.event;
 
 import io.concordcache.jcache.operation.Failures;
-import io.concordcache.jcache.operation.Making;
 import io.concordcache.jcache.operation.UserObject;
+import io.concordcache.jcache.operation.UserObjectFactory;
 import java.util.List;
 import javax.cache.CacheException;
 import javax.cache.configuration.CacheEntryListenerConfiguration;
@@ -25,7 +25,7 @@ public final class Registration<K, V> {
     private final @Nullable UserObject<CacheEntryEventFilter<? super K, ? super V>> filter;
 
     /** @throws CacheException if one of them cannot be made */
-    public Registration(CacheEntryListenerConfiguration<K, V> configuration, Making making) {
+    public Registration(CacheEntryListenerConfiguration<K, V> configuration, UserObjectFactory making) {
         this.configuration = configuration;
         this.listener = making.make(configuration.getCacheEntryListenerFactory(), "cache entry listener");
         Factory<CacheEntryEventFilter<? super K, ? super V>> filterFactory =

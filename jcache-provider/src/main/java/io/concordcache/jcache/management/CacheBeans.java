@@ -21,14 +21,14 @@ public final class CacheBeans {
     private static final Cleaner FORGOTTEN = Cleaner.create();
 
     private final MBeanServer server = ManagementFactory.getPlatformMBeanServer();
-    private final OwnBean statisticsBean;
-    private final OwnBean configurationBean;
+    private final JmxRegistration statisticsBean;
+    private final JmxRegistration configurationBean;
     private final Cleaner.Cleanable beans;
     private volatile Supplier<? extends CompleteConfiguration<?, ?>> configuration = MutableConfiguration::new;
 
     public CacheBeans(URI manager, String cacheName) {
-        OwnBean first = new OwnBean(server, name("CacheStatistics", manager, cacheName));
-        OwnBean second = new OwnBean(server, name("CacheConfiguration", manager, cacheName));
+        JmxRegistration first = new JmxRegistration(server, name("CacheStatistics", manager, cacheName));
+        JmxRegistration second = new JmxRegistration(server, name("CacheConfiguration", manager, cacheName));
         statisticsBean = first;
         configurationBean = second;
         beans = whenForgotten(this, () -> {

@@ -3,11 +3,11 @@ package io.concordcache.jcache.operation;
 import io.concordcache.jcache.CacheRejectedException;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.log.Log;
-import io.concordcache.raft.marshal.KeyMarshaller;
 import io.concordcache.raft.marshal.MarshalException;
 import io.concordcache.raft.marshal.Marshaller;
 import io.concordcache.raft.marshal.StandardMarshaller;
-import io.concordcache.raft.marshal.ValueTemplate;
+import io.concordcache.raft.marshal.copy.ValueTemplate;
+import io.concordcache.raft.marshal.key.KeyMarshaller;
 import java.lang.invoke.MethodType;
 import java.util.List;
 import java.util.Objects;
@@ -30,7 +30,7 @@ public final class Binding<K, V> {
     private final Class<V> valueType;
     private final Marshaller keyMarshaller;
     private final Marshaller valueMarshaller;
-    private final @Nullable KeyNames names;
+    private final @Nullable LegacyKeyResolver names;
     private final Set<String> warned = ConcurrentHashMap.newKeySet();
 
     /**
@@ -52,7 +52,7 @@ public final class Binding<K, V> {
             Class<V> valueType,
             Marshaller keyMarshaller,
             Marshaller valueMarshaller,
-            @Nullable KeyNames names) {
+            @Nullable LegacyKeyResolver names) {
         this.cacheName = cacheName;
         this.keyType = keyType;
         this.valueType = valueType;

@@ -10,8 +10,8 @@ import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.core.Mutation;
 import io.concordcache.raft.core.Outcome;
 import io.concordcache.raft.core.Stamp;
-import io.concordcache.raft.marshal.DecodedValue;
-import io.concordcache.raft.marshal.KeyMarshaller;
+import io.concordcache.raft.marshal.copy.DecodedValue;
+import io.concordcache.raft.marshal.key.KeyMarshaller;
 import io.concordcache.raft.store.Answers;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.EntryReader;
@@ -56,7 +56,7 @@ public final class CacheClient {
     private final EntryReader reader;
     private final Runnable gone;
     private final LoadCounters loads = new LoadCounters();
-    private volatile @Nullable KeyNames names;
+    private volatile @Nullable LegacyKeyResolver names;
 
     /**
      * Reads at this level unless another is named.
@@ -290,16 +290,16 @@ public final class CacheClient {
         return call(() -> store.getAll(cacheId, keys, level));
     }
 
-    /** The keys, each by one name: see {@link KeyNames}. */
+    /** The keys, each by one name: see {@link LegacyKeyResolver}. */
     public Iterator<Bytes> keys() {
         Iterator<Bytes> all = call(() -> store.keys(cacheId, level));
-        KeyNames known = names;
+        LegacyKeyResolver known = names;
         return known == null ? all : known.distinct(all);
     }
 
     /** Hands over who knows the canonical name of a key, for caches whose equal keys may lie under several. */
-    KeyNames nameKeys(KeyMarshaller keys) {
-        KeyNames known = new KeyNames(this, keys);
+    LegacyKeyResolver nameKeys(KeyMarshaller keys) {
+        LegacyKeyResolver known = new LegacyKeyResolver(this, keys);
         names = known;
         return known;
     }
@@ -314,7 +314,7 @@ public final class CacheClient {
         var unused = ifAllowed(
                 () -> {
                     CacheInfo info = store.cache(cacheName);
-                    if (info != null && !KeyNames.areCanonical(info.definition())) {
+                    if (info != null && !LegacyKeyResolver.areCanonical(info.definition())) {
                         store.keys(cacheId, ReadLevel.LINEARIZABLE).forEachRemaining(action);
                     }
                     return true;

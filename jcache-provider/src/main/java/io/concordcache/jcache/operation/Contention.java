@@ -1,6 +1,6 @@
 package io.concordcache.jcache.operation;
 
-import io.concordcache.jcache.operation.Decider.Seen;
+import io.concordcache.jcache.operation.OptimisticUpdater.Seen;
 import io.concordcache.raft.core.Bytes;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReferenceArray;

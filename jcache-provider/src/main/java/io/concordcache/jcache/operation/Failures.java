@@ -3,7 +3,7 @@ package io.concordcache.jcache.operation;
 import io.concordcache.jcache.CacheOutcomeUnknownException;
 import io.concordcache.jcache.CacheRejectedException;
 import io.concordcache.jcache.CacheUnavailableException;
-import io.concordcache.raft.access.SeldomLog;
+import io.concordcache.raft.access.RateLimitedLogger;
 import io.concordcache.raft.log.Log;
 import io.concordcache.raft.store.OutcomeUnknownException;
 import io.concordcache.raft.store.RequestRejectedException;
@@ -20,7 +20,8 @@ public final class Failures {
     private static final int MAX_CAUSES = 32;
 
     /** Loads and annotations go on after a refusal for the budget, so their callers would not learn of it. */
-    private static final SeldomLog FULL = new SeldomLog(Log.of(Failures.class), 1, Duration.ofMinutes(1));
+    private static final RateLimitedLogger FULL =
+            new RateLimitedLogger(Log.of(Failures.class), 1, Duration.ofMinutes(1));
 
     private Failures() {}
 

@@ -76,14 +76,14 @@ public final class KeyLocks {
         }
 
         /** The entry that it has made; null if none is known. */
-        Decider.@Nullable Seen stored() {
+        OptimisticUpdater.@Nullable Seen stored() {
             long version = isStored() ? outcomes.join().get(0).afterVersion() : 0;
-            return version == 0 ? null : new Decider.Seen(version, value);
+            return version == 0 ? null : new OptimisticUpdater.Seen(version, value);
         }
     }
 
     private static final class KeyLock {
-        final Turn turn = new Turn();
+        final DeadlockAwareLock turn = new DeadlockAwareLock();
         /** Guarded by the place in the map. */
         int visitors;
 
@@ -147,7 +147,7 @@ public final class KeyLocks {
         }
     }
 
-    /** As {@link Turn#isHeldOnce}, for the turn of the key. */
+    /** As {@link DeadlockAwareLock#isHeldOnce}, for the turn of the key. */
     boolean isHeldOnce(long cacheId, Bytes key) {
         KeyLock lock = locks.get(new Place(cacheId, key));
         return lock != null && lock.turn.isHeldOnce();
@@ -196,7 +196,7 @@ public final class KeyLocks {
         }
 
         private void enter(long nanos) {
-            entered = lock.turn.enter(nanos) == Turn.Wait.ENTERED;
+            entered = lock.turn.enter(nanos) == DeadlockAwareLock.Wait.ENTERED;
             passed = true;
         }
 

@@ -75,7 +75,7 @@ public final class LoadPath<K, V> {
         }
         Bytes key = visit.key();
         boolean isFailureShared = true;
-        try (ClusterTurns.Pass turn = reads.turns().enter(key)) {
+        try (ClusterLoadLocks.Pass turn = reads.turns().enter(key)) {
             visit.coverArrivals();
             Entry there = client.getFromReplica(key);
             V present = reads.present(key, there);

@@ -1,9 +1,9 @@
 package io.concordcache.jcache.operation;
 
 import io.concordcache.jcache.ConcordEntry;
-import io.concordcache.jcache.operation.Decider.Decided;
-import io.concordcache.jcache.operation.Decider.Decision;
-import io.concordcache.jcache.operation.Decider.Seen;
+import io.concordcache.jcache.operation.OptimisticUpdater.Decided;
+import io.concordcache.jcache.operation.OptimisticUpdater.Decision;
+import io.concordcache.jcache.operation.OptimisticUpdater.Seen;
 import io.concordcache.jcache.processor.ProcessorEntry;
 import io.concordcache.jcache.processor.ProcessorEntry.Action;
 import io.concordcache.raft.core.Bytes;

@@ -22,7 +22,7 @@ public final class ReadPath<K, V> {
     private final Binding<K, V> binding;
     private final ExpiryDecisions expiry;
     private final LoaderAndWriter<K, V> loaderAndWriter;
-    private final ClusterTurns turns;
+    private final ClusterLoadLocks turns;
     private final @Nullable NearCache<K, V> near;
     /** Keys whose deadline is being moved: one message for all reads meanwhile. */
     private final Set<Bytes> touching = ConcurrentHashMap.newKeySet();
@@ -38,7 +38,7 @@ public final class ReadPath<K, V> {
         this.binding = binding;
         this.expiry = expiry;
         this.loaderAndWriter = loaderAndWriter;
-        this.turns = new ClusterTurns(client, locks);
+        this.turns = new ClusterLoadLocks(client, locks);
         this.near = near;
     }
 
@@ -53,7 +53,7 @@ public final class ReadPath<K, V> {
     }
 
     /** The turns of this cache, for all that computes. */
-    ClusterTurns turns() {
+    ClusterLoadLocks turns() {
         return turns;
     }
 

@@ -95,7 +95,7 @@ public final class Refresher<K, V> {
     }
 
     private void refresh(Bytes key, long version, Consumer<Condition> reload) {
-        Bytes name = ClusterTurns.lockName("refresh", key);
+        Bytes name = ClusterLoadLocks.lockName("refresh", key);
         try {
             Outcome lock = client.tryLock(name, client.lockMillis());
             if (!lock.held()) {

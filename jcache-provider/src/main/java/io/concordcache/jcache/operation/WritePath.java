@@ -1,9 +1,9 @@
 package io.concordcache.jcache.operation;
 
 import io.concordcache.jcache.ConcordEntry;
-import io.concordcache.jcache.operation.Decider.Decided;
-import io.concordcache.jcache.operation.Decider.Decision;
-import io.concordcache.jcache.operation.Decider.Seen;
+import io.concordcache.jcache.operation.OptimisticUpdater.Decided;
+import io.concordcache.jcache.operation.OptimisticUpdater.Decision;
+import io.concordcache.jcache.operation.OptimisticUpdater.Seen;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Command.Returning;
@@ -41,7 +41,7 @@ public final class WritePath<K, V> {
     private final Binding<K, V> binding;
     private final ExpiryDecisions expiry;
     private final LoaderAndWriter<K, V> loaderAndWriter;
-    private final Decider decider;
+    private final OptimisticUpdater decider;
     private final WriteThrough writeThrough;
     private final KeyLocks locks;
     private final ReadPath<K, V> reads;
@@ -57,7 +57,7 @@ public final class WritePath<K, V> {
         this.binding = binding;
         this.expiry = expiry;
         this.loaderAndWriter = loaderAndWriter;
-        this.decider = new Decider(client, locks, reads.turns());
+        this.decider = new OptimisticUpdater(client, locks, reads.turns());
         this.writeThrough = new WriteThrough(client, expiry);
         this.locks = locks;
         this.reads = reads;
@@ -350,7 +350,7 @@ public final class WritePath<K, V> {
             Mutation.Put put = (Mutation.Put) writes.get(i).then();
             Mutation then = Objects.requireNonNull(put(seen, put.value(), null));
             decided.add(new Command.Write(
-                    client.cacheId(), writes.get(i).key(), Decider.unchanged(seen, Stamp.ZERO), then));
+                    client.cacheId(), writes.get(i).key(), OptimisticUpdater.unchanged(seen, Stamp.ZERO), then));
         }
         List<Outcome> outcomes = client.writeAll(decided);
         int stored = stored(outcomes);

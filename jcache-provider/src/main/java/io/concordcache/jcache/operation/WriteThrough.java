@@ -2,9 +2,9 @@ package io.concordcache.jcache.operation;
 
 import io.concordcache.jcache.CacheOutcomeUnknownException;
 import io.concordcache.jcache.CacheUnavailableException;
-import io.concordcache.jcache.operation.Decider.Decided;
-import io.concordcache.jcache.operation.Decider.Decision;
-import io.concordcache.jcache.operation.Decider.Seen;
+import io.concordcache.jcache.operation.OptimisticUpdater.Decided;
+import io.concordcache.jcache.operation.OptimisticUpdater.Decision;
+import io.concordcache.jcache.operation.OptimisticUpdater.Seen;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Command.Returning;

@@ -84,14 +84,14 @@ public record Grants(
     }
 
     /** How logs call them. */
-    public String name(Who who) {
+    public String name(CallerIdentity who) {
         Token shown = who.token();
         String holder = shown == null ? null : holder(shown);
         return holder == null ? who.peer().toString() : "token " + holder;
     }
 
     /** All that somebody is granted. */
-    public List<Grant> of(Who who) {
+    public List<Grant> of(CallerIdentity who) {
         List<Grant> all = new ArrayList<>();
         for (String name : who.peer().identities()) {
             all.addAll(certificates.getOrDefault(name.toLowerCase(Locale.ROOT), List.of()));
@@ -117,7 +117,7 @@ public record Grants(
      *     missing
      * @throws RuntimeException of {@code caches}
      */
-    public void require(Who who, Request request, Caches caches) {
+    public void require(CallerIdentity who, Request request, Caches caches) {
         request.needs(new Check(who, caches));
     }
 
@@ -127,22 +127,22 @@ public record Grants(
      * @param asked told what to say what it needs to
      * @throws RequestRejectedException if it must not; the message says which role is missing
      */
-    public void require(Who who, Consumer<Needs> asked) {
+    public void require(CallerIdentity who, Consumer<Needs> asked) {
         asked.accept(new Check(who, UNKNOWN));
     }
 
     /** What somebody may do with the cache of this name. */
-    public Set<Role> roles(Who who, String cacheName) {
+    public Set<Role> roles(CallerIdentity who, String cacheName) {
         return new Check(who, UNKNOWN).roles(cacheName);
     }
 
     private final class Check implements Needs {
-        private final Who who;
+        private final CallerIdentity who;
         private final Caches caches;
         private final List<Grant> grants;
         private final Map<Long, Set<Role>> known = new HashMap<>();
 
-        Check(Who who, Caches caches) {
+        Check(CallerIdentity who, Caches caches) {
             this.who = who;
             this.caches = caches;
             this.grants = of(who);

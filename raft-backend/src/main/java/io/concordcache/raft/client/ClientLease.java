@@ -2,7 +2,7 @@ package io.concordcache.raft.client;
 
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.Entry;
-import io.concordcache.raft.lease.Drop;
+import io.concordcache.raft.lease.Invalidation;
 import io.concordcache.raft.lease.LeasedCopies;
 import io.concordcache.raft.lease.SubLeases;
 import io.concordcache.raft.near.HeapEstimator;
@@ -142,8 +142,8 @@ final class ClientLease implements Channels.Listener {
     }
 
     private void drop(Member from, Response.Drop drop) {
-        boolean served =
-                copies.drop(new Drop(name, drop.lease(), drop.number(), drop.keys(), drop.caches(), drop.everything()));
+        boolean served = copies.drop(
+                new Invalidation(name, drop.lease(), drop.number(), drop.keys(), drop.caches(), drop.everything()));
         var unused = channels.call(from, new Request.Dropped(drop.lease(), drop.number(), served), TIMEOUT);
     }
 

@@ -3,7 +3,7 @@ package io.concordcache.raft.client;
 import io.concordcache.raft.commit.CircuitBreaker;
 import io.concordcache.raft.commit.FatalErrors;
 import io.concordcache.raft.commit.GroupCommit;
-import io.concordcache.raft.commit.StoreLog;
+import io.concordcache.raft.commit.LifecycleLogger;
 import io.concordcache.raft.commit.Threads;
 import io.concordcache.raft.commit.Writes;
 import io.concordcache.raft.core.Amendment;
@@ -93,7 +93,7 @@ public final class ClientStore implements CacheStore {
     private final Writes writes;
     private final Reads reads;
     private final ChangeFeeds feeds;
-    private final JoinedReads joined;
+    private final ReadBatcher joined;
     private final NearReader.Context readerContext;
     /** Null if linearizable reads ask a member each time. */
     private final @Nullable ClientLease lease;
@@ -103,7 +103,7 @@ public final class ClientStore implements CacheStore {
     private final CacheUses uses = new CacheUses();
     private final ClusterAdmin admin;
     private final AtomicBoolean closed = new AtomicBoolean();
-    private final StoreLog log = new StoreLog(System::nanoTime);
+    private final LifecycleLogger log = new LifecycleLogger(System::nanoTime);
 
     /**
      * Connects to a cluster and waits until it serves. With {@link ClientSettings#startWithoutServers} it returns after the operation
@@ -175,7 +175,7 @@ public final class ClientStore implements CacheStore {
         reads = new Reads(servers, settings.operationTimeout());
         servers.onNewCluster(this::beganAnew);
         servers.onLoadStamp(reads::heardLoadStamp);
-        joined = new JoinedReads(servers, channels, reads, settings.operationTimeout());
+        joined = new ReadBatcher(servers, channels, reads, settings.operationTimeout());
         lease = settings.readLease().isZero()
                 ? null
                 : new ClientLease(servers, channels, settings.readLease(), memory.nearCaches());

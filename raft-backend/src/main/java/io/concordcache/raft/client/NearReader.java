@@ -29,7 +29,7 @@ final class NearReader implements EntryReader {
     private final Servers servers;
     private final Channels channels;
     private final Reads reads;
-    private final JoinedReads joined;
+    private final ReadBatcher joined;
     private final ChangeFeeds feeds;
     private final long cacheId;
     private final NearCopies copies;
@@ -53,7 +53,7 @@ final class NearReader implements EntryReader {
             Servers servers,
             Channels channels,
             Reads reads,
-            JoinedReads joined,
+            ReadBatcher joined,
             ChangeFeeds feeds,
             @Nullable ClientLease lease,
             HitReporter reporter,
@@ -101,7 +101,7 @@ final class NearReader implements EntryReader {
             return copy.entry();
         }
         LeasedCopies.Load load = kept.begin(key);
-        JoinedReads.Found found = joined.read(cacheId, key, load == null ? SubLeases.NONE : load.lease());
+        ReadBatcher.Found found = joined.read(cacheId, key, load == null ? SubLeases.NONE : load.lease());
         if (load != null && found.kept()) {
             kept.loaded(load, found.entry());
         }

@@ -185,7 +185,7 @@ public final class GroupCommit implements AutoCloseable {
         if (command instanceof Command.Register) {
             throw new IllegalArgumentException("the store registers by itself");
         }
-        StackRoom.require();
+        StackHeadroomCheck.require();
         breaker.check();
         long now = System.nanoTime();
         Batch.Pending pending = new Batch.Pending(command, size, now + timeoutNanos, traces.here(), succession);

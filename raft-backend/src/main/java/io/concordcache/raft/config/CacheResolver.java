@@ -1,6 +1,5 @@
 package io.concordcache.raft.config;
 
-import java.util.stream.Stream;
 import io.concordcache.raft.core.Amendment;
 import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.Expiry;
@@ -11,6 +10,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -64,7 +64,8 @@ public final class CacheResolver {
     private CacheResolver() {}
 
     /** What the settings of a server or an application give a cache, the built-in defaults included. */
-    public static CacheDefinition specifiedBy(Source source, ConcordSettings settings, String cacheName, String... aliases) {
+    public static CacheDefinition specifiedBy(
+            Source source, ConcordSettings settings, String cacheName, String... aliases) {
         CacheSettings values = settings.cacheSettings(cacheName, aliases);
         Duration timeToLive = values.timeToLive();
         Expiry expiry = timeToLive == null ? null : Expiry.after(timeToLive.toMillis());
@@ -75,7 +76,8 @@ public final class CacheResolver {
                 values.maxBytes(),
                 new TreeMap<>());
         for (CacheProperty property : CacheProperty.values()) {
-            definition = property.withOrigin(definition, origin(source, deciding(settings, property, cacheName, aliases), property));
+            definition = property.withOrigin(
+                    definition, origin(source, deciding(settings, property, cacheName, aliases), property));
         }
         return definition;
     }
@@ -93,8 +95,8 @@ public final class CacheResolver {
     private static @Nullable EffectiveSetting deciding(
             ConcordSettings settings, CacheProperty property, String cacheName, String... aliases) {
         return settings.limitingLayers(cacheName, aliases)
-                .flatMap(layer -> configured(settings)
-                        .filter(setting -> setting.key().equals(key(layer.pattern(), property))))
+                .flatMap(layer ->
+                        configured(settings).filter(setting -> setting.key().equals(key(layer.pattern(), property))))
                 .findFirst()
                 .orElse(null);
     }

@@ -59,6 +59,6 @@ public final class CommandSettings {
         if (tokenFile != null && SettingTable.TOKEN_FILE.parse(tokenFile) != null) {
             byKey.remove(SettingTable.TOKEN.key()); // the file has always counted more
         }
-        return (ClientSettings) new Assembly(byKey).settings().node();
+        return (ClientSettings) new SettingsAssembler(byKey).settings().node();
     }
 }

@@ -90,7 +90,9 @@ public record ServerSettings(
                 && value(byKey, SettingTable.MEMBERS_FILE) == null) {
             Member alone = Member.parse(aloneAt);
             RawValue named = byKey.get(SettingTable.MEMBER.key());
-            if (named != null && !named.text().equals(alone.id()) && !named.text().equals(alone.address())) {
+            if (named != null
+                    && !named.text().equals(alone.id())
+                    && !named.text().equals(alone.address())) {
                 ignored.add(named, "members");
             }
             set(byKey, SettingTable.MEMBERS, alone.toString());
@@ -99,7 +101,7 @@ public record ServerSettings(
         if (!byKey.containsKey(SettingTable.DURABILITY.key()) && value(byKey, SettingTable.DIRECTORY) != null) {
             set(byKey, SettingTable.DURABILITY, "disk");
         }
-        ConcordSettings settings = new Assembly(byKey).settings();
+        ConcordSettings settings = new SettingsAssembler(byKey).settings();
         MemberSettings member = (MemberSettings) settings.node();
         if (!namesThisServer(ofClients.get(SettingTable.SERVERS.key()), member)) {
             ofClients.values().forEach(ignored::add);
@@ -120,7 +122,8 @@ public record ServerSettings(
     /** If so, the client variables are meant for commands that run beside this server, and need no warning. */
     private static boolean namesThisServer(@Nullable RawValue servers, MemberSettings member) {
         String own = Objects.requireNonNull(member.cluster()).self().address();
-        return servers != null && Arrays.asList(servers.text().split("[,=\\s]+", -1)).contains(own);
+        return servers != null
+                && Arrays.asList(servers.text().split("[,=\\s]+", -1)).contains(own);
     }
 
     private static void refuseClient(Map<String, RawValue> byKey) {

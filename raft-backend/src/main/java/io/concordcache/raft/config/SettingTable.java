@@ -1,10 +1,10 @@
 package io.concordcache.raft.config;
 
 import io.concordcache.raft.core.FeatureLevel;
-import io.concordcache.raft.marshal.Compression;
 import io.concordcache.raft.marshal.FilterMode;
 import io.concordcache.raft.marshal.StandardMarshaller;
 import io.concordcache.raft.marshal.ValueFormat;
+import io.concordcache.raft.marshal.compress.Compression;
 import io.concordcache.raft.settings.ClusterSettings;
 import io.concordcache.raft.settings.Durability;
 import io.concordcache.raft.settings.LostMajority;
@@ -65,64 +65,64 @@ final class SettingTable {
             .onlyFor(STORES);
 
     static final Setting<Path> DIRECTORY = Setting.of(
-            "directory",
-            ValueType.directory().orWord("none", null),
-            null,
-            "Where the log and the snapshots are kept. Created if missing; one node per directory. Only with"
-                    + " durability `disk` or `fsync`. For a directory named `none` write `./none`.")
+                    "directory",
+                    ValueType.directory().orWord("none", null),
+                    null,
+                    "Where the log and the snapshots are kept. Created if missing; one node per directory. Only with"
+                            + " durability `disk` or `fsync`. For a directory named `none` write `./none`.")
             .onlyFor(STORES);
 
     static final Setting<HostPort> LISTEN = Setting.of(
-            "listen",
-            ValueType.address().orWord("none", null),
-            null,
-            "The address on which the node listens. With `none` a member listens on its own address. A single node in an"
-                    + " application opens no port, and warns if this is set. Without"
-                    + " TLS whoever reaches the port can read and write the entries, so only a loopback address is"
-                    + " accepted then, unless `plaintext` says otherwise.")
+                    "listen",
+                    ValueType.address().orWord("none", null),
+                    null,
+                    "The address on which the node listens. With `none` a member listens on its own address. A single node in an"
+                            + " application opens no port, and warns if this is set. Without"
+                            + " TLS whoever reaches the port can read and write the entries, so only a loopback address is"
+                            + " accepted then, unless `plaintext` says otherwise.")
             .onlyFor(CLUSTER_MEMBERS);
 
     static final Setting<Boolean> TLS = Setting.of(
-            "tls.enabled",
-            ValueType.bool(),
-            false,
-            "Whether all connections use TLS (1.3): those of members with each other and those of clients. The same on"
-                    + " all members and clients. The files are looked at each second; when they have changed, new"
-                    + " connections use what they hold, and when they are broken, what they held before. See"
-                    + " `SECURITY.md`.")
+                    "tls.enabled",
+                    ValueType.bool(),
+                    false,
+                    "Whether all connections use TLS (1.3): those of members with each other and those of clients. The same on"
+                            + " all members and clients. The files are looked at each second; when they have changed, new"
+                            + " connections use what they hold, and when they are broken, what they held before. See"
+                            + " `SECURITY.md`.")
             .onlyFor(NETWORKED);
 
     static final Setting<Path> TLS_CERTIFICATE = Setting.of(
-            "tls.certificate",
-            ValueType.directory().orWord("none", null),
-            null,
-            "PEM file with the certificate of this node, followed by those between it and its authority. That of a"
-                    + " member must name the host by which the others reach it, as a subject alternative name, and must"
-                    + " be good for servers and clients.")
+                    "tls.certificate",
+                    ValueType.directory().orWord("none", null),
+                    null,
+                    "PEM file with the certificate of this node, followed by those between it and its authority. That of a"
+                            + " member must name the host by which the others reach it, as a subject alternative name, and must"
+                            + " be good for servers and clients.")
             .onlyFor(NETWORKED);
 
     static final Setting<Path> TLS_KEY = Setting.of(
-            "tls.key",
-            ValueType.directory().orWord("none", null),
-            null,
-            "PEM file with the private key of `tls.certificate`: as PKCS #8, with a password or without, as PKCS #1 or as"
-                    + " SEC 1. Let nobody but the account of the node read it.")
+                    "tls.key",
+                    ValueType.directory().orWord("none", null),
+                    null,
+                    "PEM file with the private key of `tls.certificate`: as PKCS #8, with a password or without, as PKCS #1 or as"
+                            + " SEC 1. Let nobody but the account of the node read it.")
             .onlyFor(NETWORKED);
 
     static final Setting<Path> TLS_KEYSTORE = Setting.of(
-            "tls.keystore",
-            ValueType.directory().orWord("none", null),
-            null,
-            "PKCS #12 or JKS file with the certificate and the key of this node, in place of `tls.certificate` and"
-                    + " `tls.key`.")
+                    "tls.keystore",
+                    ValueType.directory().orWord("none", null),
+                    null,
+                    "PKCS #12 or JKS file with the certificate and the key of this node, in place of `tls.certificate` and"
+                            + " `tls.key`.")
             .onlyFor(NETWORKED);
 
     static final Setting<Path> TLS_KEYSTORE_PASSWORD_FILE = Setting.of(
-            "tls.keystore-password-file",
-            ValueType.directory().orWord("none", null),
-            null,
-            "File whose first line is the password of `tls.keystore`, or of `tls.key` if that is encrypted, and of"
-                    + " `tls.trust` if that is a PKCS #12 or JKS file.")
+                    "tls.keystore-password-file",
+                    ValueType.directory().orWord("none", null),
+                    null,
+                    "File whose first line is the password of `tls.keystore`, or of `tls.key` if that is encrypted, and of"
+                            + " `tls.trust` if that is a PKCS #12 or JKS file.")
             .onlyFor(NETWORKED);
 
     static final Setting<String> TLS_KEYSTORE_PASSWORD = Setting.of(
@@ -135,37 +135,37 @@ final class SettingTable {
             .onlyFor(NETWORKED);
 
     static final Setting<Path> TLS_TRUST = Setting.of(
-            "tls.trust",
-            ValueType.directory().orWord("none", null),
-            null,
-            "PEM, PKCS #12 or JKS file with the certificates of the authorities that others must be signed by. Whoever has"
-                    + " a certificate from one of them is let in: use an authority for this cluster alone.")
+                    "tls.trust",
+                    ValueType.directory().orWord("none", null),
+                    null,
+                    "PEM, PKCS #12 or JKS file with the certificates of the authorities that others must be signed by. Whoever has"
+                            + " a certificate from one of them is let in: use an authority for this cluster alone.")
             .onlyFor(NETWORKED);
 
     static final Setting<String> TLS_CLIENT_CERTIFICATE = Setting.of(
-            "tls.client-certificate",
-            ValueType.choiceOf("word", "required", "optional"),
-            "required",
-            "Whether members refuse clients that show no certificate. Members must show theirs to each other in any"
-                    + " case.")
+                    "tls.client-certificate",
+                    ValueType.choiceOf("word", "required", "optional"),
+                    "required",
+                    "Whether members refuse clients that show no certificate. Members must show theirs to each other in any"
+                            + " case.")
             .onlyFor(CLUSTER_MEMBERS);
 
     static final Setting<Path> ACCESS_FILE = Setting.of(
-            "access.file",
-            ValueType.directory().orWord("none", null),
-            null,
-            "File that says which clients may read, write and administer which caches, by the names in their"
-                    + " certificates or by tokens; see `SECURITY.md` for its lines. With `none` every client may do"
-                    + " everything. Only with `tls.enabled`. The admin port of a server goes by it, too. Read again when"
-                    + " it has changed; the same on all members makes sense.")
+                    "access.file",
+                    ValueType.directory().orWord("none", null),
+                    null,
+                    "File that says which clients may read, write and administer which caches, by the names in their"
+                            + " certificates or by tokens; see `SECURITY.md` for its lines. With `none` every client may do"
+                            + " everything. Only with `tls.enabled`. The admin port of a server goes by it, too. Read again when"
+                            + " it has changed; the same on all members makes sense.")
             .onlyFor(CLUSTER_MEMBERS);
 
     static final Setting<Path> TOKEN_FILE = Setting.of(
-            "token.file",
-            ValueType.directory().orWord("none", null),
-            null,
-            "File whose first line is the token that this client shows to the members. Only with `tls.enabled`. Read at"
-                    + " the start.")
+                    "token.file",
+                    ValueType.directory().orWord("none", null),
+                    null,
+                    "File whose first line is the token that this client shows to the members. Only with `tls.enabled`. Read at"
+                            + " the start.")
             .onlyFor(Set.of(NodeRole.CLIENT));
 
     static final Setting<String> TOKEN = Setting.of(
@@ -205,50 +205,50 @@ final class SettingTable {
             .onlyFor(STORES);
 
     static final Setting<String> PLAINTEXT = Setting.of(
-            "plaintext",
-            ValueType.choiceOf("word", "loopback", "allowed"),
-            "loopback",
-            "Where a member may listen without TLS: on a loopback address alone, or anywhere.")
+                    "plaintext",
+                    ValueType.choiceOf("word", "loopback", "allowed"),
+                    "loopback",
+                    "Where a member may listen without TLS: on a loopback address alone, or anywhere.")
             .onlyFor(CLUSTER_MEMBERS);
 
     static final Setting<List<Member>> MEMBERS = Setting.of(
-            "members",
-            ValueType.members().orWord("none", null),
-            null,
-            "The members with which the cluster starts, this one included: 1, 3, 5 or 7, the same list on each. With"
-                    + " `none` the node stands alone. Once the cluster exists its log knows its members, and the list"
-                    + " only tells whom to ask. A DNS name that resolves to all members is given by `members.dns`, a file by `members.file`.")
+                    "members",
+                    ValueType.members().orWord("none", null),
+                    null,
+                    "The members with which the cluster starts, this one included: 1, 3, 5 or 7, the same list on each. With"
+                            + " `none` the node stands alone. Once the cluster exists its log knows its members, and the list"
+                            + " only tells whom to ask. A DNS name that resolves to all members is given by `members.dns`, a file by `members.file`.")
             .onlyFor(CLUSTER_MEMBERS);
 
     static final Setting<HostPort> MEMBERS_DNS = Setting.of(
-            "members.dns",
-            ValueType.address().orWord("none", null),
-            null,
-            "A DNS name that resolves to the addresses of all members, with the port that all of them use; in place of"
-                    + " `members`. Looked up at the start, for a minute at most until it gives `members.count`"
-                    + " addresses. Members whose addresses have names of their own below this one in DNS, as the pods of"
-                    + " a StatefulSet of Kubernetes do (`concord-0.concord.…`), are known by these names, and come back"
-                    + " with another address; others are known by their addresses, which then must stay. Certificates"
-                    + " must name what a member is known by.")
+                    "members.dns",
+                    ValueType.address().orWord("none", null),
+                    null,
+                    "A DNS name that resolves to the addresses of all members, with the port that all of them use; in place of"
+                            + " `members`. Looked up at the start, for a minute at most until it gives `members.count`"
+                            + " addresses. Members whose addresses have names of their own below this one in DNS, as the pods of"
+                            + " a StatefulSet of Kubernetes do (`concord-0.concord.…`), are known by these names, and come back"
+                            + " with another address; others are known by their addresses, which then must stay. Certificates"
+                            + " must name what a member is known by.")
             .onlyFor(CLUSTER_MEMBERS);
 
     static final Setting<Path> MEMBERS_FILE = Setting.of(
-            "members.file",
-            ValueType.directory().orWord("none", null),
-            null,
-            "A file that names the members as `members` does, one a line, in place of it. Read at each start, so it can change"
-                    + " while members run: the cluster knows who belongs to it, and the file tells those who come whom to ask. `#`"
-                    + " begins a comment.")
+                    "members.file",
+                    ValueType.directory().orWord("none", null),
+                    null,
+                    "A file that names the members as `members` does, one a line, in place of it. Read at each start, so it can change"
+                            + " while members run: the cluster knows who belongs to it, and the file tells those who come whom to ask. `#`"
+                            + " begins a comment.")
             .onlyFor(CLUSTER_MEMBERS);
 
     static final Setting<Long> MEMBERS_COUNT = Setting.of(
-            "members.count",
-            ValueType.count("number of members", 1, 99),
-            3L,
-            "How many members `members.dns` stands for. Addresses come one by one while a cluster is deployed, so the"
-                    + " name alone does not tell. Where `members.voters` is a number, there may be more, and fewer once the"
-                    + " cluster exists. A list that stays shorter for 30 s is used as it is: members without a directory may"
-                    + " bootstrap from it, members with one only join.")
+                    "members.count",
+                    ValueType.count("number of members", 1, 99),
+                    3L,
+                    "How many members `members.dns` stands for. Addresses come one by one while a cluster is deployed, so the"
+                            + " name alone does not tell. Where `members.voters` is a number, there may be more, and fewer once the"
+                            + " cluster exists. A list that stays shorter for 30 s is used as it is: members without a directory may"
+                            + " bootstrap from it, members with one only join.")
             .onlyFor(CLUSTER_MEMBERS);
 
     static final Setting<Long> MEMBERS_VOTERS = Setting.of(
@@ -293,36 +293,36 @@ final class SettingTable {
             .onlyFor(CLUSTER_MEMBERS);
 
     static final Setting<String> MEMBER = Setting.of(
-            "member",
-            ValueType.text("id or address", "a:7800 or one").orWord("none", null),
-            null,
-            "Which of the members this node is. With `none` it is the only one whose address belongs to this"
-                    + " machine. Where `members.voters` is a number, a member that the list does not name gives its address,"
-                    + " too: `d=host:7800`.")
+                    "member",
+                    ValueType.text("id or address", "a:7800 or one").orWord("none", null),
+                    null,
+                    "Which of the members this node is. With `none` it is the only one whose address belongs to this"
+                            + " machine. Where `members.voters` is a number, a member that the list does not name gives its address,"
+                            + " too: `d=host:7800`.")
             .onlyFor(CLUSTER_MEMBERS);
 
     static final Setting<Boolean> JOIN = Setting.of(
-            "join",
-            ValueType.bool(),
-            false,
-            "Whether this node waits, with an empty directory, to be added to a cluster that exists; `members` then"
-                    + " names this node and members to ask.")
+                    "join",
+                    ValueType.bool(),
+                    false,
+                    "Whether this node waits, with an empty directory, to be added to a cluster that exists; `members` then"
+                            + " names this node and members to ask.")
             .onlyFor(CLUSTER_MEMBERS);
 
     static final Setting<List<Member>> SERVERS = Setting.of(
-            "servers",
-            ValueType.members().orWord("none", null),
-            null,
-            "The servers of a cluster that this JVM uses as a client, without being a member; the same as a URI of the"
-                    + " form `concord://host:port,host:port`. Some are enough, the others are learnt from them.")
+                    "servers",
+                    ValueType.members().orWord("none", null),
+                    null,
+                    "The servers of a cluster that this JVM uses as a client, without being a member; the same as a URI of the"
+                            + " form `concord://host:port,host:port`. Some are enough, the others are learnt from them.")
             .onlyFor(Set.of(NodeRole.CLIENT));
 
     static final Setting<Boolean> START_WITHOUT_SERVERS = Setting.of(
-            "start-without-servers",
-            ValueType.bool(),
-            false,
-            "Whether a client starts although no server answers within `operation-timeout`. Its calls then fail at once, as in"
-                    + " any outage, until it has connected. Servers that refuse the client still fail the start.")
+                    "start-without-servers",
+                    ValueType.bool(),
+                    false,
+                    "Whether a client starts although no server answers within `operation-timeout`. Its calls then fail at once, as in"
+                            + " any outage, until it has connected. Servers that refuse the client still fail the start.")
             .onlyFor(Set.of(NodeRole.CLIENT));
 
     static final Setting<Duration> OPERATION_TIMEOUT = Setting.of(
@@ -366,15 +366,15 @@ final class SettingTable {
             .onlyFor(STORES);
 
     static final Setting<Compression> LINK_COMPRESSION = Setting.of(
-            "link-compression",
-            ValueType.choice("word", List.of(Compression.values())),
-            Compression.OFF,
-            "How a member of a cluster compresses what it sends to the others: the log, snapshots, writes that it hands"
-                    + " to the leader; for members that are far apart. `lz4` needs the library"
-                    + " `at.yawk.lz4:lz4-java`, `zstd` makes it smaller and takes longer, and needs"
-                    + " `com.github.luben:zstd-jni`. A member without the library is sent everything as it is, and the"
-                    + " log says so. The same on all members makes sense, since each may lead. Values that are"
-                    + " compressed already, by the setting `compression`, gain nothing.")
+                    "link-compression",
+                    ValueType.choice("word", List.of(Compression.values())),
+                    Compression.OFF,
+                    "How a member of a cluster compresses what it sends to the others: the log, snapshots, writes that it hands"
+                            + " to the leader; for members that are far apart. `lz4` needs the library"
+                            + " `at.yawk.lz4:lz4-java`, `zstd` makes it smaller and takes longer, and needs"
+                            + " `com.github.luben:zstd-jni`. A member without the library is sent everything as it is, and the"
+                            + " log says so. The same on all members makes sense, since each may lead. Values that are"
+                            + " compressed already, by the setting `compression`, gain nothing.")
             .onlyFor(CLUSTER_MEMBERS);
 
     static final Setting<Long> SNAPSHOT_ENTRIES = Setting.of(
@@ -465,18 +465,18 @@ final class SettingTable {
             .onlyFor(APPLICATIONS);
 
     static final Setting<HostPort> ADMIN = Setting.of(
-            "admin",
-            ValueType.address().orWord("none", null),
-            null,
-            "Where `concord server` serves the console, the HTTP API, health and metrics; `none` for nowhere. On an"
-                    + " address that others reach only with `tls.enabled` and `access.file`.")
+                    "admin",
+                    ValueType.address().orWord("none", null),
+                    null,
+                    "Where `concord server` serves the console, the HTTP API, health and metrics; `none` for nowhere. On an"
+                            + " address that others reach only with `tls.enabled` and `access.file`.")
             .onlyFor(Set.of(NodeRole.SERVER));
 
     static final Setting<String> ADMIN_CLIENT_CERTIFICATE = Setting.of(
-            "admin-client-certificate",
-            ValueType.choiceOf("word", "required", "optional"),
-            "optional",
-            "Whether callers of the port `admin` must show a certificate, health probes too.")
+                    "admin-client-certificate",
+                    ValueType.choiceOf("word", "required", "optional"),
+                    "optional",
+                    "Whether callers of the port `admin` must show a certificate, health probes too.")
             .onlyFor(Set.of(NodeRole.SERVER));
     static final Setting<FilterMode> CLASS_FILTER = Setting.of(
                     "serialization.filter",
@@ -494,12 +494,12 @@ final class SettingTable {
             .onlyFor(APPLICATIONS);
 
     static final Setting<SingleNodeFilter> SINGLE_NODE_FILTER = Setting.of(
-            "serialization.single-node",
-            ValueType.choice("word", List.of(SingleNodeFilter.values())),
-            SingleNodeFilter.WARN,
-            "What a store alone without a port, whose entries come from this JVM, does with a class that"
-                    + " `serialization.filter=default` refuses in a cluster. `warn`: stores it, and logs one warning for"
-                    + " each class. `reject`: refuses it as a cluster does; use this in tests.")
+                    "serialization.single-node",
+                    ValueType.choice("word", List.of(SingleNodeFilter.values())),
+                    SingleNodeFilter.WARN,
+                    "What a store alone without a port, whose entries come from this JVM, does with a class that"
+                            + " `serialization.filter=default` refuses in a cluster. `warn`: stores it, and logs one warning for"
+                            + " each class. `reject`: refuses it as a cluster does; use this in tests.")
             .onlyFor(Set.of(NodeRole.SINGLE_NODE));
 
     static final Setting<Long> MAX_DEPTH = Setting.of(
@@ -551,19 +551,19 @@ final class SettingTable {
             .onlyFor(APPLICATIONS);
 
     static final Setting<Boolean> STATISTICS = Setting.of(
-            "statistics",
-            ValueType.bool(),
-            null,
-            "Whether statistics are collected from the creation of the cache on. Not set, its JCache configuration"
-                    + " decides.")
+                    "statistics",
+                    ValueType.bool(),
+                    null,
+                    "Whether statistics are collected from the creation of the cache on. Not set, its JCache configuration"
+                            + " decides.")
             .onlyFor(APPLICATIONS);
 
     static final Setting<Boolean> MANAGEMENT = Setting.of(
-            "management",
-            ValueType.bool(),
-            null,
-            "Whether the configuration MXBean is registered at the creation of the cache. Not set, its JCache"
-                    + " configuration decides.")
+                    "management",
+                    ValueType.bool(),
+                    null,
+                    "Whether the configuration MXBean is registered at the creation of the cache. Not set, its JCache"
+                            + " configuration decides.")
             .onlyFor(APPLICATIONS);
 
     static final Setting<ReadLevel> READ_LEVEL = Setting.of(
@@ -578,13 +578,13 @@ final class SettingTable {
             .onlyFor(Set.of(NodeRole.MEMBER, NodeRole.CLIENT));
 
     static final Setting<Boolean> NEAR_CACHE = Setting.of(
-            "near-cache",
-            ValueType.onOff(),
-            true,
-            "Whether decoded values are kept near the caller, so that a hit need not decode. On a member it makes no"
-                    + " difference to what a read promises: the current entry is looked up each time. A client keeps"
-                    + " copies of entries too. `linearizable` reads get them while the client has a `read-lease`, and keep"
-                    + " their promise.")
+                    "near-cache",
+                    ValueType.onOff(),
+                    true,
+                    "Whether decoded values are kept near the caller, so that a hit need not decode. On a member it makes no"
+                            + " difference to what a read promises: the current entry is looked up each time. A client keeps"
+                            + " copies of entries too. `linearizable` reads get them while the client has a `read-lease`, and keep"
+                            + " their promise.")
             .onlyFor(APPLICATIONS);
 
     static final Setting<Long> NEAR_CACHE_MAX_ENTRIES = Setting.of(
@@ -608,24 +608,24 @@ final class SettingTable {
             .onlyFor(Set.of(NodeRole.CLIENT));
 
     static final Setting<ValueFormat> MARSHALLER = Setting.of(
-            "marshaller",
-            ValueType.choice("word", List.of(ValueFormat.values())),
-            ValueFormat.JAVA,
-            "How this JVM writes the values of a JCache or Spring cache. `java`: short forms and Java serialization."
-                    + " `json`: by Jackson 3 or 2, which must be on the class path; for declared types, which need not be"
-                    + " `Serializable`. A node with `json` reads both; to one with `java`, JSON entries are misses. A"
-                    + " `valueMarshaller` in the cache's configuration takes precedence.")
+                    "marshaller",
+                    ValueType.choice("word", List.of(ValueFormat.values())),
+                    ValueFormat.JAVA,
+                    "How this JVM writes the values of a JCache or Spring cache. `java`: short forms and Java serialization."
+                            + " `json`: by Jackson 3 or 2, which must be on the class path; for declared types, which need not be"
+                            + " `Serializable`. A node with `json` reads both; to one with `java`, JSON entries are misses. A"
+                            + " `valueMarshaller` in the cache's configuration takes precedence.")
             .onlyFor(APPLICATIONS);
 
     static final Setting<Compression> COMPRESSION = Setting.of(
-            "compression",
-            ValueType.choice("word", List.of(Compression.values())),
-            Compression.OFF,
-            "How large values are compressed in this JVM before they are written. `lz4`: fast; needs the library"
-                    + " `at.yawk.lz4:lz4-java` on the class path. `zstd`: smaller, slower to write; needs"
-                    + " `com.github.luben:zstd-jni`. Values that do not become smaller are written as they are. Nodes may"
-                    + " differ: each reads what any has written, if it has the library. Not for values with a marshaller"
-                    + " of the application's own.")
+                    "compression",
+                    ValueType.choice("word", List.of(Compression.values())),
+                    Compression.OFF,
+                    "How large values are compressed in this JVM before they are written. `lz4`: fast; needs the library"
+                            + " `at.yawk.lz4:lz4-java` on the class path. `zstd`: smaller, slower to write; needs"
+                            + " `com.github.luben:zstd-jni`. Values that do not become smaller are written as they are. Nodes may"
+                            + " differ: each reads what any has written, if it has the library. Not for values with a marshaller"
+                            + " of the application's own.")
             .onlyFor(APPLICATIONS);
 
     static final Setting<Long> COMPRESSION_THRESHOLD = Setting.of(

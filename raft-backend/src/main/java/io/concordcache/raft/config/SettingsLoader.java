@@ -115,7 +115,7 @@ public final class SettingsLoader {
             byKey.put(value.key(), value);
         }
         expandPaths(byKey);
-        ConcordSettings settings = new Assembly(byKey).settings();
+        ConcordSettings settings = new SettingsAssembler(byKey).settings();
         new IgnoredSettings(NodeRole.ofApplication(settings.node()), byKey).warn();
         return settings;
     }
@@ -134,7 +134,7 @@ public final class SettingsLoader {
         Set<String> known = new TreeSet<>(keysByVariable().keySet());
         new TreeMap<>(environment).forEach((name, text) -> {
             if (isSettingVariable(name, text) && !known.contains(name)) {
-                Nearest.to(name, known)
+                SpellingSuggester.to(name, known)
                         .ifPresent(nearest -> LOG.warn(
                                 "the environment variable {} is not a setting and is ignored; did you mean {}?",
                                 Text.shorten(name),
@@ -177,7 +177,7 @@ public final class SettingsLoader {
     }
 
     private static ConfigurationException unknown(String written, Origin origin, Collection<String> known) {
-        String help = Nearest.to(written, known)
+        String help = SpellingSuggester.to(written, known)
                 .map(nearest -> "did you mean " + Text.quote(nearest) + "?")
                 .orElseGet(
                         () -> "known are " + known.stream().map(Text::shorten).collect(Collectors.joining(", ")));
@@ -293,7 +293,7 @@ public final class SettingsLoader {
                 || SettingTable.find(name) != null
                 || candidates(name).stream()
                         .filter(key -> key.length() >= SHORTEST_MISTYPED && Math.abs(key.length() - name.length()) <= 1)
-                        .anyMatch(key -> Nearest.distance(name, key) <= 1);
+                        .anyMatch(key -> SpellingSuggester.distance(name, key) <= 1);
     }
 
     private static RawValue fromProperty(String name, String text, Origin origin) {

@@ -56,7 +56,7 @@ final class CacheData {
 
     private volatile @Nullable RetainedEntries aside;
     /** Null while nobody has loaded, locked or cleared anything. */
-    private @Nullable Guard guard;
+    private @Nullable PutFromLoadValidator guard;
 
     /** An empty cache that tells {@code revisions} of each change. */
     CacheData(CacheInfo info, Owner owner, Revisions revisions, Footprint total) {
@@ -253,20 +253,20 @@ final class CacheData {
     }
 
     /** Made when it is needed: what began before the cache did is old. */
-    Guard guard() {
+    PutFromLoadValidator guard() {
         if (guard == null) {
-            guard = new Guard(info.id(), total);
+            guard = new PutFromLoadValidator(info.id(), total);
         }
         return guard;
     }
 
     @Nullable
-    Guard guardIfAny() {
+    PutFromLoadValidator guardIfAny() {
         return guard;
     }
 
     /** Takes over who holds what in the cache that this one replaces. */
-    CacheData guardedBy(Guard from) {
+    CacheData guardedBy(PutFromLoadValidator from) {
         guard = from;
         return this;
     }
@@ -319,7 +319,8 @@ final class CacheData {
         }
         Entry before = live(key, stamp, changes);
         ExpiryRule rule = owner.expiryRule();
-        boolean hasNewTtl = !rule.equals(ExpiryRule.ETERNAL) && !rule.equals(info.definition().expiry());
+        boolean hasNewTtl = !rule.equals(ExpiryRule.ETERNAL)
+                && !rule.equals(info.definition().expiry());
         if (before == null
                 || hasNewTtl
                 || before.expiresAtMillis() != Expiry.NEVER

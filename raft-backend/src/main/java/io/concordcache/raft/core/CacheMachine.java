@@ -185,7 +185,7 @@ public final class CacheMachine {
 
         @Override
         public void guard(long cacheId, long floor) {
-            existing(cacheId).guardedBy(new Guard(floor, state.footprint()));
+            existing(cacheId).guardedBy(new PutFromLoadValidator(floor, state.footprint()));
         }
 
         @Override

@@ -75,7 +75,7 @@ public final class CacheState {
     /** A cache's share of {@link Footprint#guardBytes}; 0 for an unknown cache. Another thread may see an older value. */
     public long guardBytes(long cacheId) {
         CacheData cache = data(cacheId);
-        Guard guard = cache == null ? null : cache.guardIfAny();
+        PutFromLoadValidator guard = cache == null ? null : cache.guardIfAny();
         return guard == null ? 0 : guard.heapBytes();
     }
 

@@ -22,7 +22,7 @@ public final class Footprint {
         PINNED,
         /** Entries that may be. */
         EVICTABLE,
-        /** The keys that {@link Guard}s remember or hold. */
+        /** The keys that {@link PutFromLoadValidator}s remember or hold. */
         GUARDS,
         HISTORY,
         /** The sessions of clients, with the outcomes that they remember. */

@@ -83,7 +83,7 @@ public final class StateView implements AutoCloseable {
     /** Those that are still needed. */
     private final Queue<CacheView> caches = new ConcurrentLinkedQueue<>();
 
-    private final SortedMap<Long, Guard> guards = new TreeMap<>();
+    private final SortedMap<Long, PutFromLoadValidator> guards = new TreeMap<>();
     private final SortedMap<LockId, SoftLocks.Lock> softLocks;
     private final Map<LockId, Long> endedLocks;
 
@@ -101,7 +101,7 @@ public final class StateView implements AutoCloseable {
             RetainedEntries retained = new RetainedEntries(lastStamp, state.footprint(), retainedBytes);
             data.keepAside(retained);
             caches.add(new CacheView(data, data.size(), retained, new TreeMap<>(data.locks())));
-            Guard guard = data.guardIfAny();
+            PutFromLoadValidator guard = data.guardIfAny();
             if (guard != null) {
                 guards.put(data.info().id(), guard.copy());
             }
@@ -178,7 +178,7 @@ public final class StateView implements AutoCloseable {
                         lock.getValue().token(),
                         lock.getValue().deadlineMillis());
             }
-            Guard guard = guards.get(info.id());
+            PutFromLoadValidator guard = guards.get(info.id());
             if (guard != null) {
                 visitor.guard(info.id(), guard.floor());
                 for (Map.Entry<Bytes, Long> written : guard.lastWrites().entrySet()) {
@@ -231,7 +231,7 @@ public final class StateView implements AutoCloseable {
             SoftLocks.Lock lock = of.getValue();
             visitor.softLock(of.getKey(), lock.deadlineMillis(), lock.ttlMillis(), lock.slots(), lock.caches());
         }
-        for (Map.Entry<Long, Guard> of : guards.entrySet()) {
+        for (Map.Entry<Long, PutFromLoadValidator> of : guards.entrySet()) {
             for (Bytes key : of.getValue().contended()) {
                 visitor.contended(of.getKey(), key);
             }

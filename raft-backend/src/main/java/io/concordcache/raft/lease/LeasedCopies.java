@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  *       hands the answer to {@link #granted}.
  *   <li>It reads a key: {@link Copies#get}; if there is no copy, {@link Copies#begin}, then the read at the member of the lease,
  *       then {@link Copies#loaded} if the member said that the copy may be kept.
- *   <li>A {@link Drop} comes: {@link #drop}, and then the answer. No caller of the client may keep that waiting.
+ *   <li>A {@link Invalidation} comes: {@link #drop}, and then the answer. No caller of the client may keep that waiting.
  *   <li>The connection is lost, or it goes to another member: {@link #lost}. It tells the member of before, if it can, that the
  *       lease has ended.
  * </ul>
@@ -203,7 +203,7 @@ public final class LeasedCopies {
      *
      * @return whether a read was answered from it: the member wants to know
      */
-    public synchronized boolean drop(Drop drop) {
+    public synchronized boolean drop(Invalidation drop) {
         Lease known = lease;
         if (known == null || known.number != drop.lease()) {
             return false; // all that has ended

@@ -34,16 +34,16 @@ public final class ReadLeases {
 
     private final String self;
     /** In this member's log, but not applied here. */
-    private final Marks pending = new Marks();
+    private final PendingWriteIndex pending = new PendingWriteIndex();
     /** Applied here, but not stable. */
-    private final Marks unstable = new Marks();
+    private final PendingWriteIndex unstable = new PendingWriteIndex();
 
     private final Map<Long, Long> asked = new HashMap<>();
     private final Map<String, Long> holders = new HashMap<>();
     private @Nullable Grant next;
     private volatile @Nullable Grant held;
-    private volatile long applied = Marks.NONE;
-    private volatile long stable = Marks.NONE;
+    private volatile long applied = PendingWriteIndex.NONE;
+    private volatile long stable = PendingWriteIndex.NONE;
     /** Entries taken in before the first lease was asked for need no look: it is granted behind them. */
     private volatile boolean watching;
     /** Whether a read asked here since {@link #takeReads} did; readers write it only if it is not set. */

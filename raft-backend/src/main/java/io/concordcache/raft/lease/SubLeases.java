@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>A client asks for a lease, or for more time: {@link #renew}.
  *   <li>It reads a key, and wants to keep what is found: {@link #keep}, after the linearizable read.
  *   <li>Entries come into the log, also those that this member writes to it as the leader: {@link #appending} before they are
- *       in the log. The {@link Drop}s go to the clients, whose answers go to {@link #dropped}.
+ *       in the log. The {@link Invalidation}s go to the clients, whose answers go to {@link #dropped}.
  *   <li>It tells a leader no more of its log than {@link #confirmed}, and as the leader calls nothing beyond that stable:
  *       {@link ReadLeases#stabilize} gets the lower of both. That goes for whatever tells the leader of the log: a
  *       heartbeat too, and that a snapshot has been taken over.
@@ -70,7 +70,7 @@ public final class SubLeases {
      *     Without a lease, when to ask again
      * @param surplus what the client is to drop because it was given more than this member remembers; null for nothing
      */
-    public record Granted(long lease, long nanos, @Nullable Drop surplus) {}
+    public record Granted(long lease, long nanos, @Nullable Invalidation surplus) {}
 
     /** That a client may hold a copy of a key. */
     private static final class Note {
@@ -89,14 +89,14 @@ public final class SubLeases {
 
     /** A drop that is not confirmed. */
     private static final class Told {
-        final Drop drop;
+        final Invalidation drop;
         final long since;
         /** Held back with all behind it; {@link Long#MAX_VALUE} if nothing is. */
         long index;
         /** What the client may hold until it confirms this. */
         final List<Note> surplus;
 
-        Told(Drop drop, long since, long index, List<Note> surplus) {
+        Told(Invalidation drop, long since, long index, List<Note> surplus) {
             this.drop = drop;
             this.since = since;
             this.index = index;
@@ -145,7 +145,7 @@ public final class SubLeases {
     private final CopyIndex<Lease> holders = new CopyIndex<>();
     private final TreeSet<Note> expiring = new TreeSet<>(
             Comparator.<Note>comparingLong(note -> note.expiresAtMillis).thenComparingLong(note -> note.number));
-    private final KeyTraces traces = new KeyTraces();
+    private final KeyWriteSketch traces = new KeyWriteSketch();
     private final Map<String, Late> late = new HashMap<>();
     private final Touching touching = new Touching();
 
@@ -268,14 +268,14 @@ public final class SubLeases {
         return !over;
     }
 
-    private @Nullable Drop surplus(Lease lease, long now) {
+    private @Nullable Invalidation surplus(Lease lease, long now) {
         long many = Math.max(lease.copies.size() - mostCopies, overBudget(lease));
         if (many <= 0 || lease.told.values().stream().anyMatch(told -> !told.surplus.isEmpty())) {
             return null;
         }
         List<Note> oldest = lease.copies.values().stream().limit(many).toList();
         List<Slot> keys = oldest.stream().map(note -> note.held.slot).toList();
-        Drop drop = new Drop(lease.client, lease.number, ++lastNumber, keys, List.of(), false);
+        Invalidation drop = new Invalidation(lease.client, lease.number, ++lastNumber, keys, List.of(), false);
         return tell(lease, new Told(drop, now, Long.MAX_VALUE, oldest));
     }
 
@@ -410,7 +410,7 @@ public final class SubLeases {
      * @param leaderMillis time of the entry
      * @return what clients must be told
      */
-    public synchronized List<Drop> appending(long at, long leaderMillis, List<Command> commands, long now) {
+    public synchronized List<Invalidation> appending(long at, long leaderMillis, List<Command> commands, long now) {
         endWhatIsOver(now);
         reached(at);
         newestMillis = Math.max(newestMillis, leaderMillis);
@@ -489,10 +489,10 @@ public final class SubLeases {
             }
         }
 
-        List<Drop> tell(long now) {
-            List<Drop> drops = new ArrayList<>(told.size());
+        List<Invalidation> tell(long now) {
+            List<Invalidation> drops = new ArrayList<>(told.size());
             for (Lease lease : told) {
-                Drop drop = new Drop(
+                Invalidation drop = new Invalidation(
                         lease.client,
                         lease.number,
                         ++lastNumber,
@@ -513,7 +513,7 @@ public final class SubLeases {
      *
      * @return what clients must be told
      */
-    public synchronized List<Drop> replacing(long lastIndex, long now) {
+    public synchronized List<Invalidation> replacing(long lastIndex, long now) {
         traces.writeAll(lastIndex);
         return callBack(now);
     }
@@ -523,29 +523,30 @@ public final class SubLeases {
      *
      * @return what clients must be told
      */
-    public synchronized List<Drop> callBack(long now) {
+    public synchronized List<Invalidation> callBack(long now) {
         endWhatIsOver(now);
         return callBackFrom(0, now);
     }
 
-    private List<Drop> callBackFrom(long at, long now) {
+    private List<Invalidation> callBackFrom(long at, long now) {
         touching.told.clear();
         traces.writeAll(at);
-        List<Drop> drops = new ArrayList<>();
+        List<Invalidation> drops = new ArrayList<>();
         for (Lease lease : leases.values()) {
             lease.keys.clear();
             lease.caches.clear();
             if (!lease.calledBack) {
                 lease.calledBack = true;
                 List.copyOf(lease.copies.values()).forEach(this::forget);
-                Drop drop = new Drop(lease.client, lease.number, ++lastNumber, List.of(), List.of(), true);
+                Invalidation drop =
+                        new Invalidation(lease.client, lease.number, ++lastNumber, List.of(), List.of(), true);
                 drops.add(tell(lease, new Told(drop, now, at, List.of())));
             }
         }
         return drops;
     }
 
-    private Drop tell(Lease lease, Told told) {
+    private Invalidation tell(Lease lease, Told told) {
         dropsTold++;
         lease.told.put(told.drop.number(), told);
         hold(told.index);
@@ -569,8 +570,8 @@ public final class SubLeases {
     /**
      * A client has dropped what it was told to.
      *
-     * @param lease of the {@link Drop}
-     * @param number of the {@link Drop}
+     * @param lease of the {@link Invalidation}
+     * @param number of the {@link Invalidation}
      * @param served whether the client has answered any read from what it dropped
      */
     public synchronized void dropped(long lease, long number, boolean served) {

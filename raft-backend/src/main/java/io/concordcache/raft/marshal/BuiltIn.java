@@ -28,7 +28,8 @@ import org.jspecify.annotations.Nullable;
  * The encoder of one JDK class, for exactly that class. Strings, booleans, enums and records have rules
  * of their own and are not here.
  */
-record BuiltIn<T>(byte tag, Class<T> type, BiConsumer<EncodingWriter, T> body, Function<EncodingReader, T> parser) {
+public record BuiltIn<T>(
+        byte tag, Class<T> type, BiConsumer<EncodingWriter, T> body, Function<EncodingReader, T> parser) {
     private static final int USUAL_SIZE = 23;
     private static final int NANOS_PER_SECOND = 1_000_000_000;
 
@@ -121,11 +122,11 @@ record BuiltIn<T>(byte tag, Class<T> type, BiConsumer<EncodingWriter, T> body, F
         }
     }
 
-    static @Nullable BuiltIn<?> of(Class<?> type) {
+    public static @Nullable BuiltIn<?> of(Class<?> type) {
         return BY_TYPE.get(type);
     }
 
-    static @Nullable BuiltIn<?> of(byte tag) {
+    public static @Nullable BuiltIn<?> of(byte tag) {
         return tag < 0 ? null : BY_TAG[tag];
     }
 
@@ -133,17 +134,17 @@ record BuiltIn<T>(byte tag, Class<T> type, BiConsumer<EncodingWriter, T> body, F
         return !MUTABLE.contains(type);
     }
 
-    boolean isArray() {
+    public boolean isArray() {
         return type.isArray();
     }
 
-    byte[] encode(Object value) {
+    public byte[] encode(Object value) {
         EncodingWriter out = new EncodingWriter(tag, USUAL_SIZE);
         body.accept(out, type.cast(value));
         return out.toBytes();
     }
 
-    T decode(EncodingReader in) {
+    public T decode(EncodingReader in) {
         T value = parser.apply(in);
         in.finish();
         return value;

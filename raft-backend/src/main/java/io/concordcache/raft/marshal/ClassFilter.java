@@ -1,6 +1,9 @@
 package io.concordcache.raft.marshal;
 
 import io.concordcache.raft.log.Log;
+import io.concordcache.raft.marshal.inspect.DeserializationAnalyzer;
+import io.concordcache.raft.marshal.inspect.FieldTypes;
+import io.concordcache.raft.marshal.inspect.JdkClasses;
 import java.lang.reflect.Proxy;
 import java.lang.reflect.Type;
 import java.net.URL;
@@ -36,7 +39,7 @@ import org.slf4j.Logger;
  * {@link FilterMode#DEFAULT} admits also
  *
  * <ul>
- *   <li>{@linkplain ReadingCode plain data}: classes whose code shows that reading them computes and does nothing else;
+ *   <li>{@linkplain DeserializationAnalyzer plain data}: classes whose code shows that reading them computes and does nothing else;
  *   <li>{@linkplain LibraryClasses collections and dates} of libraries in wide use;
  *   <li>subtypes of the types of fields, unless their own methods use reflection and the like.
  * </ul>
@@ -279,8 +282,9 @@ public final class ClassFilter {
         if (subtype || patterns.matches(type) || isOrdinarySubtype(type, reachable)) {
             return Verdict.ALLOWED_WITH_FIELDS;
         }
-        boolean data =
-                admitsData() && !JdkClasses.isJdk(type) && (LibraryClasses.contains(type) || ReadingCode.isPlain(type));
+        boolean data = admitsData()
+                && !JdkClasses.isJdk(type)
+                && (LibraryClasses.contains(type) || DeserializationAnalyzer.isPlain(type));
         return data ? Verdict.ALLOWED : Verdict.DENIED;
     }
 
@@ -289,7 +293,7 @@ public final class ClassFilter {
         return admitsData()
                 && !JdkClasses.isJdk(type)
                 && types.stream().anyMatch(each -> !JdkClasses.isJdk(each) && each.isAssignableFrom(type))
-                && !ReadingCode.givesControlAway(type);
+                && !DeserializationAnalyzer.givesControlAway(type);
     }
 
     private static Class<?> element(Class<?> type) {

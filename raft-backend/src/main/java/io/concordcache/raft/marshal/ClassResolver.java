@@ -1,5 +1,6 @@
 package io.concordcache.raft.marshal;
 
+import io.concordcache.raft.marshal.inspect.JdkClasses;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;

@@ -5,23 +5,23 @@ package io.concordcache.raft.marshal;
  *
  * @param written the levels that a writer accepts
  */
-record DepthLimit(int written) {
+public record DepthLimit(int written) {
     /** Of a marshaller that is given none, and of release 0.2.0. */
-    static final DepthLimit CLASSIC = new DepthLimit(90);
+    public static final DepthLimit CLASSIC = new DepthLimit(90);
 
     static final String STACK_OVERFLOW = "the object graph has more levels of nesting than fit on the stack of this"
             + " thread; store it in smaller parts, or raise the stack size (-Xss)";
 
     private static final int MIN_MARGIN = 10;
 
-    DepthLimit {
+    public DepthLimit {
         if (written < 1) {
             throw new IllegalArgumentException("the depth must be 1 or more: " + written);
         }
     }
 
     /** The levels that a reader accepts: it also counts class hierarchies, and a writer checks only every {@link #stride} objects. */
-    int read() {
+    public int read() {
         return (int) Math.min(Integer.MAX_VALUE, (long) written + Math.max(MIN_MARGIN, written / 9));
     }
 

@@ -17,7 +17,7 @@ public final class EncodingReader implements Varint.Input {
         this(bytes, 0, bytes.length);
     }
 
-    EncodingReader(byte[] bytes, int from, int end) {
+    public EncodingReader(byte[] bytes, int from, int end) {
         this.bytes = bytes;
         this.position = from;
         this.end = end;
@@ -28,7 +28,7 @@ public final class EncodingReader implements Varint.Input {
         return new EncodingReader(bytes, position, end);
     }
 
-    int position() {
+    public int position() {
         return position;
     }
 
@@ -50,7 +50,7 @@ public final class EncodingReader implements Varint.Input {
         return readByte() & 0xFF;
     }
 
-    int readShort() {
+    public int readShort() {
         return (readByte() << 8) | (readByte() & 0xFF);
     }
 
@@ -58,11 +58,11 @@ public final class EncodingReader implements Varint.Input {
         return (readShort() << 16) | (readShort() & 0xFFFF);
     }
 
-    long readLong() {
+    public long readLong() {
         return ((long) readInt() << 32) | (readInt() & 0xFFFF_FFFFL);
     }
 
-    long readVarint() {
+    public long readVarint() {
         try {
             return Varint.read(this);
         } catch (ArithmeticException e) {
@@ -89,7 +89,7 @@ public final class EncodingReader implements Varint.Input {
     }
 
     /** Steps over so many bytes and says where they began. */
-    int skip(int length) {
+    public int skip(int length) {
         require(length);
         int from = position;
         position += length;
@@ -97,13 +97,13 @@ public final class EncodingReader implements Varint.Input {
     }
 
     /** The next byte, which stays the next. */
-    byte peek() {
+    public byte peek() {
         require(1);
         return bytes[position];
     }
 
     /** So many bytes, one a character. */
-    String readLatin1(int length) {
+    public String readLatin1(int length) {
         return new String(bytes, skip(length), length, StandardCharsets.ISO_8859_1);
     }
 
@@ -113,7 +113,7 @@ public final class EncodingReader implements Varint.Input {
         return Arrays.copyOfRange(bytes, from, from + length);
     }
 
-    byte[] readRest() {
+    public byte[] readRest() {
         return readBytes(remaining());
     }
 

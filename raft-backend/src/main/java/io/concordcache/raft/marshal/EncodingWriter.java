@@ -14,7 +14,7 @@ public final class EncodingWriter {
     }
 
     /** An encoding that begins with a tag; the size is that of the rest. */
-    EncodingWriter(byte tag, int expectedSize) {
+    public EncodingWriter(byte tag, int expectedSize) {
         this(expectedSize + 1);
         bytes[size++] = tag;
     }
@@ -25,7 +25,7 @@ public final class EncodingWriter {
         return this;
     }
 
-    EncodingWriter writeShort(int value) {
+    public EncodingWriter writeShort(int value) {
         return writeByte(value >> 8).writeByte(value);
     }
 
@@ -33,7 +33,7 @@ public final class EncodingWriter {
         return writeShort(value >> 16).writeShort(value);
     }
 
-    EncodingWriter writeLong(long value) {
+    public EncodingWriter writeLong(long value) {
         return writeInt((int) (value >> 32)).writeInt((int) value);
     }
 
@@ -49,7 +49,7 @@ public final class EncodingWriter {
         return writeVarint((value << 1) ^ (value >> 63));
     }
 
-    EncodingWriter writeBytes(byte[] more) {
+    public EncodingWriter writeBytes(byte[] more) {
         reserve(more.length);
         System.arraycopy(more, 0, bytes, size, more.length);
         size += more.length;

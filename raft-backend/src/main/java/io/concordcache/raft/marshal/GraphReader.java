@@ -23,7 +23,7 @@ final class GraphReader extends ObjectInputStream {
     private final ClassFilter.Pass pass;
     private final long length;
     private final DepthLimit depthLimit;
-    private final Unfolding unfolding;
+    private final GraphExpansionLimit unfolding;
     /** Bytes of the stream that no array has claimed for its elements yet: each byte belongs to one array at most. */
     private long unclaimed;
 
@@ -34,7 +34,7 @@ final class GraphReader extends ObjectInputStream {
             throws IOException {
         super(bytes);
         this.depthLimit = depthLimit;
-        this.unfolding = new Unfolding(depthLimit);
+        this.unfolding = new GraphExpansionLimit(depthLimit);
         this.resolver = resolver;
         this.pass = pass;
         this.length = (long) HEADER_BYTES + bytes.available();
@@ -72,8 +72,8 @@ final class GraphReader extends ObjectInputStream {
         if (info.depth() > depthLimit.read()) {
             throw depthLimit.exceeded();
         }
-        if (info.references() > Limits.REFERENCES) {
-            throw Limits.exceeded("more references", Limits.REFERENCES);
+        if (info.references() > GraphLimits.REFERENCES) {
+            throw GraphLimits.exceeded("more references", GraphLimits.REFERENCES);
         }
         checkTime();
         // Classes are checked where they are resolved: here come also those that an admitted class puts in its
@@ -92,9 +92,9 @@ final class GraphReader extends ObjectInputStream {
         long now = THREADS.isCurrentThreadCpuTimeSupported() ? THREADS.getCurrentThreadCpuTime() : System.nanoTime();
         if (references == REFERENCES_BETWEEN_LOOKS) {
             firstLookNanos = now;
-        } else if (now - firstLookNanos > Limits.READING_NANOS) {
+        } else if (now - firstLookNanos > GraphLimits.READING_NANOS) {
             throw new MarshalException("the object graph takes more than "
-                    + TimeUnit.NANOSECONDS.toSeconds(Limits.READING_NANOS)
+                    + TimeUnit.NANOSECONDS.toSeconds(GraphLimits.READING_NANOS)
                     + " s to read; a large collection may be the key of many others");
         }
     }
@@ -104,12 +104,12 @@ final class GraphReader extends ObjectInputStream {
      * not there for the others.
      */
     private void checkArray(Class<?> type, long elements, long remainingBytes) {
-        if (elements > Limits.ARRAY_LENGTH) {
-            throw Limits.exceeded("more array elements", Limits.ARRAY_LENGTH);
+        if (elements > GraphLimits.ARRAY_LENGTH) {
+            throw GraphLimits.exceeded("more array elements", GraphLimits.ARRAY_LENGTH);
         }
-        long bytes = Math.max(0, elements - Limits.SPARE_ELEMENTS) * smallestElement(type.getComponentType());
+        long bytes = Math.max(0, elements - GraphLimits.SPARE_ELEMENTS) * smallestElement(type.getComponentType());
         if (type == Map.Entry[].class) {
-            bytes /= Limits.TABLE_FACTOR;
+            bytes /= GraphLimits.TABLE_FACTOR;
         }
         if (bytes > Math.min(remainingBytes, unclaimed)) {
             throw new MarshalException("the bytes are damaged: an array of " + elements + " elements where only "

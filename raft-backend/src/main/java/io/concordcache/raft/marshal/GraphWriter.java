@@ -23,7 +23,7 @@ final class GraphWriter extends ObjectOutputStream {
 
     private final ClassFilter.Pass pass;
     private final DepthLimit depthLimit;
-    private final Unfolding unfolding;
+    private final GraphExpansionLimit unfolding;
     private final Consumer<Object> parts;
     private @Nullable Map<Object, Object> unified;
     private long references;
@@ -36,7 +36,7 @@ final class GraphWriter extends ObjectOutputStream {
         super(out);
         this.pass = pass;
         this.depthLimit = depthLimit;
-        this.unfolding = new Unfolding(depthLimit);
+        this.unfolding = new GraphExpansionLimit(depthLimit);
         this.parts = parts;
         this.objectsBeforeDepthCheck = depthLimit.written();
         enableReplaceObject(true);
@@ -89,13 +89,13 @@ final class GraphWriter extends ObjectOutputStream {
     private void checkLimits(Object object) {
         Class<?> type = object.getClass();
         LostFields.warnOf(type);
-        if (type.isArray() && Array.getLength(object) > Limits.ARRAY_LENGTH) {
-            throw Limits.exceeded("more array elements", Limits.ARRAY_LENGTH);
+        if (type.isArray() && Array.getLength(object) > GraphLimits.ARRAY_LENGTH) {
+            throw GraphLimits.exceeded("more array elements", GraphLimits.ARRAY_LENGTH);
         }
         unfolding.beforeWriting(object);
-        references += REFERENCE_FIELDS.get(type) + Unfolding.elementsIn(object);
-        if (references > Limits.REFERENCES) {
-            throw Limits.exceeded("more references", Limits.REFERENCES);
+        references += REFERENCE_FIELDS.get(type) + GraphExpansionLimit.elementsIn(object);
+        if (references > GraphLimits.REFERENCES) {
+            throw GraphLimits.exceeded("more references", GraphLimits.REFERENCES);
         }
         if (--objectsBeforeDepthCheck <= 0) {
             int depth = depth();

@@ -1,5 +1,6 @@
 package io.concordcache.raft.marshal;
 
+import io.concordcache.raft.marshal.inspect.JdkClasses;
 import java.io.File;
 import java.lang.reflect.RecordComponent;
 import java.math.MathContext;
@@ -21,7 +22,7 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /** Classes of which one decoded instance may be shared by many readers. */
-final class ImmutableTypes {
+public final class ImmutableTypes {
     private static final Set<Class<?>> FURTHER = Set.of(
             String.class,
             Boolean.class,
@@ -59,7 +60,7 @@ final class ImmutableTypes {
     }
 
     /** Whether the object is an enum constant, or a value of the JDK that never changes and holds no object of the application. */
-    static boolean isLeaf(Object object) {
+    public static boolean isLeaf(Object object) {
         if (object instanceof String || object instanceof Enum) {
             return true;
         }
@@ -72,7 +73,7 @@ final class ImmutableTypes {
                         || object instanceof InetAddress);
     }
 
-    static boolean isOfJavaTime(Class<?> type) {
+    public static boolean isOfJavaTime(Class<?> type) {
         return !type.isArray() && type.getPackageName().equals("java.time") && !Throwable.class.isAssignableFrom(type);
     }
 

@@ -1,5 +1,7 @@
 package io.concordcache.raft.marshal;
 
+import io.concordcache.raft.marshal.inspect.FieldTypes;
+import io.concordcache.raft.marshal.inspect.JdkClasses;
 import java.io.Externalizable;
 import java.io.ObjectOutputStream;
 import java.io.Serializable;
@@ -87,7 +89,7 @@ public final class KeyTypes {
      * Whether all that Java serialization writes of equal instances is equal. Not if there is a constant among the fields:
      * a text beside it that is the very instance of its name is written as a reference to it.
      */
-    static boolean hasOneForm(Class<?> type) {
+    public static boolean hasOneForm(Class<?> type) {
         return ONE_FORM.get(type);
     }
 

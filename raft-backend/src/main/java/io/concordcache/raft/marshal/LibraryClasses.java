@@ -5,12 +5,12 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
- * Data of libraries that are in wide use and whose code is more than {@link ReadingCode} follows: collections, dates, pages,
+ * Data of libraries that are in wide use and whose code is more than {@link io.concordcache.raft.marshal.inspect.DeserializationAnalyzer} follows: collections, dates, pages,
  * and who has logged in.
  * Such packages are there to hold data: what is read of them makes collections, numbers and dates, and calls {@code equals},
  * {@code hashCode} and {@code compareTo} of what it holds, as the collections of the JDK do.
  */
-final class LibraryClasses {
+public final class LibraryClasses {
     private static final ClassPatterns PATTERNS = new ClassPatterns(List.of(
             "com.fasterxml.jackson.databind.node.NodeSerialization", // what all nodes are written as: their text
             "com.google.protobuf.GeneratedMessageLite$SerializedForm", // a message's class and its bytes
@@ -62,12 +62,12 @@ final class LibraryClasses {
     private static final Set<String> IMMUTABLE_COLLECTIONS =
             Set.of("com.google.common.collect.ImmutableCollection", "com.google.common.collect.ImmutableMap");
 
-    static boolean contains(Class<?> type) {
+    public static boolean contains(Class<?> type) {
         return PATTERNS.matches(type) || NAMES.matcher(type.getName()).matches() || extendsAny(type, MESSAGES);
     }
 
     /** Whether it is a collection or map that never changes, although it has fields that are not final. */
-    static boolean isImmutableCollection(Class<?> type) {
+    public static boolean isImmutableCollection(Class<?> type) {
         return extendsAny(type, IMMUTABLE_COLLECTIONS);
     }
 

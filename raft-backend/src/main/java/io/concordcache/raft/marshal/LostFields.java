@@ -1,6 +1,7 @@
 package io.concordcache.raft.marshal;
 
 import io.concordcache.raft.log.Log;
+import io.concordcache.raft.marshal.inspect.JdkClasses;
 import java.io.Externalizable;
 import java.io.ObjectOutputStream;
 import java.io.Serializable;

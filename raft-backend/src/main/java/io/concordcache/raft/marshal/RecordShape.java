@@ -1,5 +1,6 @@
 package io.concordcache.raft.marshal;
 
+import io.concordcache.raft.marshal.inspect.FieldTypes;
 import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.MethodType;
@@ -23,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * records give equal bytes. The names of the components are stored, so that versions of a class that added or
  * removed a component read each other; what is missing becomes null, zero or false, as in serialization.
  */
-final class RecordShape {
+public final class RecordShape {
     private static final ClassValue<Optional<RecordShape>> SHAPES = new ClassValue<>() {
         @Override
         protected Optional<RecordShape> computeValue(Class<?> type) {
@@ -74,7 +75,7 @@ final class RecordShape {
     }
 
     /** The shape of a record class, or null if reflection may not reach into it. */
-    static @Nullable RecordShape of(Class<?> type) {
+    public static @Nullable RecordShape of(Class<?> type) {
         return SHAPES.get(type).orElse(null);
     }
 
@@ -83,7 +84,7 @@ final class RecordShape {
         return plainData;
     }
 
-    int size() {
+    public int size() {
         return names.size();
     }
 
@@ -102,8 +103,7 @@ final class RecordShape {
         return names.indexOf(name);
     }
 
-    @Nullable
-    Object get(Object instance, int index) {
+    public @Nullable Object get(Object instance, int index) {
         try {
             return (Object) getters[index].invokeExact(instance);
         } catch (VirtualMachineError e) {
@@ -115,12 +115,11 @@ final class RecordShape {
     }
 
     /** Components that were not stored, to be overwritten by those that were. */
-    @Nullable
-    Object[] defaults() {
+    public @Nullable Object[] defaults() {
         return defaults.clone();
     }
 
-    Object create(@Nullable Object[] values) {
+    public Object create(@Nullable Object[] values) {
         for (int i = 0; i < values.length; i++) {
             if (values[i] == null) {
                 values[i] = defaults[i];

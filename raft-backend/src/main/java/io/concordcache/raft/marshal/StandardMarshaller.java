@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Strings, boxed types, common numbers, {@code java.time}, arrays of bytes, ints, longs and strings,
  * enums, and records made of these have short encodings of their own; a record need not be
  * {@code Serializable} for that. Everything else is written by Java serialization. Equal keys of such
- * classes may have different bytes, of which {@link KeyMarshaller} makes one form.
+ * classes may have different bytes, of which {@link io.concordcache.raft.marshal.key.KeyMarshaller} makes one form.
  *
  * <p>Optional values, paths and URLs are written in a {@linkplain StoredForm form} of their own, parts and views of collections
  * as collections. Only classes that the {@link ClassFilter} admits are written or read, within limits: a depth,
@@ -85,7 +85,7 @@ public final class StandardMarshaller implements Marshaller {
         try {
             return encode(value, filter.pass(), parts, 1);
         } catch (MarshalException e) {
-            throw Refusals.complete(e, value, filter);
+            throw RejectedClassCollector.complete(e, value, filter);
         } catch (StackOverflowError e) {
             throw new MarshalException(DepthLimit.STACK_OVERFLOW, e);
         } catch (RuntimeException e) {
@@ -108,7 +108,7 @@ public final class StandardMarshaller implements Marshaller {
             // A class that was renamed or dropped is another version of the application's.
             throw e.getCause() instanceof ClassNotFoundException
                     ? MarshalException.ofOtherVersion(String.valueOf(e.getMessage()), e.getCause())
-                    : Refusals.complete(e, bytes, filter, resolver);
+                    : RejectedClassCollector.complete(e, bytes, filter, resolver);
         } catch (StackOverflowError e) {
             throw MarshalException.ofOtherVersion(DepthLimit.STACK_OVERFLOW, e);
         } catch (RuntimeException | InternalError | LinkageError e) {

@@ -1,6 +1,6 @@
 package io.concordcache.raft.marshal;
 
-import static io.concordcache.raft.marshal.HibernateObjects.field;
+import static io.concordcache.raft.marshal.inspect.HibernateObjects.field;
 
 import java.io.Serializable;
 import java.lang.reflect.Constructor;

@@ -2,6 +2,7 @@ package io.concordcache.raft.marshal;
 
 import static java.util.Objects.requireNonNull;
 
+import io.concordcache.raft.marshal.inspect.JdkClasses;
 import java.io.Serializable;
 import java.lang.reflect.Array;
 import java.lang.reflect.Modifier;

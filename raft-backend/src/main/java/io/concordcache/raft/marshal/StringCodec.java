@@ -10,9 +10,9 @@ import java.nio.charset.CharacterCodingException;
  * Strings in the shortest of three forms, without loss. Which form is decided by the characters alone,
  * so equal strings give equal bytes.
  */
-final class StringCodec {
+public final class StringCodec {
 
-    static byte[] encode(String text) {
+    public static byte[] encode(String text) {
         int length = text.length();
         byte[] bytes = new byte[length + 1];
         bytes[0] = Tag.STRING_LATIN1;
@@ -31,7 +31,7 @@ final class StringCodec {
     }
 
     /** Decodes the range, its first byte being the tag. */
-    static String decode(byte[] bytes, int from, int end) {
+    public static String decode(byte[] bytes, int from, int end) {
         int first = from + 1;
         return switch (bytes[from]) {
             case Tag.STRING_LATIN1 -> new String(bytes, first, end - first, ISO_8859_1);

@@ -2,14 +2,14 @@ package io.concordcache.raft.marshal;
 
 /**
  * The first byte of every encoding. A number is never given a second meaning: a changed form gets a new
- * tag and the old one stays readable. 57 is that of {@link JsonMarshaller}, and from 64 on they are those of {@link CompressingMarshaller}.
+ * tag and the old one stays readable. 57 is that of {@link io.concordcache.raft.marshal.json.JsonMarshaller}, and from 64 on they are those of {@link io.concordcache.raft.marshal.compress.CompressingMarshaller}.
  */
-final class Tag {
-    static final byte STRING_LATIN1 = 1;
-    static final byte STRING_UTF8 = 2;
-    static final byte STRING_UTF16 = 3;
-    static final byte FALSE = 4;
-    static final byte TRUE = 5;
+public final class Tag {
+    public static final byte STRING_LATIN1 = 1;
+    public static final byte STRING_UTF8 = 2;
+    public static final byte STRING_UTF16 = 3;
+    public static final byte FALSE = 4;
+    public static final byte TRUE = 5;
     static final byte BYTE = 6;
     static final byte SHORT = 7;
     static final byte CHARACTER = 8;
@@ -40,13 +40,13 @@ final class Tag {
     static final byte ZONE_OFFSET = 42;
     static final byte DATE = 43;
 
-    static final byte ENUM = 48;
-    static final byte RECORD = 49;
+    public static final byte ENUM = 48;
+    public static final byte RECORD = 49;
 
     /** The rest is a stream of the Java Object Serialization Specification, its header included. */
-    static final byte SERIALIZED = 56;
+    public static final byte SERIALIZED = 56;
 
-    static final byte JSON = 57;
+    public static final byte JSON = 57;
 
     private Tag() {}
 }

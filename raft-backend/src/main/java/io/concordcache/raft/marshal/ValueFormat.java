@@ -5,6 +5,6 @@ public enum ValueFormat {
     /** By {@link StandardMarshaller}. */
     JAVA,
 
-    /** By {@link JsonMarshaller}. */
+    /** By {@link io.concordcache.raft.marshal.json.JsonMarshaller}. */
     JSON
 }

@@ -1,8 +1,11 @@
 package io.concordcache.raft.member;
 
 import io.concordcache.raft.log.EngineLog;
-import io.concordcache.raft.marshal.Compression;
 import io.concordcache.raft.marshal.MarshalException;
+import io.concordcache.raft.marshal.compress.Compression;
+import io.concordcache.raft.member.identity.IncarnationFiles;
+import io.concordcache.raft.member.replica.StoreDirectory;
+import io.concordcache.raft.member.replica.StoreRegistrations;
 import io.concordcache.raft.membership.Decision;
 import io.concordcache.raft.membership.Predecessor;
 import io.concordcache.raft.ratis.link.RatisVersion;
@@ -36,7 +39,7 @@ final class MemberLauncher {
      *
      * @throws StartException if it cannot; the message says why and what to do
      */
-    static MemberLife open(MemberSettings settings, Users users, Handover handover) {
+    static MemberLifecycle open(MemberSettings settings, StoreRegistrations users, Handover handover) {
         RatisVersion.require();
         EngineLog.quiet();
         requireLibrary(settings.linkCompression());
@@ -44,12 +47,12 @@ final class MemberLauncher {
                 ? StoreDirectory.temporary(
                         settings.cluster() != null, users.memory().dataLimit())
                 : StoreDirectory.open(Objects.requireNonNull(settings.directory()));
-        MemberLife life;
+        MemberLifecycle life;
         try {
             ClusterSettings cluster = settings.cluster();
-            life = new MemberLife(
+            life = new MemberLifecycle(
                     cluster == null
-                            ? new MemberParts(settings, directory, users, null)
+                            ? new MemberComponents(settings, directory, users, null)
                             : incarnate(settings, cluster, directory, users, handover));
         } catch (RuntimeException | Error e) {
             directory.close();
@@ -64,11 +67,11 @@ final class MemberLauncher {
         }
     }
 
-    private static MemberParts incarnate(
+    private static MemberComponents incarnate(
             MemberSettings settings,
             ClusterSettings cluster,
             StoreDirectory directory,
-            Users users,
+            StoreRegistrations users,
             Handover handover) {
         IncarnationFiles files = new IncarnationFiles(directory.path(), settings.clusterName());
         Decision decision = handover.decision();
@@ -96,7 +99,7 @@ final class MemberLauncher {
         } catch (IOException e) {
             throw new StartException("the directory " + directory.path() + " cannot be read or written: " + e, e);
         }
-        return new MemberParts(settings.with(cluster.withSelf(self)), directory, users, predecessor);
+        return new MemberComponents(settings.with(cluster.withSelf(self)), directory, users, predecessor);
     }
 
     /** Fails now, and not at the first large entry. */

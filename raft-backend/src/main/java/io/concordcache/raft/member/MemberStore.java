@@ -10,9 +10,14 @@ import io.concordcache.raft.core.CacheInfo;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Entry;
 import io.concordcache.raft.core.Outcome;
-import io.concordcache.raft.ratis.EngineMeters;
+import io.concordcache.raft.member.admin.MemberAdmin;
+import io.concordcache.raft.member.admin.SingleNodeAdmin;
+import io.concordcache.raft.member.read.MemberReader;
+import io.concordcache.raft.member.replica.StoreRegistrations;
+import io.concordcache.raft.member.rpc.LogEntryValidator;
 import io.concordcache.raft.ratis.RatisMember;
-import io.concordcache.raft.ratis.RatisStateMachine;
+import io.concordcache.raft.ratis.RatisMeters;
+import io.concordcache.raft.ratis.statemachine.RatisStateMachine;
 import io.concordcache.raft.settings.ClusterSettings;
 import io.concordcache.raft.settings.MemberSettings;
 import io.concordcache.raft.store.CacheStore;
@@ -44,12 +49,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * The caches of a member in this JVM, alone or in a cluster.
  *
- * <p>Reads come from its own replica; in a cluster a linearizable one waits for the {@link ReadBarrier} first. Writes go to
+ * <p>Reads come from its own replica; in a cluster a linearizable one waits for the {@link io.concordcache.raft.member.read.ReadBarrier} first. Writes go to
  * the leader's log, and return when they are applied there and here.
  */
 public final class MemberStore implements CacheStore {
     private final MemberSettings settings;
-    private final Users users;
+    private final StoreRegistrations users;
     private final MemberSupervisor supervisor;
     private final CompletableFuture<MemberSupervisor> constructed = new CompletableFuture<>();
 
@@ -57,7 +62,7 @@ public final class MemberStore implements CacheStore {
             MemberSettings settings, Function<String, CacheDefinition> serverDefinitions, FatalErrors errors) {
         this.settings = settings;
         MemoryBudget memory = MemoryBudget.ofMember(settings.limits().memory());
-        this.users = new Users(
+        this.users = new StoreRegistrations(
                 settings.cluster() == null
                         ? CircuitBreaker.disabled()
                         : new CircuitBreaker(settings.operationTimeout(), this::probe),
@@ -144,16 +149,16 @@ public final class MemberStore implements CacheStore {
 
     // What it is made of, for whoever looks into it
 
-    MemberParts parts() {
+    MemberComponents parts() {
         return supervisor.serving();
     }
 
     /** The newest incarnation, which may not serve yet. */
-    private MemberParts latest() {
+    private MemberComponents latest() {
         return supervisor.latest().parts();
     }
 
-    /** As {@link Replica#member}. */
+    /** As {@link io.concordcache.raft.member.replica.Replica#member}. */
     public RatisMember current() {
         return latest().replica.member();
     }
@@ -181,7 +186,7 @@ public final class MemberStore implements CacheStore {
     @Override
     public Outcome execute(Command command) {
         if (command instanceof Command.CreateCache create) {
-            EntryCheck.requireRoom(create, parts().replica.state(), parts().settings);
+            LogEntryValidator.requireRoom(create, parts().replica.state(), parts().settings);
         }
         return writesFor(command).execute(command);
     }
@@ -192,8 +197,8 @@ public final class MemberStore implements CacheStore {
     }
 
     private Writes writesFor(Command command) {
-        MemberParts parts = parts();
-        EntryCheck.requireLevel(command, parts.replica.level());
+        MemberComponents parts = parts();
+        LogEntryValidator.requireLevel(command, parts.replica.level());
         return parts.writes;
     }
 
@@ -279,7 +284,7 @@ public final class MemberStore implements CacheStore {
     @Override
     public ClusterAdmin admin() {
         MemberAdmin ofCluster = latest().admin;
-        return ofCluster == null ? new LoneAdmin(this, latest().levels) : ofCluster;
+        return ofCluster == null ? new SingleNodeAdmin(this, latest().levels) : ofCluster;
     }
 
     @Override
@@ -323,7 +328,7 @@ public final class MemberStore implements CacheStore {
     @Override
     public List<EngineMetric> engineMetrics() {
         RatisMember now = latest().replica.memberOrNull();
-        return now == null || latest().closed.get() ? List.of() : EngineMeters.of(now);
+        return now == null || latest().closed.get() ? List.of() : RatisMeters.of(now);
     }
 
     private StoreMetrics.MemberMetrics memberMetrics() {
@@ -377,7 +382,7 @@ public final class MemberStore implements CacheStore {
 
     /** Reads the replica of the life that runs now. */
     private final class LastingReader implements EntryReader {
-        private record Current(MemberParts of, MemberReader reader) {}
+        private record Current(MemberComponents of, MemberReader reader) {}
 
         private final long cacheId;
         private volatile Current current;
@@ -388,7 +393,7 @@ public final class MemberStore implements CacheStore {
         }
 
         private Current renewed() {
-            MemberParts now = parts();
+            MemberComponents now = parts();
             return new Current(now, now.reads.reader(cacheId));
         }
 

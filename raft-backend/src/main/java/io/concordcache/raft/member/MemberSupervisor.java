@@ -2,6 +2,7 @@ package io.concordcache.raft.member;
 
 import io.concordcache.raft.commit.Threads;
 import io.concordcache.raft.log.Log;
+import io.concordcache.raft.member.replica.StoreRegistrations;
 import io.concordcache.raft.membership.Decision;
 import io.concordcache.raft.settings.Durability;
 import io.concordcache.raft.settings.MemberSettings;
@@ -25,12 +26,12 @@ final class MemberSupervisor implements AutoCloseable {
     private static final long RESTARTS_NANOS = TimeUnit.MINUTES.toNanos(2);
 
     private final MemberSettings settings;
-    private final Users users;
+    private final StoreRegistrations users;
 
-    private volatile MemberLife latest;
+    private volatile MemberLifecycle latest;
 
     /** The incarnation that served last; null until the first does. It answers callers while the next one catches up. */
-    private volatile @Nullable MemberParts serving;
+    private volatile @Nullable MemberComponents serving;
 
     /** Replaces an incarnation that has served; null if none has ended. */
     private volatile @Nullable Thread rejoining;
@@ -42,19 +43,19 @@ final class MemberSupervisor implements AutoCloseable {
      *
      * @throws StartException if it cannot; the message says why and what to do
      */
-    MemberSupervisor(MemberSettings settings, Users users) {
+    MemberSupervisor(MemberSettings settings, StoreRegistrations users) {
         this.settings = settings;
         this.users = users;
         this.latest = MemberLauncher.open(settings, users, MemberLauncher.Handover.NONE);
     }
 
-    MemberLife latest() {
+    MemberLifecycle latest() {
         return latest;
     }
 
     /** @throws StoreUnavailableException if the member has never served */
-    MemberParts serving() {
-        MemberParts parts = serving;
+    MemberComponents serving() {
+        MemberComponents parts = serving;
         if (parts == null) {
             String problem = latest.parts().standing.problem();
             throw new StoreUnavailableException(
@@ -72,7 +73,7 @@ final class MemberSupervisor implements AutoCloseable {
         if (!latest.awaitService()) {
             restartUntilServing();
         }
-        MemberLife started = latest;
+        MemberLifecycle started = latest;
         serving = started.parts();
         var unused = started.ended().thenAccept(decision -> {
             Thread thread = Threads.daemon("concord-rejoin").newThread(() -> replace(started, decision));
@@ -85,7 +86,7 @@ final class MemberSupervisor implements AutoCloseable {
     private void restartUntilServing() {
         long began = System.nanoTime();
         do {
-            MemberLife ended = latest;
+            MemberLifecycle ended = latest;
             Decision decision = ended.ended().join();
             if (decision instanceof Decision.Stop || System.nanoTime() - began >= RESTARTS_NANOS) {
                 throw new StartException(cannotServe(ended, decision));
@@ -106,12 +107,12 @@ final class MemberSupervisor implements AutoCloseable {
         }
     }
 
-    private static MemberLauncher.Handover handover(MemberLife ended, Decision decision) {
+    private static MemberLauncher.Handover handover(MemberLifecycle ended, Decision decision) {
         return new MemberLauncher.Handover(
                 decision, Objects.requireNonNull(ended.parts().monitor).predecessor());
     }
 
-    private void replace(MemberLife ended, Decision decision) {
+    private void replace(MemberLifecycle ended, Decision decision) {
         boolean isFinal = decision instanceof Decision.Stop;
         String message = cannotServe(ended, decision);
         if (isFinal) {
@@ -139,7 +140,7 @@ final class MemberSupervisor implements AutoCloseable {
     }
 
     /** The next attempt starts from what the directory has, as a new process would, but stays bound to its cluster. */
-    private static MemberLauncher.Handover afterFailure(MemberLife failed) {
+    private static MemberLauncher.Handover afterFailure(MemberLifecycle failed) {
         return new MemberLauncher.Handover(
                 null, Objects.requireNonNull(failed.parts().monitor).predecessor());
     }
@@ -159,7 +160,7 @@ final class MemberSupervisor implements AutoCloseable {
         }
     }
 
-    private static String cannotServe(MemberLife life, Decision decision) {
+    private static String cannotServe(MemberLifecycle life, Decision decision) {
         return "the member in " + life.parts().directory.path() + " cannot serve: " + why(decision);
     }
 

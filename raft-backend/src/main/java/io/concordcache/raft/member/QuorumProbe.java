@@ -10,13 +10,13 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** A member's probe for a quorum: waits at the {@link ReadBarrier}, as a linearizable read would. */
+/** A member's probe for a quorum: waits at the {@link io.concordcache.raft.member.read.ReadBarrier}, as a linearizable read would. */
 final class QuorumProbe implements CircuitBreaker.Probe {
-    private final Supplier<MemberParts> latest;
+    private final Supplier<MemberComponents> latest;
     private @Nullable CompletableFuture<Void> pass;
 
     /** @param latest the newest incarnation; the barrier of one that ends fails its waiters */
-    QuorumProbe(Supplier<MemberParts> latest) {
+    QuorumProbe(Supplier<MemberComponents> latest) {
         this.latest = latest;
     }
 

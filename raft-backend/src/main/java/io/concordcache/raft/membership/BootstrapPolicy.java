@@ -62,7 +62,7 @@ final class BootstrapPolicy {
             if (here != null
                     && !here.hasGroup()
                     && here.member().name().equals(member.name())
-                    && Introductions.covers(here.list(), List.of(context.self()))) { // else it could not follow
+                    && PeerSeedLists.covers(here.list(), List.of(context.self()))) { // else it could not follow
                 without.put(member.name(), here);
             }
         }
@@ -107,7 +107,7 @@ final class BootstrapPolicy {
         if (all && !cluster.takesIn()) {
             return Duration.ZERO;
         }
-        Duration least = all ? Introductions.ANNOUNCEMENT_TIMEOUT : cluster.away();
+        Duration least = all ? PeerSeedLists.ANNOUNCEMENT_TIMEOUT : cluster.away();
         return Collections.max(List.of(least, context.readLease().multipliedBy(2)));
     }
 

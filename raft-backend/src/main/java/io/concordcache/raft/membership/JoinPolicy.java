@@ -20,9 +20,9 @@ final class JoinPolicy {
     private final ClusterSettings cluster;
     private final BootstrapPolicy bootstrap;
     private final SeedList seeds;
-    private final Introductions introductions;
+    private final PeerSeedLists introductions;
 
-    JoinPolicy(MemberContext context, Introductions introductions) {
+    JoinPolicy(MemberContext context, PeerSeedLists introductions) {
         this.introductions = introductions;
         this.context = context;
         this.cluster = context.cluster();

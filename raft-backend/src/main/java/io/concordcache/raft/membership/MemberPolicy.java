@@ -30,7 +30,7 @@ public final class MemberPolicy {
             + " it restores its retired data within " + SETTLE_TIMEOUT.toSeconds() + " s";
 
     private final MemberContext context;
-    private final Introductions introductions;
+    private final PeerSeedLists introductions;
     private final JoinPolicy join;
 
     /** Whether this incarnation's configuration has named it since the start. */
@@ -53,7 +53,7 @@ public final class MemberPolicy {
     private long notRefusedAt;
     private @Nullable String admissionFailure;
 
-    public MemberPolicy(MemberContext context, Introductions introductions, long nowNanos) {
+    public MemberPolicy(MemberContext context, PeerSeedLists introductions, long nowNanos) {
         this.context = context;
         this.introductions = introductions;
         this.join = new JoinPolicy(context, introductions);

@@ -4,6 +4,7 @@ import io.concordcache.raft.commit.GroupCommit;
 import io.concordcache.raft.commit.Logged;
 import io.concordcache.raft.core.Applied;
 import io.concordcache.raft.core.LogEntry;
+import io.concordcache.raft.ratis.statemachine.RatisStateMachine;
 import io.concordcache.raft.settings.ClusterSettings;
 import io.concordcache.raft.store.Observers;
 import io.concordcache.raft.store.Traces;
@@ -25,7 +26,7 @@ public final class LogWriter {
     private final @Nullable ClusterSettings cluster;
     private final Supplier<RatisStateMachine> machine;
     private final Supplier<@Nullable RatisMember> member;
-    private final Forwarding forwarding;
+    private final PeerClient forwarding;
     private final Observers observers;
     private final Traces traces;
 
@@ -40,7 +41,7 @@ public final class LogWriter {
             @Nullable ClusterSettings cluster,
             Supplier<RatisStateMachine> machine,
             Supplier<@Nullable RatisMember> member,
-            Forwarding forwarding,
+            PeerClient forwarding,
             Observers observers,
             Traces traces,
             Admission admission) {

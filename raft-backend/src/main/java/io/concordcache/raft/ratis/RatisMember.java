@@ -11,6 +11,15 @@ import io.concordcache.raft.ratis.link.MemberNames;
 import io.concordcache.raft.ratis.link.PortThreads;
 import io.concordcache.raft.ratis.link.RpcService;
 import io.concordcache.raft.ratis.link.SharedPort;
+import io.concordcache.raft.ratis.replication.ElectionTimeout;
+import io.concordcache.raft.ratis.replication.LinkServer;
+import io.concordcache.raft.ratis.statemachine.EntryMessage;
+import io.concordcache.raft.ratis.statemachine.RatisStateMachine;
+import io.concordcache.raft.ratis.statemachine.VoterConfiguration;
+import io.concordcache.raft.ratis.storage.StartupChecks;
+import io.concordcache.raft.ratis.transport.ClusterGuard;
+import io.concordcache.raft.ratis.transport.HookedRpcType;
+import io.concordcache.raft.ratis.transport.VoteConnections;
 import io.concordcache.raft.settings.ClusterSettings;
 import io.concordcache.raft.settings.MemberSettings;
 import io.concordcache.raft.store.Member;
@@ -84,7 +93,7 @@ public final class RatisMember implements AutoCloseable {
     private final RaftGroupId groupId;
     private final ClientId clientId = ClientId.randomId();
     private final AtomicLong callId = new AtomicLong();
-    private final Backlog backlog;
+    private final WriteBacklog backlog;
 
     /** Since when the configuration that votes was found to be an old one, null if it was not at the last look. */
     private @Nullable Timestamp oldSince;
@@ -101,7 +110,7 @@ public final class RatisMember implements AutoCloseable {
     private RatisMember(RaftServer server, RaftGroupId groupId, RatisStateMachine stateMachine, Closeable links) {
         this.server = server;
         this.links = links;
-        this.backlog = new Backlog(stateMachine.logMemory());
+        this.backlog = new WriteBacklog(stateMachine.logMemory());
         this.stateMachine = stateMachine;
         this.id = server.getId();
         this.groupId = groupId;
@@ -169,7 +178,7 @@ public final class RatisMember implements AutoCloseable {
             links.close();
             threads.close();
         };
-        RaftGroup known = StartChecks.hasGroup(directory, groupId) ? group(groupId, initial) : null;
+        RaftGroup known = StartupChecks.hasGroup(directory, groupId) ? group(groupId, initial) : null;
         try {
             return start(
                     settings,
@@ -194,7 +203,7 @@ public final class RatisMember implements AutoCloseable {
             Parameters parameters,
             Closeable links) {
         RaftGroupId groupId = groupId(settings.clusterName());
-        StartChecks.check(settings, directory, groupId);
+        StartupChecks.check(settings, directory, groupId);
         RaftServer server = null;
         try {
             server = RaftServer.newBuilder()
@@ -215,7 +224,7 @@ public final class RatisMember implements AutoCloseable {
             if (server != null) {
                 close(server);
             }
-            throw StartChecks.startException(settings, directory, e);
+            throw StartupChecks.startException(settings, directory, e);
         }
     }
 
@@ -370,7 +379,7 @@ public final class RatisMember implements AutoCloseable {
             return null;
         }
         RaftPeerId leader = in.getInfo().getLeaderId();
-        Configuration configuration = configuration(in);
+        VoterConfiguration configuration = configuration(in);
         KnownLeader known = knownLeader;
         if (known == null || !known.id.equals(leader) || known.configurationIndex != configuration.index()) {
             known = configuration
@@ -396,7 +405,7 @@ public final class RatisMember implements AutoCloseable {
         if (in == null) {
             return Membership.NONE;
         }
-        Configuration configuration = configuration(in);
+        VoterConfiguration configuration = configuration(in);
         List<Member> voters = members(configuration.voting());
         List<Member> replicas = new ArrayList<>(members(configuration.all()));
         replicas.removeAll(voters);
@@ -412,9 +421,9 @@ public final class RatisMember implements AutoCloseable {
      * take their place, if a configuration is among them (Ratis 3.3.0, {@code ServerState.truncate} after {@code
      * updateConfiguration}).
      */
-    private Configuration configuration(RaftServer.Division in) {
-        Configuration used = Configuration.of(in.getRaftConf());
-        Configuration committed = stateMachine.configuration();
+    private VoterConfiguration configuration(RaftServer.Division in) {
+        VoterConfiguration used = VoterConfiguration.of(in.getRaftConf());
+        VoterConfiguration committed = stateMachine.configuration();
         return committed == null || committed.index() <= used.index() ? used : committed;
     }
 
@@ -438,8 +447,8 @@ public final class RatisMember implements AutoCloseable {
         if (in == null) {
             return false;
         }
-        Configuration used = Configuration.of(in.getRaftConf());
-        Configuration newest = configuration(in);
+        VoterConfiguration used = VoterConfiguration.of(in.getRaftConf());
+        VoterConfiguration newest = configuration(in);
         return used.index() < newest.index()
                 && !(ids(used.current()).equals(ids(newest.current()))
                         && ids(used.previous()).equals(ids(newest.previous())));
@@ -473,7 +482,7 @@ public final class RatisMember implements AutoCloseable {
         if (in == null || !in.getInfo().isAlive()) {
             return null;
         }
-        Configuration configuration = configuration(in);
+        VoterConfiguration configuration = configuration(in);
         if (configuration.all().noneMatch(peer -> peer.getId().equals(id))) {
             return null;
         }

@@ -1,5 +1,9 @@
 package io.concordcache.raft.ratis;
 
+import io.concordcache.raft.ratis.replication.ElectionTimeout;
+import io.concordcache.raft.ratis.storage.StartupChecks;
+import io.concordcache.raft.ratis.transport.HookedRpcType;
+import io.concordcache.raft.ratis.transport.LocalRpcType;
 import io.concordcache.raft.settings.Durability;
 import io.concordcache.raft.settings.MemberSettings;
 import java.net.InetSocketAddress;
@@ -40,8 +44,8 @@ final class ServerProperties {
             inCluster(p, Objects.requireNonNull(settings.address()), settings.operationTimeout());
         }
         RaftServerConfigKeys.setStorageDir(p, List.of(directory.toFile()));
-        // StartChecks says it better, but a group may be formed long after them.
-        RaftServerConfigKeys.setStorageFreeSpaceMin(p, SizeInBytes.valueOf(StartChecks.MIN_FREE_BYTES));
+        // StartupChecks says it better, but a group may be formed long after them.
+        RaftServerConfigKeys.setStorageFreeSpaceMin(p, SizeInBytes.valueOf(StartupChecks.MIN_FREE_BYTES));
 
         // However long the JVM was paused: it comes back, and Raft sees to the rest.
         RaftServerConfigKeys.setCloseThreshold(p, NEVER);

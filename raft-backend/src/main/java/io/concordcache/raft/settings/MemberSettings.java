@@ -1,6 +1,6 @@
 package io.concordcache.raft.settings;
 
-import io.concordcache.raft.marshal.Compression;
+import io.concordcache.raft.marshal.compress.Compression;
 import io.concordcache.raft.tls.Security;
 import io.concordcache.raft.tls.TlsSettings;
 import java.net.InetSocketAddress;

@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** An access line means what it says, or a message names its number. */
 class AccessFileTest {
     private static final String HASH = "5e884898da28047151d0e56f8dc6292773603d0d6aabbdd62a11ef721d1542d8";
-    private static final Who SHOP = certified("shop");
+    private static final CallerIdentity SHOP = certified("shop");
 
     private final LogLines log = new LogLines(Access.class.getPackageName());
 

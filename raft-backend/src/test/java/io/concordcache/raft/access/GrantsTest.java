@@ -51,8 +51,8 @@ class GrantsTest {
         }
     }
 
-    static Who certified(String common, String... hosts) {
-        return new Who(new Peer("CN=" + common, List.of(hosts)), null);
+    static CallerIdentity certified(String common, String... hosts) {
+        return new CallerIdentity(new Peer("CN=" + common, List.of(hosts)), null);
     }
 
     private static final Grants.Caches CACHES = new Grants.Caches() {
@@ -69,7 +69,7 @@ class GrantsTest {
         }
     };
 
-    static RequestRejectedException refusal(Grants grants, Who who, Request request) {
+    static RequestRejectedException refusal(Grants grants, CallerIdentity who, Request request) {
         try {
             grants.require(who, request, CACHES);
             return null;
@@ -90,14 +90,15 @@ class GrantsTest {
         return new Command.Write(cacheId, KEY, Condition.ANY, new Mutation.Put(KEY, Expiry.BY_RULE));
     }
 
-    private static void assertRefused(Grants grants, Who who, Request request, Reason reason, String... words) {
+    private static void assertRefused(
+            Grants grants, CallerIdentity who, Request request, Reason reason, String... words) {
         RequestRejectedException refused = refusal(grants, who, request);
         assertThat(refused).as(request.toString()).isNotNull();
         assertThat(refused.reason()).isEqualTo(reason);
         assertThat(refused).message().contains(words).doesNotContain("\n");
     }
 
-    private static void assertPasses(Grants grants, Who who, Request... requests) {
+    private static void assertPasses(Grants grants, CallerIdentity who, Request... requests) {
         for (Request request : requests) {
             assertThat(refusal(grants, who, request)).as(request.toString()).isNull();
         }
@@ -130,13 +131,14 @@ class GrantsTest {
     void aTokenIsKnownByItsHash() {
         Grants grants =
                 grants("# who may what", "token  job   read,write  orders-*", "", "  sha256 job " + hash(TEXT) + "  ");
-        Who job = new Who(Peer.NOBODY, Token.of(TEXT));
+        CallerIdentity job = new CallerIdentity(Peer.NOBODY, Token.of(TEXT));
         assertPasses(grants, job, read(7), append(put(7)), new Request.Caches());
         assertRefused(
                 grants, job, read(8), Reason.FORBIDDEN, "token job has not the role 'read' for the cache 'users'");
-        Who other = new Who(Peer.NOBODY, Token.of(TEXT + "x"));
+        CallerIdentity other = new CallerIdentity(Peer.NOBODY, Token.of(TEXT + "x"));
         assertRefused(grants, other, read(7), Reason.UNAUTHENTICATED, "token is not known");
-        assertRefused(grants, new Who(Peer.NOBODY, null), read(7), Reason.UNAUTHENTICATED, "neither", "'read'");
+        assertRefused(
+                grants, new CallerIdentity(Peer.NOBODY, null), read(7), Reason.UNAUTHENTICATED, "neither", "'read'");
         assertThat(grants.name(job)).isEqualTo("token job");
         assertThat(grants + " " + job).doesNotContain(hash(TEXT));
     }
@@ -167,7 +169,7 @@ class GrantsTest {
     @Test
     void whoHasNoRoleGetsNothingButAnAnswerToAProbe() {
         Grants grants = grants("certificate a read nothing");
-        Who nobody = certified("b");
+        CallerIdentity nobody = certified("b");
         assertPasses(grants, nobody, new Request.Probe(null));
         for (Request request : List.of(new Request.Caches(), new Request.Status(), new Request.Fence())) {
             assertRefused(grants, nobody, request, Reason.FORBIDDEN, "CN=b has no role");
@@ -212,7 +214,7 @@ class GrantsTest {
         Grants grants = grants("certificate a read x");
         assertRefused(
                 grants,
-                new Who(new Peer("CN=\nroot", List.of("evil\r\nhost")), null),
+                new CallerIdentity(new Peer("CN=\nroot", List.of("evil\r\nhost")), null),
                 append(new Command.CreateCache(CacheDefinition.named("x\r\ny"))),
                 Reason.FORBIDDEN,
                 "\\u000D\\u000A");

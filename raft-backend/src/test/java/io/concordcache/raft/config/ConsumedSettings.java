@@ -1,7 +1,7 @@
 package io.concordcache.raft.config;
 
 import io.concordcache.raft.core.CacheDefinition;
-import io.concordcache.raft.marshal.Compression;
+import io.concordcache.raft.marshal.compress.Compression;
 import io.concordcache.raft.settings.ClientSettings;
 import io.concordcache.raft.settings.ClusterSettings;
 import io.concordcache.raft.settings.MemberSettings;
@@ -68,7 +68,7 @@ public final class ConsumedSettings {
         return new ConsumedSettings(role == NodeRole.SERVER ? role : NodeRole.MEMBER);
     }
 
-    /** Without a cluster, {@code MemberParts} opens no port, TLS or access file, grants no leases and has no links. */
+    /** Without a cluster, {@code MemberComponents} opens no port, TLS or access file, grants no leases and has no links. */
     private void addMember(MemberSettings member) {
         add(member.clusterName(), member.durability(), member.directory(), member.operationTimeout());
         add(member.snapshots(), member.limits(), member.featureLevel());

@@ -58,17 +58,28 @@ class SettingsMatrixTest {
                 ServerSettings.options().stream().map(CommandOption::key).collect(Collectors.toSet());
         return Stream.of(
                 column("URI", applications, cell -> application(LOCAL + query(cell), NONE, NONE, cell.others())),
-                column("file", applications, cell -> application(file(cell).toUri().toString(), NONE, NONE, cell.others())),
+                column(
+                        "file",
+                        applications,
+                        cell -> application(file(cell).toUri().toString(), NONE, NONE, cell.others())),
                 column("environment", applications, cell -> application(LOCAL, variable(cell), NONE, cell.others())),
-                column("system property", applications, cell -> application(LOCAL, NONE, property(cell), cell.others())),
+                column(
+                        "system property",
+                        applications,
+                        cell -> application(LOCAL, NONE, property(cell), cell.others())),
                 column("properties", applications, cell -> application(LOCAL, NONE, NONE, all(cell))),
-                column("server: file", servers, cell -> ConsumedSettings.of(ServerSettings.load(
-                        new SettingsLoader(NONE, NONE), file(cell).toString(), cell.others()))),
+                column(
+                        "server: file",
+                        servers,
+                        cell -> ConsumedSettings.of(ServerSettings.load(
+                                new SettingsLoader(NONE, NONE), file(cell).toString(), cell.others()))),
                 column("server: environment", servers, cell -> server(variable(cell), NONE, cell.others())),
                 column("server: system property", servers, cell -> server(NONE, property(cell), cell.others())),
                 column(
                         "server: option",
-                        servers.stream().filter(cell -> options.contains(cell.key())).toList(),
+                        servers.stream()
+                                .filter(cell -> options.contains(cell.key()))
+                                .toList(),
                         cell -> server(NONE, NONE, all(cell))));
     }
 
@@ -111,9 +122,10 @@ class SettingsMatrixTest {
     }
 
     private DynamicTest column(String name, List<Cell> cells, SettingsMatrix.Source source) {
-        return dynamicTest(name + " (" + cells.size() + " cells)", () -> assertThat(
-                        SettingsMatrix.problems(cells, source, log.all()))
-                .isEmpty());
+        return dynamicTest(
+                name + " (" + cells.size() + " cells)",
+                () -> assertThat(SettingsMatrix.problems(cells, source, log.all()))
+                        .isEmpty());
     }
 
     private static ConsumedSettings application(

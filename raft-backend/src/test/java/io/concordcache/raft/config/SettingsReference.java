@@ -142,7 +142,10 @@ final class SettingsReference {
         out.append("\n### `").append(key).append("`\n\n");
         out.append(setting.about()).append("\n\n");
         String written = setting.shownDefault();
-        line(out, "Applies to", setting.roles().stream().sorted().map(NodeRole::label).collect(Collectors.joining(", ")));
+        line(
+                out,
+                "Applies to",
+                setting.roles().stream().sorted().map(NodeRole::label).collect(Collectors.joining(", ")));
         line(out, "Value", setting.type().unit());
         line(out, "Allowed", setting.type().allowed().replace("*", "\\*"));
         line(out, "Default", written.isEmpty() ? "empty" : written);

@@ -18,10 +18,10 @@ class RevisionsTest {
         CacheData data = new CacheData(
                 new CacheInfo(1, CacheDefinition.named("c")),
                 new CacheData.Owner() {
-        @Override
-        public ExpiryRule expiryRule() {
-            return ExpiryRule.ETERNAL;
-        }
+                    @Override
+                    public ExpiryRule expiryRule() {
+                        return ExpiryRule.ETERNAL;
+                    }
 
                     @Override
                     public void deadline(long millis) {

@@ -189,11 +189,11 @@ class SoftLockTest {
 
     @Test
     void whatIsForgottenOfTheWritesIsRefusedAsAWhole() {
-        Guard guard = new Guard(0, new Footprint(HeapLayout.COMPRESSED));
-        for (int i = 1; i <= Guard.LAST_WRITES + 1; i++) {
+        PutFromLoadValidator guard = new PutFromLoadValidator(0, new Footprint(HeapLayout.COMPRESSED));
+        for (int i = 1; i <= PutFromLoadValidator.LAST_WRITES + 1; i++) {
             guard.write(bytes("key " + i), i);
         }
-        assertThat(guard.lastWrites()).hasSize(Guard.LAST_WRITES);
+        assertThat(guard.lastWrites()).hasSize(PutFromLoadValidator.LAST_WRITES);
         assertThat(guard.floor()).isEqualTo(1);
         assertThat(guard.isNewer(bytes("key 1"), 1)).isFalse();
         assertThat(guard.isNewer(bytes("never written"), 1)).isFalse();

@@ -59,16 +59,16 @@ class LeasedCopiesTest {
         load(KEY, "a");
         load(OTHER, "b");
         assertThat(read(KEY, 1)).isEqualTo("a");
-        assertThat(leased.drop(new Drop("", 1, 1, List.of(new Slot(CACHE, KEY)), List.of(), false)))
+        assertThat(leased.drop(new Invalidation("", 1, 1, List.of(new Slot(CACHE, KEY)), List.of(), false)))
                 .isTrue();
         assertThat(read(KEY, 1)).isNull();
-        assertThat(leased.drop(new Drop("", 1, 1, List.of(new Slot(CACHE, KEY)), List.of(), false)))
+        assertThat(leased.drop(new Invalidation("", 1, 1, List.of(new Slot(CACHE, KEY)), List.of(), false)))
                 .isFalse();
         assertThat(read(OTHER, 1)).isEqualTo("b");
-        leased.drop(new Drop("", 1, 2, List.of(), List.of(CACHE), false));
+        leased.drop(new Invalidation("", 1, 2, List.of(), List.of(CACHE), false));
         assertThat(read(OTHER, 1)).isNull();
         load(KEY, "c");
-        leased.drop(new Drop("", 1, 3, List.of(), List.of(), true));
+        leased.drop(new Invalidation("", 1, 3, List.of(), List.of(), true));
         assertThat(read(KEY, 1)).isNull();
         assertThat(copies.begin(KEY)).isNull();
         assertThat(leased.ask(1)).isEqualTo(new LeasedCopies.Ask(SubLeases.NONE, 1));
@@ -80,7 +80,7 @@ class LeasedCopiesTest {
         grant(1, 0);
         LeasedCopies.Load load = copies.begin(KEY);
         assertThat(load).isNotNull();
-        leased.drop(new Drop("", 1, 2, List.of(), List.of(CACHE), false));
+        leased.drop(new Invalidation("", 1, 2, List.of(), List.of(CACHE), false));
         copies.loaded(load, "a");
         assertThat(read(KEY, 1)).isNull();
 
@@ -136,7 +136,7 @@ class LeasedCopiesTest {
         Meeting map = new Meeting();
         LeasedCopies.Copies<String> meeting = leased.copies(CACHE, map);
         grant(1, 0);
-        Drop drop = new Drop("", 1, 1, List.of(new Slot(CACHE, KEY)), List.of(), false);
+        Invalidation drop = new Invalidation("", 1, 1, List.of(new Slot(CACHE, KEY)), List.of(), false);
 
         LeasedCopies.Load first = meeting.begin(KEY);
         assertThat(first).isNotNull();

@@ -96,15 +96,15 @@ class SubLeaseSimulation extends LeaseSimulation {
         return member.leases.isSettled(CACHE, KEY[key], absent);
     }
 
-    List<Drop> appending(SubLeases subLeases, int index, Entry entry, long at) {
+    List<Invalidation> appending(SubLeases subLeases, int index, Entry entry, long at) {
         return subLeases.appending(index, entry.millis(), entry.commands(), at);
     }
 
-    List<Drop> replacing(SubLeases subLeases, int last, long at) {
+    List<Invalidation> replacing(SubLeases subLeases, int last, long at) {
         return subLeases.replacing(last, at);
     }
 
-    List<Drop> callBack(SubLeases subLeases, long at) {
+    List<Invalidation> callBack(SubLeases subLeases, long at) {
         return subLeases.callBack(at);
     }
 
@@ -136,7 +136,7 @@ class SubLeaseSimulation extends LeaseSimulation {
     }
 
     /** A client drops something, and then says so. */
-    void drop(Client client, Drop drop, Consumer<Boolean> answer) {
+    void drop(Client client, Invalidation drop, Consumer<Boolean> answer) {
         boolean served = client.copies.drop(drop);
         answer.accept(served);
     }
@@ -172,8 +172,8 @@ class SubLeaseSimulation extends LeaseSimulation {
             }
         }
 
-        void tell(List<Drop> all) {
-            for (Drop drop : all) {
+        void tell(List<Invalidation> all) {
+            for (Invalidation drop : all) {
                 drops++;
                 Client client = clients.get(drop.client().charAt(1) - '0');
                 client.hears(

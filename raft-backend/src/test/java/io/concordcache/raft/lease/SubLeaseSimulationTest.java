@@ -145,7 +145,7 @@ class SubLeaseSimulationTest {
     void aSnapshotThatClientsDoNotHearOfIsCaught() {
         assertCaught(seed -> new SubLeaseSimulation(seed) {
             @Override
-            List<Drop> replacing(SubLeases subLeases, int last, long at) {
+            List<Invalidation> replacing(SubLeases subLeases, int last, long at) {
                 return List.of();
             }
         });
@@ -160,7 +160,7 @@ class SubLeaseSimulationTest {
             }
 
             @Override
-            List<Drop> callBack(SubLeases subLeases, long at) {
+            List<Invalidation> callBack(SubLeases subLeases, long at) {
                 return List.of();
             }
         });
@@ -183,7 +183,7 @@ class SubLeaseSimulationTest {
     private static SubLeaseSimulation without(long seed, Class<? extends Command> unseen) {
         return new SubLeaseSimulation(seed) {
             @Override
-            List<Drop> appending(SubLeases subLeases, int index, Entry entry, long at) {
+            List<Invalidation> appending(SubLeases subLeases, int index, Entry entry, long at) {
                 return subLeases.appending(
                         index,
                         entry.millis(),
@@ -209,7 +209,7 @@ class SubLeaseSimulationTest {
     void copiesThatOutliveTheirEntryAreCaught() {
         assertCaught(seed -> new SubLeaseSimulation(seed) {
             @Override
-            List<Drop> appending(SubLeases subLeases, int index, Entry entry, long at) {
+            List<Invalidation> appending(SubLeases subLeases, int index, Entry entry, long at) {
                 return subLeases.appending(index, Long.MIN_VALUE, entry.commands(), at);
             }
         });
@@ -266,7 +266,7 @@ class SubLeaseSimulationTest {
     void aDropThatIsConfirmedBeforeItIsDoneIsCaught() {
         assertCaught(seed -> new SubLeaseSimulation(seed) {
             @Override
-            void drop(Client client, Drop drop, Consumer<Boolean> answer) {
+            void drop(Client client, Invalidation drop, Consumer<Boolean> answer) {
                 answer.accept(true);
                 client.at(now + pause(), () -> client.copies.drop(drop));
             }

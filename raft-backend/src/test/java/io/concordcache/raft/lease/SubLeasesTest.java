@@ -32,7 +32,7 @@ class SubLeasesTest {
         return List.of(new Command.Write(CACHE, key(key), Condition.ANY, Mutation.REMOVE));
     }
 
-    private List<Drop> append(int key, long now) {
+    private List<Invalidation> append(int key, long now) {
         return leases.appending(++index, 0, write(key), now);
     }
 
@@ -65,7 +65,7 @@ class SubLeasesTest {
                 .isFalse();
 
         assertThat(bounded.renew("modest", modest, 0).surplus()).isNull();
-        Drop surplus = bounded.renew("greedy", greedy, 0).surplus();
+        Invalidation surplus = bounded.renew("greedy", greedy, 0).surplus();
         assertThat(surplus.keys()).startsWith(new Slot(CACHE, key(0)));
         bounded.dropped(greedy, surplus.number(), true);
 
@@ -85,7 +85,7 @@ class SubLeasesTest {
         assertThat(append(3, 0)).isEmpty();
         assertThat(leases.confirmed(0)).isEqualTo(Long.MAX_VALUE);
 
-        Drop drop = append(1, 0).get(0);
+        Invalidation drop = append(1, 0).get(0);
         assertThat(drop.client()).isEqualTo("one");
         assertThat(drop.keys()).containsExactly(new Slot(CACHE, key(1)));
         assertThat(append(1, 0)).isEmpty();
@@ -161,7 +161,7 @@ class SubLeasesTest {
                 kept++;
             }
             if (i % MOST == 0) {
-                Drop surplus = leases.renew("one", lease, i).surplus();
+                Invalidation surplus = leases.renew("one", lease, i).surplus();
                 if (surplus != null) {
                     assertThat(leases.confirmed(i)).isEqualTo(Long.MAX_VALUE);
                     leases.dropped(lease, surplus.number(), false);
@@ -183,7 +183,7 @@ class SubLeasesTest {
         for (int i = 0; i <= MOST; i++) {
             assertThat(keeps(lease, i, 0)).isTrue();
         }
-        Drop surplus = leases.renew("one", lease, 0).surplus();
+        Invalidation surplus = leases.renew("one", lease, 0).surplus();
         assertThat(surplus).isNotNull();
         assertThat(surplus.keys()).containsExactly(new Slot(CACHE, key(0)));
         assertThat(append(0, 0)).hasSize(1);
@@ -195,7 +195,7 @@ class SubLeasesTest {
         for (int i = 0; i <= MOST; i++) {
             assertThat(keeps(lease, i, 0)).isTrue();
         }
-        Drop surplus = leases.renew("one", lease, 0).surplus();
+        Invalidation surplus = leases.renew("one", lease, 0).surplus();
         assertThat(surplus).isNotNull();
         assertThat(keeps(lease, 0, 0)).isTrue();
         leases.dropped(lease, surplus.number(), false);
@@ -208,7 +208,7 @@ class SubLeasesTest {
         long lease = open("one", 0);
         assertThat(keeps(lease, 1, 0)).isTrue();
         index = 9;
-        Drop drop = append(1, 0).get(0);
+        Invalidation drop = append(1, 0).get(0);
         assertThat(leases.confirmed(0)).isEqualTo(9);
         index = 7;
         assertThat(append(1, 0)).isEmpty();

@@ -3,6 +3,7 @@ package io.concordcache.raft.marshal;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.concordcache.raft.marshal.copy.ValueTemplate;
 import java.io.Serializable;
 import java.util.HashSet;
 import java.util.List;

@@ -12,15 +12,15 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Keys as applications and frameworks have them. Bytes of them are kept in tests, so their names and fields stay. */
-final class KeySamples {
+public final class KeySamples {
     /** Like a class with {@code equals} that a tool has written. */
-    static final class Stay implements Serializable {
+    public static final class Stay implements Serializable {
         private static final long serialVersionUID = 1;
 
         private final LocalDate from;
         private final LocalDate to;
 
-        Stay(LocalDate from, LocalDate to) {
+        public Stay(LocalDate from, LocalDate to) {
             this.from = from;
             this.to = to;
         }
@@ -37,13 +37,13 @@ final class KeySamples {
     }
 
     /** As Spring's {@code SimpleKey}. */
-    static class SimpleKey implements Serializable {
+    public static class SimpleKey implements Serializable {
         private static final long serialVersionUID = 1;
 
         private final @Nullable Object[] params;
         private final transient int hashCode;
 
-        SimpleKey(@Nullable Object... elements) {
+        public SimpleKey(@Nullable Object... elements) {
             params = elements.clone();
             hashCode = Arrays.deepHashCode(params);
         }
@@ -59,7 +59,7 @@ final class KeySamples {
         }
     }
 
-    enum Direction {
+    public enum Direction {
         ASC,
         DESC {
             @Override
@@ -70,15 +70,15 @@ final class KeySamples {
     }
 
     /** As Spring Data's. */
-    record Order(Direction direction, String property) implements Serializable {}
+    public record Order(Direction direction, String property) implements Serializable {}
 
     /** As Spring Data's {@code Sort}. */
-    static class Sort implements Serializable {
+    public static class Sort implements Serializable {
         private static final long serialVersionUID = 1;
 
         private final List<Order> orders;
 
-        Sort(List<Order> orders) {
+        public Sort(List<Order> orders) {
             this.orders = orders;
         }
 
@@ -94,14 +94,14 @@ final class KeySamples {
     }
 
     /** As Spring Data's {@code PageRequest}. */
-    static final class Page implements Serializable {
+    public static final class Page implements Serializable {
         private static final long serialVersionUID = 1;
 
         private final int page;
         private final int size;
         private final Sort sort;
 
-        Page(int page, int size, Sort sort) {
+        public Page(int page, int size, Sort sort) {
             this.page = page;
             this.size = size;
             this.sort = sort;
@@ -119,20 +119,21 @@ final class KeySamples {
     }
 
     /** Fields that take every list, set or map, and fields that do not. */
-    record Search(Set<String> words, Map<String, List<Integer>> filters, ArrayList<Object> more)
+    public record Search(Set<String> words, Map<String, List<Integer>> filters, ArrayList<Object> more)
             implements Serializable {}
 
-    record Exact(LinkedHashMap<String, Integer> map, java.util.LinkedList<Integer> list, java.util.TreeSet<Integer> set)
+    public record Exact(
+            LinkedHashMap<String, Integer> map, java.util.LinkedList<Integer> list, java.util.TreeSet<Integer> set)
             implements Serializable {}
 
     /** An enum constant beside a text that may be the very instance of its name. */
-    static final class Labelled implements Serializable {
+    public static final class Labelled implements Serializable {
         private static final long serialVersionUID = 1;
 
         private final Direction direction;
         private final String label;
 
-        Labelled(Direction direction, String label) {
+        public Labelled(Direction direction, String label) {
             this.direction = direction;
             this.label = label;
         }

@@ -12,6 +12,8 @@ import io.concordcache.raft.marshal.Samples.Holder;
 import io.concordcache.raft.marshal.Samples.Node;
 import io.concordcache.raft.marshal.Samples.Point;
 import io.concordcache.raft.marshal.Samples.Strict;
+import io.concordcache.raft.marshal.compress.CompressingMarshaller;
+import io.concordcache.raft.marshal.compress.Compression;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;

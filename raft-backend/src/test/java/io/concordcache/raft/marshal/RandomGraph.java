@@ -25,18 +25,18 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
 /** A seeded object graph with cycles, shared references, views and transient fields. */
-final class RandomGraph {
+public final class RandomGraph {
     /** Not serializable: its constructor runs for each copy. */
-    static class Base {
-        int fromConstructor = 7;
+    public static class Base {
+        public int fromConstructor = 7;
     }
 
-    static final class Bean extends Base implements Serializable {
-        final int id;
-        double amount;
-        Object first;
-        Object second;
-        transient Object cache = "computed";
+    public static final class Bean extends Base implements Serializable {
+        public final int id;
+        public double amount;
+        public Object first;
+        public Object second;
+        public transient Object cache = "computed";
 
         Bean(int id) {
             this.id = id;
@@ -53,15 +53,15 @@ final class RandomGraph {
         }
     }
 
-    static final class Frozen implements Serializable {
-        final Object content;
+    public static final class Frozen implements Serializable {
+        public final Object content;
 
-        Frozen(Object content) {
+        public Frozen(Object content) {
             this.content = content;
         }
     }
 
-    record Pair(Object left, int number) implements Serializable {}
+    public record Pair(Object left, int number) implements Serializable {}
 
     private static final int MAX_DEPTH = 5;
 
@@ -76,7 +76,7 @@ final class RandomGraph {
         random = new Random(seed);
     }
 
-    static Object of(long seed) {
+    public static Object of(long seed) {
         return new RandomGraph(seed).container(0);
     }
 

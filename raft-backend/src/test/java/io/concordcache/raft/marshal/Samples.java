@@ -14,8 +14,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Classes that stand for an application's, and helpers of the tests. */
-final class Samples {
-    enum Colour {
+public final class Samples {
+    public enum Colour {
         RED,
         GREEN {
             @Override
@@ -79,9 +79,8 @@ final class Samples {
         List<? extends Map<String, Bone[]>> bones = List.of();
     }
 
-    static class Node implements Serializable {
-        @Nullable
-        Object next;
+    public static class Node implements Serializable {
+        public @Nullable Object next;
     }
 
     /** Keeps its content from the class filter's view of fields, as an Object. */
@@ -172,7 +171,7 @@ final class Samples {
         }
     }
 
-    static StandardMarshaller marshaller(Class<?>... types) {
+    public static StandardMarshaller marshaller(Class<?>... types) {
         return new StandardMarshaller(ClassFilter.forTypes(types), Samples.class.getClassLoader());
     }
 
@@ -189,7 +188,7 @@ final class Samples {
     }
 
     @SuppressWarnings("unchecked")
-    static <T> T roundTrip(Marshaller marshaller, T value) {
+    public static <T> T roundTrip(Marshaller marshaller, T value) {
         return (T) marshaller.unmarshal(marshaller.marshal(value));
     }
 

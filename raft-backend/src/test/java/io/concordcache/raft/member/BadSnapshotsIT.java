@@ -5,8 +5,8 @@ import static io.concordcache.raft.member.Texts.fill;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.concordcache.raft.ratis.SnapshotFile;
 import io.concordcache.raft.ratis.log.LogFiles;
+import io.concordcache.raft.ratis.storage.SnapshotFile;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.ReadLevel;
 import io.concordcache.raft.wire.SnapshotFiles;

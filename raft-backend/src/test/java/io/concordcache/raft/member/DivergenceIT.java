@@ -5,8 +5,8 @@ import static io.concordcache.raft.member.Texts.fill;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.concordcache.raft.ratis.Directories;
 import io.concordcache.raft.ratis.RatisMember;
+import io.concordcache.raft.ratis.storage.Directories;
 import io.concordcache.raft.settings.MemberSettings;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.ReadLevel;

@@ -3,7 +3,7 @@ package io.concordcache.raft.member;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordcache.raft.cluster.Jvm;
-import io.concordcache.raft.marshal.Compression;
+import io.concordcache.raft.marshal.compress.Compression;
 import io.concordcache.raft.settings.Changed;
 import io.concordcache.raft.settings.ClusterSettings;
 import io.concordcache.raft.settings.Durability;

@@ -6,11 +6,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.concordcache.raft.cluster.Archives;
 import io.concordcache.raft.core.CacheMachine;
 import io.concordcache.raft.core.Entry;
+import io.concordcache.raft.member.identity.IdentityFile;
+import io.concordcache.raft.member.identity.IncarnationFiles;
 import io.concordcache.raft.ratis.RatisMember;
-import io.concordcache.raft.ratis.SnapshotFile;
 import io.concordcache.raft.ratis.link.MemberNames;
 import io.concordcache.raft.ratis.log.LogFiles;
 import io.concordcache.raft.ratis.log.MemberLog;
+import io.concordcache.raft.ratis.storage.SnapshotFile;
 import io.concordcache.raft.settings.ClusterSettings;
 import io.concordcache.raft.settings.Durability;
 import io.concordcache.raft.store.Member;
@@ -66,8 +68,8 @@ class OlderClusterTest {
         }
     }
 
-    private Identity identity(Member configured) {
-        return Identity.of(temporary.resolve(configured.name()), resumed(configured));
+    private IdentityFile identity(Member configured) {
+        return IdentityFile.of(temporary.resolve(configured.name()), resumed(configured));
     }
 
     @Test
@@ -81,8 +83,8 @@ class OlderClusterTest {
 
     @Test
     void foundersRememberTheOriginalIncarnations() {
-        Identity m1 = identity(MEMBERS.get(0));
-        Identity m2 = identity(MEMBERS.get(1));
+        IdentityFile m1 = identity(MEMBERS.get(0));
+        IdentityFile m2 = identity(MEMBERS.get(1));
         assertThat(m1.known("m2")).isEqualTo(m2.incarnation());
         assertThat(m2.known("m1")).isEqualTo(m1.incarnation());
         assertThat(m1.known("m3"))

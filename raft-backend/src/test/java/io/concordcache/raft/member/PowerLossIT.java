@@ -6,11 +6,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.concordcache.raft.backup.Backup;
-import io.concordcache.raft.ratis.ClientLeases;
-import io.concordcache.raft.ratis.Directories;
 import io.concordcache.raft.ratis.RatisMember;
+import io.concordcache.raft.ratis.lease.ClientLeaseManager;
 import io.concordcache.raft.ratis.link.Caller;
 import io.concordcache.raft.ratis.log.PowerLossFiles;
+import io.concordcache.raft.ratis.storage.Directories;
 import io.concordcache.raft.settings.Changed;
 import io.concordcache.raft.settings.Durability;
 import io.concordcache.raft.settings.MemberSettings;
@@ -92,7 +92,7 @@ class PowerLossIT extends FilesFixture {
     void aClientLeaseIsRecordedBeforeItIsGranted() throws IOException {
         ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
         try {
-            ClientLeases leases = new ClientLeases(
+            ClientLeaseManager leases = new ClientLeaseManager(
                     Duration.ofSeconds(1),
                     now -> Long.MAX_VALUE,
                     timer,

@@ -3,7 +3,7 @@ package io.concordcache.raft.member;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.Change;
 import io.concordcache.raft.ratis.RatisMember;
-import io.concordcache.raft.ratis.RatisStateMachine;
+import io.concordcache.raft.ratis.statemachine.RatisStateMachine;
 import io.concordcache.raft.settings.ClusterSettings;
 import io.concordcache.raft.settings.Durability;
 import io.concordcache.raft.settings.MemberSettings;

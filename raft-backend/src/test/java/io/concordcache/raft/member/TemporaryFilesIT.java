@@ -6,7 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.concordcache.raft.backup.Backup;
-import io.concordcache.raft.ratis.Directories;
+import io.concordcache.raft.member.replica.StoreDirectory;
+import io.concordcache.raft.ratis.storage.Directories;
 import io.concordcache.raft.settings.Changed;
 import io.concordcache.raft.settings.Durability;
 import io.concordcache.raft.settings.MemberSettings;

@@ -28,7 +28,7 @@ class ClusterIdPolicyTest {
 
     private static Decision leaderDecides(Answers... followers) {
         MemberPolicy policy =
-                new MemberPolicy(context(A, ClusterSettings.ALL, LostMajority.WAIT), new Introductions(THREE), 0);
+                new MemberPolicy(context(A, ClusterSettings.ALL, LostMajority.WAIT), new PeerSeedLists(THREE), 0);
         return policy.decide(peers(upgraded(A), followers), true, 0);
     }
 

@@ -23,7 +23,7 @@ class MemberPolicyTest {
     private static final long SECOND = TimeUnit.SECONDS.toNanos(1);
 
     private static MemberPolicy policy(MemberContext context) {
-        return new MemberPolicy(context, new Introductions(THREE), 0);
+        return new MemberPolicy(context, new PeerSeedLists(THREE), 0);
     }
 
     @Test

@@ -228,12 +228,12 @@ final class SimulatedCluster {
 
     /** Whether a leader whose list covers this member's has been able to reach it for long enough. */
     private boolean couldAnnounce(SimulatedMember to) {
-        long since = network.now - Introductions.ANNOUNCEMENT_TIMEOUT.toNanos();
+        long since = network.now - PeerSeedLists.ANNOUNCEMENT_TIMEOUT.toNanos();
         return network.cutAt < since
                 && network.members.stream()
                         .anyMatch(member -> member.leads
                                 && member.leadsSince < since
-                                && Introductions.covers(
+                                && PeerSeedLists.covers(
                                         member.policy.list(),
                                         to.context.cluster().members()));
     }

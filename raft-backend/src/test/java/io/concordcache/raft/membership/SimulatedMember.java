@@ -14,7 +14,7 @@ final class SimulatedMember {
     final SimulatedDirectory directory;
     final MemberContext context;
     final MemberPolicy policy;
-    final Introductions introductions;
+    final PeerSeedLists introductions;
 
     /** On the leader: when each member last answered. */
     final Map<String, Long> answeredAt = new HashMap<>();
@@ -35,7 +35,7 @@ final class SimulatedMember {
         this.host = host;
         this.directory = directory;
         this.context = context;
-        this.introductions = new Introductions(context.cluster().members());
+        this.introductions = new PeerSeedLists(context.cluster().members());
         this.policy = new MemberPolicy(context, introductions, now);
     }
 

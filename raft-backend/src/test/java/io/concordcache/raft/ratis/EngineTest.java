@@ -13,6 +13,13 @@ import io.concordcache.raft.ratis.link.MemberNames;
 import io.concordcache.raft.ratis.link.RpcService;
 import io.concordcache.raft.ratis.log.LogFiles;
 import io.concordcache.raft.ratis.log.MemberLog;
+import io.concordcache.raft.ratis.replication.ElectionTimeout;
+import io.concordcache.raft.ratis.statemachine.RatisInternals;
+import io.concordcache.raft.ratis.statemachine.RatisStateMachine;
+import io.concordcache.raft.ratis.storage.MembersFile;
+import io.concordcache.raft.ratis.storage.SnapshotFile;
+import io.concordcache.raft.ratis.storage.StartupChecks;
+import io.concordcache.raft.ratis.storage.VoteFile;
 import io.concordcache.raft.settings.Durability;
 import io.concordcache.raft.settings.MemberSettings;
 import io.concordcache.raft.store.Member;
@@ -143,7 +150,7 @@ class EngineTest {
                 (proxy, method, arguments) -> null);
         assertThatThrownBy(() -> new RatisInternals(other))
                 .isInstanceOf(StartException.class)
-                .satisfies(failure -> assertThat(StartChecks.startException(
+                .satisfies(failure -> assertThat(StartupChecks.startException(
                                 MemberSettings.memory(), directory, new IOException(new CompletionException(failure))))
                         .hasMessageContaining("Apache Ratis 3.3.0")
                         .hasMessageContaining("concord-bom")
@@ -190,7 +197,7 @@ class EngineTest {
                 .build();
     }
 
-    /** {@link FollowerLog.RatisServer#follows} looks at the term under the same. */
+    /** {@link io.concordcache.raft.ratis.transport.FollowerLog.RatisServer#follows} looks at the term under the same. */
     @Test
     void votesAreGivenUnderTheLockOfTheServer() throws Exception {
         MemberSettings settings = MemberSettings.memory();

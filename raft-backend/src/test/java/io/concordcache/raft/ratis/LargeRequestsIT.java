@@ -14,6 +14,7 @@ import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.LogEntry;
 import io.concordcache.raft.member.LocalCluster;
 import io.concordcache.raft.member.Texts;
+import io.concordcache.raft.ratis.statemachine.RatisStateMachine;
 import io.concordcache.raft.settings.Changed;
 import io.concordcache.raft.settings.ClientSettings;
 import io.concordcache.raft.settings.Durability;

@@ -2,6 +2,7 @@ package io.concordcache.raft.ratis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.concordcache.raft.ratis.replication.ElectionTimeout;
 import io.concordcache.raft.settings.ClusterSettings;
 import io.concordcache.raft.settings.Durability;
 import io.concordcache.raft.settings.MemberSettings;

@@ -10,10 +10,10 @@ import java.util.concurrent.Semaphore;
  * Threads of which one runs at a time, and another only where they say that it may: whoever holds this says which. So each order
  * can be had again, with code that blocks.
  */
-final class Turns {
+public final class Turns {
 
     /** One of the threads. */
-    static final class Turn {
+    public static final class Turn {
         private final Semaphore go = new Semaphore(0);
         private final Thread thread;
         private volatile boolean waits;
@@ -32,7 +32,7 @@ final class Turns {
     private volatile boolean ended;
 
     /** Begins a thread, which runs until it pauses. */
-    void begin(Runnable task) {
+    public void begin(Runnable task) {
         Turn turn = new Turn(task);
         all.add(turn);
         turn.thread.start();
@@ -40,7 +40,7 @@ final class Turns {
     }
 
     /** Another may go first; nothing in a thread that was not begun here. */
-    void pause() {
+    public void pause() {
         for (Turn turn : all) {
             if (turn.thread == Thread.currentThread() && !ended) {
                 turn.waits = true;
@@ -50,12 +50,12 @@ final class Turns {
     }
 
     /** Those that can go on, in the order in which they began. */
-    List<Turn> waiting() {
+    public List<Turn> waiting() {
         return all.stream().filter(turn -> turn.waits).toList();
     }
 
     /** It goes on until it pauses, ends or is blocked by one that waits. */
-    void next(Turn turn) {
+    public void next(Turn turn) {
         turn.waits = false;
         turn.go.release();
         settle();
@@ -82,7 +82,7 @@ final class Turns {
     }
 
     /** All go on, and nobody waits any more. */
-    void end() {
+    public void end() {
         ended = true;
         all.forEach(turn -> turn.go.release());
     }

@@ -7,7 +7,7 @@ import io.concordcache.raft.marshal.FilterMode;
 import io.concordcache.raft.marshal.MarshalException;
 import io.concordcache.raft.marshal.Marshaller;
 import io.concordcache.raft.marshal.StandardMarshaller;
-import io.concordcache.raft.marshal.ValueTemplate;
+import io.concordcache.raft.marshal.copy.ValueTemplate;
 import io.concordcache.raft.near.HeapEstimator;
 import io.concordcache.raft.near.NearMap;
 import io.concordcache.raft.store.NearCachePool;

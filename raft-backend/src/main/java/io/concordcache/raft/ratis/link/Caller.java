@@ -1,7 +1,7 @@
 package io.concordcache.raft.ratis.link;
 
+import io.concordcache.raft.access.CallerIdentity;
 import io.concordcache.raft.access.Token;
-import io.concordcache.raft.access.Who;
 import io.concordcache.raft.tls.Peer;
 import io.concordcache.raft.wire.Response;
 import java.util.concurrent.TimeUnit;
@@ -12,7 +12,7 @@ public final class Caller {
     private static final long ASK_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
     private final String address;
-    private volatile Who who;
+    private volatile CallerIdentity who;
     /** Whether it was seen to be a member; it stays one while it is connected. */
     private volatile boolean member;
 
@@ -28,14 +28,14 @@ public final class Caller {
 
     public Caller(Object address, Peer peer, @Nullable Token token) {
         this.address = String.valueOf(address);
-        this.who = new Who(peer, token);
+        this.who = new CallerIdentity(peer, token);
     }
 
     public String address() {
         return address;
     }
 
-    public Who who() {
+    public CallerIdentity who() {
         return who;
     }
 
@@ -52,7 +52,7 @@ public final class Caller {
     }
 
     void shows(Token token) {
-        who = new Who(who.peer(), token);
+        who = new CallerIdentity(who.peer(), token);
     }
 
     public boolean isMember(MemberCheck members) {

@@ -110,7 +110,7 @@ public final class Channels implements AutoCloseable {
     /**
      * Asks a member. The future completes on a thread that must not be blocked.
      *
-     * @param timeout of a small request; a large one has more, see {@link Patience}
+     * @param timeout of a small request; a large one has more, see {@link AdaptiveTimeout}
      * @throws RequestRejectedException if the request is too large to be sent
      */
     public CompletableFuture<Response> call(Member member, Request request, Duration timeout) {
@@ -299,7 +299,7 @@ public final class Channels implements AutoCloseable {
         private final AtomicLong ids = new AtomicLong();
         private final Map<Long, Call> calls = new ConcurrentHashMap<>();
         private final AtomicBoolean connecting = new AtomicBoolean();
-        private final Patience patience = new Patience(0);
+        private final AdaptiveTimeout patience = new AdaptiveTimeout(0);
         private volatile @Nullable Link link;
         /** Whether the member at the other end is of an older release, which does not understand all that is asked now. */
         private volatile boolean older;

@@ -1,8 +1,8 @@
 package io.concordcache.raft.ratis.link;
 
 import io.concordcache.raft.log.Log;
-import io.concordcache.raft.marshal.Compression;
 import io.concordcache.raft.marshal.MarshalException;
+import io.concordcache.raft.marshal.compress.Compression;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

@@ -1,10 +1,10 @@
 package io.concordcache.raft.ratis.link;
 
 import io.concordcache.raft.access.Escaped;
-import io.concordcache.raft.access.SeldomLog;
+import io.concordcache.raft.access.RateLimitedLogger;
 import io.concordcache.raft.commit.Threads;
 import io.concordcache.raft.log.Log;
-import io.concordcache.raft.marshal.Compression;
+import io.concordcache.raft.marshal.compress.Compression;
 import io.concordcache.raft.tls.Tls;
 import java.io.BufferedInputStream;
 import java.io.Closeable;
@@ -77,7 +77,7 @@ public final class Link implements Closeable {
     private static final int SLOWEST = 64;
 
     private static final long DRAIN_MILLIS = 1000;
-    private static final SeldomLog GIVEN_UP = new SeldomLog(LOG);
+    private static final RateLimitedLogger GIVEN_UP = new RateLimitedLogger(LOG);
     /** The bits of the first byte of a frame that say its kind; the others say how its body is compressed. */
     private static final int KIND_BITS = CompressionAgreement.LOWEST_BIT - 1;
 

@@ -1,6 +1,6 @@
 package io.concordcache.raft.ratis.link;
 
-import io.concordcache.raft.access.SeldomLog;
+import io.concordcache.raft.access.RateLimitedLogger;
 import io.concordcache.raft.log.Log;
 import io.concordcache.raft.store.BufferPool;
 import io.concordcache.raft.store.JvmHeap;
@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * any value can be read. When there is no room, the connections that hold room and do not read are closed. Thread-safe.
  */
 public final class ReplyBuffers {
-    private static final SeldomLog CUT_OFF = new SeldomLog(Log.of(ReplyBuffers.class));
+    private static final RateLimitedLogger CUT_OFF = new RateLimitedLogger(Log.of(ReplyBuffers.class));
 
     /** Each connection may hold so much outside the pool, so that small replies never wait for other clients. */
     private static final long ALLOWANCE_BYTES = 64 << 10;

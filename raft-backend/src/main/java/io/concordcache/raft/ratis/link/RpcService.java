@@ -1,6 +1,6 @@
 package io.concordcache.raft.ratis.link;
 
-import io.concordcache.raft.access.SeldomLog;
+import io.concordcache.raft.access.RateLimitedLogger;
 import io.concordcache.raft.access.Token;
 import io.concordcache.raft.log.Log;
 import io.concordcache.raft.store.RequestRejectedException.Reason;
@@ -141,13 +141,13 @@ public final class RpcService {
     private static final Context.Key<Envelope> ENVELOPE = Context.key("concord-envelope");
     private static final Context.Key<Boolean> NEEDS_VALUES = Context.keyWithDefault("concord-needs-values", true);
 
-    private static final SeldomLog FAILED = new SeldomLog(LOG);
+    private static final RateLimitedLogger FAILED = new RateLimitedLogger(LOG);
     /** Where gRPC tells, with a stack, of each connection that ends badly; whoever connects can cause that. */
     private static final java.util.logging.Logger ENDED = java.util.logging.Logger.getLogger(
             NettyServerBuilder.class.getPackageName() + ".NettyServerTransport.connections");
 
     static {
-        SeldomLog seldom = new SeldomLog(LOG);
+        RateLimitedLogger seldom = new RateLimitedLogger(LOG);
         ENDED.setFilter(line -> line.getLevel().intValue() < Level.INFO.intValue() || seldom.isDue());
     }
 

@@ -1,6 +1,6 @@
 package io.concordcache.raft.ratis.link;
 
-import io.concordcache.raft.access.SeldomLog;
+import io.concordcache.raft.access.RateLimitedLogger;
 import io.concordcache.raft.commit.Threads;
 import io.concordcache.raft.log.Log;
 import io.concordcache.raft.tls.Security;
@@ -45,9 +45,9 @@ public final class SharedPort extends NioServerSocketChannel {
     /** The alert of TLS that says that the handshake failed. */
     private static final byte[] ALERT = {0x15, 3, 1, 0, 2, 2, 40};
 
-    private static final SeldomLog TOO_MANY = new SeldomLog(LOG);
-    private static final SeldomLog SILENT = new SeldomLog(LOG);
-    private static final SeldomLog UNKNOWN = new SeldomLog(LOG);
+    private static final RateLimitedLogger TOO_MANY = new RateLimitedLogger(LOG);
+    private static final RateLimitedLogger SILENT = new RateLimitedLogger(LOG);
+    private static final RateLimitedLogger UNKNOWN = new RateLimitedLogger(LOG);
 
     /** Who takes the links. */
     public interface Links {

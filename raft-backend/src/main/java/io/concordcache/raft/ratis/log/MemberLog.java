@@ -78,7 +78,7 @@ public final class MemberLog implements RaftLog {
     private final @Nullable Path directory;
 
     private final boolean isForced;
-    private final @Nullable Forcing forcing;
+    private final @Nullable LogSyncer forcing;
     private final @Nullable SyncedIndexFile syncedIndex;
     private final RetainedFiles retained;
     private final Listener listener;
@@ -127,7 +127,7 @@ public final class MemberLog implements RaftLog {
         this.directory = durability == Durability.MEMORY
                 ? null
                 : storage.getStorageDir().getCurrentDir().toPath();
-        this.forcing = directory == null ? null : new Forcing(new Forced(), isForced);
+        this.forcing = directory == null ? null : new LogSyncer(new Forced(), isForced);
         this.syncedIndex = directory == null ? null : new SyncedIndexFile(directory);
         this.files = new SegmentFiles(directory, isForced, forcing, retained, memory);
     }
@@ -620,7 +620,7 @@ public final class MemberLog implements RaftLog {
     }
 
     /** What is forced: all that was written when the force began, but for what was cut off meanwhile. */
-    private final class Forced implements Forcing.Target {
+    private final class Forced implements LogSyncer.Target {
         private Timekeeper.@Nullable Context timed;
 
         @Override

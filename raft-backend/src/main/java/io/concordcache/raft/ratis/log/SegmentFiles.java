@@ -30,7 +30,7 @@ final class SegmentFiles {
     private final @Nullable Path directory;
 
     private final boolean isForced;
-    private final @Nullable Forcing forcing;
+    private final @Nullable LogSyncer forcing;
     private final RetainedFiles retained;
 
     private final NavigableMap<Long, Segment> segments = new ConcurrentSkipListMap<>();
@@ -55,7 +55,7 @@ final class SegmentFiles {
     SegmentFiles(
             @Nullable Path directory,
             boolean isForced,
-            @Nullable Forcing forcing,
+            @Nullable LogSyncer forcing,
             RetainedFiles retained,
             LogMemory memory) {
         this.cache = new BlockCache(memory);

@@ -3,7 +3,7 @@ package io.concordcache.raft.ratis.link;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.concordcache.raft.marshal.Compression;
+import io.concordcache.raft.marshal.compress.Compression;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;

@@ -1,7 +1,7 @@
 package io.concordcache.raft.ratis.link;
 
 import io.concordcache.raft.fuzz.Fuzz;
-import io.concordcache.raft.marshal.Compression;
+import io.concordcache.raft.marshal.compress.Compression;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;

@@ -1,0 +1,129 @@
+package io.concordcache.jcache;
+
+import io.concordcache.jcache.operation.ExpiryDecisions;
+import io.concordcache.jcache.operation.LegacyKeyResolver;
+import io.concordcache.raft.config.CacheResolver;
+import io.concordcache.raft.config.CacheResolver.Source;
+import io.concordcache.raft.config.ConcordSettings;
+import io.concordcache.raft.config.DefinitionRequest;
+import io.concordcache.raft.core.Amendment;
+import io.concordcache.raft.core.CacheDefinition;
+import io.concordcache.raft.core.ExpiryRule;
+import io.concordcache.raft.store.CacheProperty;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeMap;
+import javax.cache.CacheException;
+
+/**
+ * Translates between a JCache configuration and a {@link CacheDefinition}.
+ */
+final class DefinitionTranslator {
+    static final String KEY_TYPE = "key-type";
+    static final String VALUE_TYPE = "value-type";
+    private static final String EXPIRY = "expiry";
+    private static final String BY_RULE = "by rule";
+    private static final String BY_POLICY = "by policy ";
+
+    private DefinitionTranslator() {}
+
+    /** @param configuration as the code has it, to which what the settings say of the life of entries was added */
+    static DefinitionRequest request(
+            String cacheName,
+            ConcordConfiguration<?, ?> configuration,
+            boolean expiresByCode,
+            ExpiryDecisions expiry,
+            ConcordSettings settings) {
+        TreeMap<String, String> attributes = new TreeMap<>();
+        attributes.put(KEY_TYPE, configuration.getKeyType().getName());
+        attributes.put(VALUE_TYPE, configuration.getValueType().getName());
+        attributes.put(EXPIRY, expiry.isAsked() ? BY_POLICY + policy(expiry) : BY_RULE);
+        if (configuration.isReadThrough() || configuration.isWriteThrough()) {
+            String writes = configuration.isReadThrough() ? "read-through and write-through" : "write-through";
+            attributes.put(CacheProperty.CREATED_WITH, configuration.isWriteThrough() ? writes : "read-through");
+        }
+        if (configuration.keyMarshaller() == null) {
+            LegacyKeyResolver.markCanonical(attributes);
+        }
+        CacheDefinition ofSettings = CacheResolver.specifiedBy(Source.APPLICATION, settings, cacheName);
+        CacheDefinition definition = new CacheDefinition(
+                cacheName,
+                expiry.rule(),
+                configuration.maxEntries().orElse(ofSettings.maxEntries()),
+                configuration.maxBytes().orElse(ofSettings.maxBytes()),
+                attributes);
+        Set<CacheProperty> newlyEffective = EnumSet.noneOf(CacheProperty.class);
+        for (CacheProperty property : CacheProperty.values()) {
+            boolean isByCode = switch (property) {
+                case MAX_ENTRIES -> configuration.maxEntries().isPresent();
+                case MAX_BYTES -> configuration.maxBytes().isPresent();
+                case TIME_TO_LIVE -> expiresByCode;
+            };
+            definition = isByCode
+                    ? Source.CODE.mark(property, definition)
+                    : property.withOrigin(definition, property.origin(ofSettings));
+            if (!isByCode && CacheResolver.isNewlyEffective(settings, cacheName, property)) {
+                newlyEffective.add(property);
+            }
+        }
+        return new DefinitionRequest(definition, true, newlyEffective);
+    }
+
+    /** For a cache that is opened without a configuration. */
+    static DefinitionRequest request(String cacheName, ConcordSettings settings) {
+        return new DefinitionRequest(
+                CacheResolver.specifiedBy(Source.APPLICATION, settings, cacheName), false, Set.of());
+    }
+
+    /** @throws CacheException if the cache is there and has other types, which cannot be changed */
+    static void refuseOtherTypes(CacheDefinition existing, CacheDefinition definition) {
+        StringBuilder differences = new StringBuilder();
+        for (String type : List.of(KEY_TYPE, VALUE_TYPE)) {
+            String has = existing.attributes().getOrDefault(type, "not set");
+            String asked = definition.attributes().getOrDefault(type, "not set");
+            if (!has.equals(asked)) {
+                differences
+                        .append("; ")
+                        .append(type)
+                        .append(" is ")
+                        .append(has)
+                        .append(", asked for is ")
+                        .append(asked);
+            }
+        }
+        if (!differences.isEmpty()) {
+            throw new CacheException("the cache '" + existing.name() + "' exists in the store with other types"
+                    + differences + ". Ask for the same, or destroy it first");
+        }
+    }
+
+    private static String policy(ExpiryDecisions expiry) {
+        return expiry.policy().object().getClass().getName();
+    }
+
+    /** Whether entries live by a rule that the store has, and by no policy that only its owner can ask. */
+    static boolean isByRule(CacheDefinition definition) {
+        return definition.attributes().getOrDefault(EXPIRY, BY_RULE).equals(BY_RULE);
+    }
+
+    /** How entries live, as it stands in a definition. */
+    static String life(CacheDefinition definition) {
+        return definition.attributes().getOrDefault(EXPIRY, BY_RULE);
+    }
+
+    /** Lets the entries of an open cache live as its definition says now; false if that names a policy that is not here. */
+    static boolean follow(ExpiryDecisions expiry, CacheDefinition now) {
+        if (isByRule(now)) {
+            ExpiryRule rule = now.expiry();
+            boolean isFirst = !Amendment.isIn(now) && expiry.isStandard() && rule.equals(expiry.rule());
+            expiry.follow(isFirst ? null : rule);
+            return true;
+        }
+        if (life(now).equals(BY_POLICY + policy(expiry))) {
+            expiry.follow(null);
+            return true;
+        }
+        return false;
+    }
+}

@@ -1,0 +1,179 @@
+package io.concordcache.raft.client;
+
+import io.concordcache.raft.commit.CircuitBreaker;
+import io.concordcache.raft.core.Bytes;
+import io.concordcache.raft.core.Entry;
+import io.concordcache.raft.lease.SubLeases;
+import io.concordcache.raft.ratis.link.Channels;
+import io.concordcache.raft.store.Member;
+import io.concordcache.raft.store.ReadLevel;
+import io.concordcache.raft.store.StoreUnavailableException;
+import io.concordcache.raft.wire.Request;
+import io.concordcache.raft.wire.Response;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Linearizable reads of single keys. Those of many threads leave in few messages: while some are under way, others wait and leave
+ * together. Each begins before its message leaves, so it sees all that was acknowledged before. Thread-safe.
+ */
+final class ReadBatcher {
+    private static final int MOST_KEYS = 256;
+    private static final int MOST_UNDER_WAY = 2;
+
+    /**
+     * What was read.
+     *
+     * @param entry null if there is none
+     * @param kept whether it may be kept under the lease
+     */
+    record Found(@Nullable Entry entry, boolean kept) {}
+
+    private static final class Wanted extends CompletableFuture<@Nullable Found> {
+        private final long cacheId;
+        private final Bytes key;
+        private final long lease;
+
+        Wanted(long cacheId, Bytes key, long lease) {
+            this.cacheId = cacheId;
+            this.key = key;
+            this.lease = lease;
+        }
+
+        boolean goesWith(Wanted other) {
+            return cacheId == other.cacheId && lease == other.lease;
+        }
+    }
+
+    private final Servers servers;
+    private final Channels channels;
+    private final Reads reads;
+    private final Duration operationTimeout;
+    /** For an answer to those that left together. */
+    private final Duration patience;
+
+    private final Queue<Wanted> waiting = new ArrayDeque<>();
+    private int underWay;
+
+    ReadBatcher(Servers servers, Channels channels, Reads reads, Duration operationTimeout) {
+        this.operationTimeout = operationTimeout;
+        // A member without a majority answers late. Who gives up ends the connection, and what else is under way on it.
+        this.patience = operationTimeout.dividedBy(2);
+        this.servers = servers;
+        this.channels = channels;
+        this.reads = reads;
+    }
+
+    /**
+     * Reads a key; blocks.
+     *
+     * @param lease under which it is to be kept; {@link SubLeases#NONE} if it is not
+     */
+    Found read(long cacheId, Bytes key, long lease) {
+        servers.checkOpen();
+        long began = System.nanoTime();
+        Runnable checkAvailable = () -> servers.checkAvailable(ReadLevel.LINEARIZABLE, began);
+        checkAvailable.run();
+        Wanted wanted = new Wanted(cacheId, key, lease);
+        synchronized (waiting) {
+            waiting.add(wanted);
+        }
+        sendNext();
+        Found found = await(wanted, checkAvailable);
+        if (found != null) {
+            return found;
+        }
+        // Alone, at whichever member answers, with an error that says what is wrong.
+        Duration left = operationTimeout.minusNanos(System.nanoTime() - began);
+        return new Found(
+                reads.read(cacheId, List.of(key), ReadLevel.LINEARIZABLE, left)
+                        .entries()
+                        .get(0),
+                false);
+    }
+
+    private @Nullable Found await(Wanted wanted, Runnable checkAvailable) {
+        try {
+            return CircuitBreaker.<@Nullable Found>poll(wanted, patience.toNanos(), checkAvailable);
+        } catch (ExecutionException | TimeoutException e) {
+            return null;
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new StoreUnavailableException("not read: interrupted", e);
+        }
+    }
+
+    private void sendNext() {
+        for (List<Wanted> next = next(); !next.isEmpty(); next = next()) {
+            send(next);
+        }
+    }
+
+    /** Those that leave together now; none if enough are under way. */
+    private List<Wanted> next() {
+        synchronized (waiting) {
+            Wanted first = underWay >= MOST_UNDER_WAY ? null : waiting.poll();
+            if (first == null) {
+                return List.of();
+            }
+            underWay++;
+            List<Wanted> together = new ArrayList<>();
+            together.add(first);
+            for (int left = waiting.size(); left > 0 && together.size() < MOST_KEYS; left--) {
+                Wanted each = waiting.remove();
+                if (each.goesWith(first)) {
+                    together.add(each);
+                } else {
+                    waiting.add(each);
+                }
+            }
+            return together;
+        }
+    }
+
+    private void send(List<Wanted> together) {
+        Wanted first = together.get(0);
+        Request.Read read = new Request.Read(
+                first.cacheId, together.stream().map(wanted -> wanted.key).toList(), ReadLevel.LINEARIZABLE, 0);
+        Request request = first.lease == SubLeases.NONE ? read : new Request.ReadToKeep(read, first.lease);
+        Member asked = servers.current();
+        CompletableFuture<Response> answer;
+        try {
+            answer = channels.call(asked, request, patience);
+        } catch (RuntimeException e) {
+            answer = CompletableFuture.failedFuture(e);
+        }
+        var unused = answer.whenComplete((response, failure) -> {
+            synchronized (waiting) {
+                underWay--;
+            }
+            if (failure != null) {
+                servers.next(asked);
+            }
+            sendNext();
+            answered(together, response);
+        });
+    }
+
+    private void answered(List<Wanted> together, @Nullable Response response) {
+        Response.Entries entries = response instanceof Response.Kept some
+                ? some.entries()
+                : response instanceof Response.Entries all ? all : null;
+        if (entries == null || entries.entries().size() != together.size()) {
+            together.forEach(wanted -> wanted.complete(null));
+            return;
+        }
+        reads.answered(entries);
+        for (int i = 0; i < together.size(); i++) {
+            boolean kept = response instanceof Response.Kept some && some.kept().get(i);
+            together.get(i).complete(new Found(entries.entries().get(i), kept));
+        }
+    }
+}

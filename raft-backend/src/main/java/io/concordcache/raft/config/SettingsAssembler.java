@@ -1,0 +1,481 @@
+package io.concordcache.raft.config;
+
+import io.concordcache.raft.access.Token;
+import io.concordcache.raft.log.Log;
+import io.concordcache.raft.settings.ClientSettings;
+import io.concordcache.raft.settings.ClusterSettings;
+import io.concordcache.raft.settings.Durability;
+import io.concordcache.raft.settings.LostMajority;
+import io.concordcache.raft.settings.MemberSettings;
+import io.concordcache.raft.settings.SizeLimits;
+import io.concordcache.raft.settings.SnapshotTriggers;
+import io.concordcache.raft.settings.StoreSettings;
+import io.concordcache.raft.store.Member;
+import io.concordcache.raft.store.StartException;
+import io.concordcache.raft.tls.Secret;
+import io.concordcache.raft.tls.Security;
+import io.concordcache.raft.tls.TextFile;
+import io.concordcache.raft.tls.TlsSettings;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/** Builds the records from the value that won for each key; checks what concerns more than one setting. */
+final class SettingsAssembler {
+    private static final Logger LOG = Log.of(SettingsAssembler.class);
+
+    private static final List<Setting<?>> MEMBERS_ONLY = SettingTable.NODE.stream()
+            .filter(setting -> setting.appliesTo(NodeRole.MEMBER) && !setting.appliesTo(NodeRole.CLIENT))
+            .toList();
+
+    private static final List<Setting<?>> ONLY_WITH_TLS = List.of(
+            SettingTable.TLS_CERTIFICATE,
+            SettingTable.TLS_KEY,
+            SettingTable.TLS_KEYSTORE,
+            SettingTable.TLS_KEYSTORE_PASSWORD_FILE,
+            SettingTable.TLS_KEYSTORE_PASSWORD,
+            SettingTable.TLS_TRUST);
+
+    /** Where a password may stand: URIs and files are logged and copied, arguments of a process seen by all. */
+    private static final Set<Origin.Source> PRIVATE = Set.of(Origin.Source.ENVIRONMENT, Origin.Source.PROPERTIES);
+
+    private final Map<String, RawValue> byKey;
+
+    SettingsAssembler(Map<String, RawValue> byKey) {
+        this.byKey = byKey;
+    }
+
+    ConcordSettings settings() {
+        List<String> caches = byKey.keySet().stream()
+                .filter(key -> key.startsWith(SettingTable.CACHES))
+                .map(SettingTable::cacheIn)
+                .collect(Collectors.toCollection(() -> new TreeSet<>(CacheLayer.MOST_PARTICULAR_FIRST)))
+                .stream()
+                .filter(cache -> !cache.equals(SettingTable.DEFAULT_CACHE))
+                .toList();
+        List<CacheLayer> layers = new ArrayList<>();
+        caches.forEach(cache -> layers.add(layer(cache)));
+        layers.add(defaultLayer());
+        return new ConcordSettings(
+                node(),
+                layers,
+                required(SettingTable.ALLOWED_CLASSES),
+                required(SettingTable.CLASS_FILTER),
+                required(SettingTable.SINGLE_NODE_FILTER),
+                Math.toIntExact(required(SettingTable.MAX_DEPTH)),
+                effective(caches));
+    }
+
+    /** Names and paths keep a no-break space, since stored data may depend on it. */
+    private void warnOfNoBreakSpaces() {
+        for (Setting<?> setting : SettingTable.NODE) {
+            RawValue raw = byKey.get(setting.key());
+            String shown = raw == null ? "" : setting.shown(raw);
+            if (raw != null && !shown.equals(TextFile.withPlainSpaces(shown))) {
+                LOG.warn(
+                        "{} = {} ({}) contains a no-break space, which is part of the value",
+                        setting.key(),
+                        Text.quote(shown),
+                        raw.origin());
+            }
+        }
+    }
+
+    private StoreSettings node() {
+        warnOfNoBreakSpaces();
+        return value(SettingTable.SERVERS) == null ? member() : client();
+    }
+
+    /** What a client has no use for must not be set: it would do nothing. */
+    private ClientSettings client() {
+        for (Setting<?> setting : MEMBERS_ONLY) {
+            RawValue raw = byKey.get(setting.key());
+            refuse(
+                    raw != null && !Objects.equals(setting.parse(raw), setting.defaultValue())
+                            ? setting.key() + " is for members, but servers are named, which makes this JVM a client;"
+                                    + " remove one of the two"
+                            : null,
+                    SettingTable.SERVERS,
+                    setting);
+        }
+        refuseLargeKeys();
+        TlsSettings tls = tls();
+        return new ClientSettings(
+                required(SettingTable.CLUSTER_NAME),
+                required(SettingTable.SERVERS),
+                tls,
+                token(tls),
+                required(SettingTable.OPERATION_TIMEOUT),
+                sizes(),
+                required(SettingTable.READ_LEASE),
+                required(SettingTable.START_WITHOUT_SERVERS));
+    }
+
+    private SizeLimits sizes() {
+        return new SizeLimits(
+                Math.toIntExact(required(SettingTable.KEY_LIMIT)),
+                Math.toIntExact(required(SettingTable.VALUE_LIMIT)),
+                Math.toIntExact(required(SettingTable.LOG_ENTRY_LIMIT)),
+                required(SettingTable.MEMORY_MAX));
+    }
+
+    private @Nullable Secret token(@Nullable TlsSettings tls) {
+        refuseVisible(SettingTable.TOKEN, SettingTable.TOKEN_FILE);
+        String text = value(SettingTable.TOKEN);
+        Path file = value(SettingTable.TOKEN_FILE);
+        refuse(
+                text != null && file != null ? "the token is given twice; keep one" : null,
+                SettingTable.TOKEN,
+                SettingTable.TOKEN_FILE);
+        refuse(
+                tls == null && (text != null || file != null)
+                        ? "a token is set, but tls.enabled is false: it could be read on its way; set both"
+                        : null,
+                text != null ? SettingTable.TOKEN : SettingTable.TOKEN_FILE,
+                SettingTable.TLS);
+        try {
+            if (file != null) {
+                return Token.read(file);
+            }
+            return text == null ? null : Token.check(new Secret(text), SettingTable.TOKEN.key());
+        } catch (StartException e) {
+            refuse(e.getMessage(), file != null ? SettingTable.TOKEN_FILE : SettingTable.TOKEN);
+            throw e;
+        }
+    }
+
+    private void refuseVisible(Setting<String> secret, Setting<Path> file) {
+        RawValue given = byKey.get(secret.key());
+        refuse(
+                given != null
+                                && secret.parse(given) != null
+                                && !PRIVATE.contains(given.origin().source())
+                        ? secret.key() + " stands where it could be seen; write it into a file and name that by "
+                                + file.key() + ", or set the environment variable " + Setting.variable(secret.key())
+                        : null,
+                secret);
+    }
+
+    private @Nullable TlsSettings tls() {
+        refuseVisible(SettingTable.TLS_KEYSTORE_PASSWORD, SettingTable.TLS_KEYSTORE_PASSWORD_FILE);
+        if (!required(SettingTable.TLS)) {
+            for (Setting<?> setting : ONLY_WITH_TLS) {
+                refuse(
+                        value(setting) == null ? null : setting.key() + " is set, but tls.enabled is false; set both",
+                        setting,
+                        SettingTable.TLS);
+            }
+            return null;
+        }
+        Path trust = value(SettingTable.TLS_TRUST);
+        refuse(
+                trust == null
+                        ? "tls.enabled is true, but tls.trust does not say whose certificates are accepted"
+                        : null,
+                SettingTable.TLS,
+                SettingTable.TLS_TRUST);
+        String secret = value(SettingTable.TLS_KEYSTORE_PASSWORD);
+        try {
+            return new TlsSettings(
+                    value(SettingTable.TLS_CERTIFICATE),
+                    value(SettingTable.TLS_KEY),
+                    value(SettingTable.TLS_KEYSTORE),
+                    value(SettingTable.TLS_KEYSTORE_PASSWORD_FILE),
+                    secret == null ? null : new Secret(secret),
+                    Objects.requireNonNull(trust),
+                    required(SettingTable.TLS_CLIENT_CERTIFICATE).equals("required"));
+        } catch (IllegalArgumentException e) {
+            refuse(
+                    e.getMessage(),
+                    SettingTable.TLS_CERTIFICATE,
+                    SettingTable.TLS_KEY,
+                    SettingTable.TLS_KEYSTORE,
+                    SettingTable.TLS_KEYSTORE_PASSWORD_FILE);
+            throw e;
+        }
+    }
+
+    private void refuseLargeKeys() {
+        refuse(
+                limitProblem(required(SettingTable.KEY_LIMIT), required(SettingTable.LOG_ENTRY_LIMIT)),
+                SettingTable.KEY_LIMIT,
+                SettingTable.LOG_ENTRY_LIMIT);
+    }
+
+    private @Nullable ClusterSettings cluster() {
+        List<Member> members = value(SettingTable.MEMBERS);
+        HostPort dns = value(SettingTable.MEMBERS_DNS);
+        Path file = value(SettingTable.MEMBERS_FILE);
+        refuse(
+                members != null && dns != null ? "members and members.dns exclude each other; keep one" : null,
+                SettingTable.MEMBERS,
+                SettingTable.MEMBERS_DNS);
+        refuse(
+                file != null && (members != null || dns != null)
+                        ? "members.file names the members, and so does " + (members != null ? "members" : "members.dns")
+                                + "; keep one"
+                        : null,
+                SettingTable.MEMBERS_FILE,
+                members != null ? SettingTable.MEMBERS : SettingTable.MEMBERS_DNS);
+        if (file != null) {
+            try {
+                members = MembersList.read(file);
+            } catch (IllegalArgumentException e) {
+                refuse(e.getMessage(), SettingTable.MEMBERS_FILE);
+            }
+        }
+        long most = required(SettingTable.MEMBERS_VOTERS);
+        refuse(
+                most != ClusterSettings.ALL && most % 2 == 0
+                        ? "members.voters is " + most + ", but an even number survives no more failures than one less;"
+                                + " choose " + (most - 1) + " or " + (most + 1)
+                        : null,
+                SettingTable.MEMBERS_VOTERS);
+        LostMajority lostMajority = required(SettingTable.LOST_MAJORITY);
+        refuse(
+                lostMajority == LostMajority.START_EMPTY && most != ClusterSettings.ALL
+                        ? "lost-majority is start-empty, but members come and go: nobody knows then whether half of them are"
+                                + " lost; remove one of the two settings"
+                        : null,
+                SettingTable.LOST_MAJORITY,
+                SettingTable.MEMBERS_VOTERS);
+        refuse(
+                lostMajority == LostMajority.START_EMPTY && required(SettingTable.JOIN)
+                        ? "lost-majority is start-empty, but join is true: members that an operator adds are not on the list of"
+                                + " all; remove one of the two settings"
+                        : null,
+                SettingTable.LOST_MAJORITY,
+                SettingTable.JOIN);
+        if (members == null && dns == null) {
+            refuse(
+                    value(SettingTable.MEMBER) == null ? null : "member is set, but no members are",
+                    SettingTable.MEMBER,
+                    SettingTable.MEMBERS);
+            return null;
+        }
+        try {
+            Topology topology =
+                    new Topology(Dns.ofThisMachine(), ClusterSettings.memberOf(value(SettingTable.DIRECTORY)));
+            int voters = Math.toIntExact(required(SettingTable.MEMBERS_VOTERS));
+            long count = required(SettingTable.MEMBERS_COUNT);
+            boolean takesIn = voters != ClusterSettings.ALL;
+            List<Member> all = members != null
+                    ? members
+                    : takesIn
+                            ? topology.lookUpAll(Objects.requireNonNull(dns), count)
+                            : topology.lookUp(Objects.requireNonNull(dns), count);
+            String named = value(SettingTable.MEMBER);
+            Member comes = takesIn && named != null ? Topology.unlisted(all, named) : null;
+            // Members that DNS does not list may still have disks, so a short list must not bootstrap a durable
+            // cluster.
+            boolean mayMissDisks =
+                    takesIn && members == null && all.size() < count && value(SettingTable.DIRECTORY) != null;
+            boolean isLate = comes != null || mayMissDisks;
+            return new ClusterSettings(
+                    comes == null ? Topology.self(all, named) : comes,
+                    comes == null
+                            ? all
+                            : Stream.concat(all.stream(), Stream.of(comes)).toList(),
+                    isLate || required(SettingTable.JOIN),
+                    voters,
+                    required(SettingTable.MEMBERS_AWAY),
+                    lostMajority);
+        } catch (IllegalArgumentException e) {
+            refuse(e.getMessage(), namesMembers(), SettingTable.MEMBER);
+            throw e;
+        }
+    }
+
+    private Setting<?> namesMembers() {
+        return value(SettingTable.MEMBERS_DNS) != null
+                ? SettingTable.MEMBERS_DNS
+                : value(SettingTable.MEMBERS_FILE) != null ? SettingTable.MEMBERS_FILE : SettingTable.MEMBERS;
+    }
+
+    private MemberSettings member() {
+        for (Setting<?> setting : SettingTable.CLIENTS_ONLY) {
+            refuse(
+                    Objects.equals(value(setting), setting.defaultValue())
+                            ? null
+                            : setting.key() + " is for clients, but no servers are named; remove it",
+                    setting,
+                    SettingTable.SERVERS);
+        }
+        ClusterSettings cluster = cluster();
+        refuse(
+                directoryProblem(required(SettingTable.DURABILITY), value(SettingTable.DIRECTORY)),
+                SettingTable.DURABILITY,
+                SettingTable.DIRECTORY);
+        refuseLargeKeys();
+        TlsSettings tls = tls();
+        refuse(
+                tls != null && !tls.hasCertificate()
+                        ? "tls.enabled is true, but a member needs a certificate: set tls.certificate and tls.key, or"
+                                + " tls.keystore"
+                        : null,
+                SettingTable.TLS,
+                SettingTable.TLS_CERTIFICATE,
+                SettingTable.TLS_KEYSTORE);
+        Path access = value(SettingTable.ACCESS_FILE);
+        refuse(
+                access != null && tls == null
+                        ? "access.file is set, but tls.enabled is false: nobody could show who it is; set both"
+                        : null,
+                SettingTable.ACCESS_FILE,
+                SettingTable.TLS);
+        Security.Limits limits = new Security.Limits(
+                Math.toIntExact(required(SettingTable.CONNECTION_LIMIT)),
+                Math.toIntExact(required(SettingTable.ADDRESS_LIMIT)),
+                Math.toIntExact(required(SettingTable.CACHE_LIMIT)));
+        HostPort listen = value(SettingTable.LISTEN);
+        return new MemberSettings(
+                required(SettingTable.CLUSTER_NAME),
+                required(SettingTable.DURABILITY),
+                value(SettingTable.DIRECTORY),
+                listen == null ? null : InetSocketAddress.createUnresolved(listen.host(), listen.port()),
+                cluster,
+                required(SettingTable.READ_LEASE),
+                required(SettingTable.LINK_COMPRESSION),
+                new Security(tls, required(SettingTable.PLAINTEXT).equals("allowed"), access, limits),
+                required(SettingTable.OPERATION_TIMEOUT),
+                new SnapshotTriggers(
+                        required(SettingTable.SNAPSHOT_ENTRIES),
+                        required(SettingTable.SNAPSHOT_BYTES),
+                        required(SettingTable.SNAPSHOT_INTERVAL),
+                        explicitTriggers()),
+                sizes(),
+                Math.toIntExact(required(SettingTable.FEATURE_LEVEL)));
+    }
+
+    private Set<SnapshotTriggers.Trigger> explicitTriggers() {
+        return Stream.of(SnapshotTriggers.Trigger.values())
+                .filter(trigger -> byKey.containsKey(
+                        switch (trigger) {
+                            case ENTRIES -> SettingTable.SNAPSHOT_ENTRIES.key();
+                            case BYTES -> SettingTable.SNAPSHOT_BYTES.key();
+                            case INTERVAL -> SettingTable.SNAPSHOT_INTERVAL.key();
+                        }))
+                .collect(Collectors.toSet());
+    }
+
+    private static @Nullable String directoryProblem(Durability durability, @Nullable Path directory) {
+        String word = SettingTable.DURABILITY.type().print(durability);
+        if (durability == Durability.MEMORY) {
+            return directory == null
+                    ? null
+                    : "durability is " + word + ", which keeps nothing on disk, but directory is "
+                            + Text.quote(directory.toString())
+                            + "; choose durability disk or fsync to keep the entries there, or remove directory";
+        }
+        return directory != null
+                ? null
+                : "durability is " + word + ", but no directory is given to keep the log in; set directory, or choose"
+                        + " durability memory to keep nothing";
+    }
+
+    private static @Nullable String limitProblem(long maxKeyBytes, long maxEntryBytes) {
+        return maxKeyBytes <= maxEntryBytes / 2
+                ? null
+                : "limits.key is " + SettingTable.KEY_LIMIT.type().print(maxKeyBytes)
+                        + ", more than half of limits.log-entry, which is "
+                        + SettingTable.LOG_ENTRY_LIMIT.type().print(maxEntryBytes)
+                        + ", and a log entry must have room for a key and more; lower limits.key or raise"
+                        + " limits.log-entry";
+    }
+
+    private CacheLayer layer(String cache) {
+        return new CacheLayer(
+                cache,
+                set(cache, SettingTable.MAX_ENTRIES),
+                set(cache, SettingTable.MAX_BYTES),
+                set(cache, SettingTable.TIME_TO_LIVE),
+                set(cache, SettingTable.STATISTICS),
+                set(cache, SettingTable.MANAGEMENT),
+                set(cache, SettingTable.READ_LEVEL),
+                set(cache, SettingTable.NEAR_CACHE),
+                set(cache, SettingTable.NEAR_CACHE_MAX_ENTRIES),
+                set(cache, SettingTable.NEAR_CACHE_MAX_STALENESS),
+                set(cache, SettingTable.COMPRESSION),
+                set(cache, SettingTable.COMPRESSION_THRESHOLD),
+                set(cache, SettingTable.REFRESH_AFTER),
+                set(cache, SettingTable.MARSHALLER));
+    }
+
+    private CacheLayer defaultLayer() {
+        CacheLayer set = layer(SettingTable.DEFAULT_CACHE);
+        return new CacheLayer(
+                SettingTable.DEFAULT_CACHE,
+                or(set.maxEntries(), SettingTable.MAX_ENTRIES),
+                or(set.maxBytes(), SettingTable.MAX_BYTES),
+                or(set.timeToLive(), SettingTable.TIME_TO_LIVE),
+                or(set.statistics(), SettingTable.STATISTICS),
+                or(set.management(), SettingTable.MANAGEMENT),
+                or(set.readLevel(), SettingTable.READ_LEVEL),
+                or(set.nearCache(), SettingTable.NEAR_CACHE),
+                or(set.nearCacheMaxEntries(), SettingTable.NEAR_CACHE_MAX_ENTRIES),
+                or(set.nearCacheMaxStaleness(), SettingTable.NEAR_CACHE_MAX_STALENESS),
+                or(set.compression(), SettingTable.COMPRESSION),
+                or(set.compressionThreshold(), SettingTable.COMPRESSION_THRESHOLD),
+                or(set.refreshAfter(), SettingTable.REFRESH_AFTER),
+                or(set.marshaller(), SettingTable.MARSHALLER));
+    }
+
+    private List<EffectiveSetting> effective(List<String> caches) {
+        List<EffectiveSetting> lines = new ArrayList<>();
+        SettingTable.NODE.forEach(setting -> lines.add(line(setting.key(), setting)));
+        SettingTable.CACHE.forEach(
+                setting -> lines.add(line(SettingTable.cacheKey(SettingTable.DEFAULT_CACHE, setting), setting)));
+        for (String cache : caches) {
+            SettingTable.CACHE.stream()
+                    .filter(setting -> byKey.containsKey(SettingTable.cacheKey(cache, setting)))
+                    .forEach(setting -> lines.add(line(SettingTable.cacheKey(cache, setting), setting)));
+        }
+        return lines;
+    }
+
+    private EffectiveSetting line(String key, Setting<?> setting) {
+        RawValue raw = byKey.get(key);
+        return raw == null
+                ? new EffectiveSetting(key, setting.shownDefault(), Origin.DEFAULT)
+                : new EffectiveSetting(key, setting.shown(raw), raw.origin());
+    }
+
+    private <T> @Nullable T value(Setting<T> setting) {
+        RawValue raw = byKey.get(setting.key());
+        return raw == null ? setting.defaultValue() : setting.parse(raw);
+    }
+
+    private <T> T required(Setting<T> setting) {
+        return Objects.requireNonNull(value(setting), setting.key());
+    }
+
+    private <T> @Nullable T set(String cache, Setting<T> setting) {
+        RawValue raw = byKey.get(SettingTable.cacheKey(cache, setting));
+        return raw == null ? null : setting.parse(raw);
+    }
+
+    private static <T> @Nullable T or(@Nullable T value, Setting<T> setting) {
+        return value == null ? setting.defaultValue() : value;
+    }
+
+    private void refuse(@Nullable String problem, Setting<?>... involved) {
+        if (problem != null) {
+            String origins = Arrays.stream(involved)
+                    .map(Setting::key)
+                    .map(key -> key + ": "
+                            + (byKey.containsKey(key) ? byKey.get(key).origin() : Origin.DEFAULT))
+                    .collect(Collectors.joining("; "));
+            throw new ConfigurationException(problem + " (" + origins + ")");
+        }
+    }
+}

@@ -1,0 +1,28 @@
+package io.concordcache.raft.marshal;
+
+import java.util.function.Consumer;
+
+/** Gives the subpackages access to package-private methods of API types, so that these do not become API. */
+public final class MarshalInternals {
+    private MarshalInternals() {}
+
+    /** See {@link MarshalException#printable}. */
+    public static String printable(String name) {
+        return MarshalException.printable(name);
+    }
+
+    /** See {@link StandardMarshaller#unfiltered}. */
+    public static StandardMarshaller unfiltered(StandardMarshaller marshaller) {
+        return marshaller.unfiltered();
+    }
+
+    /** See {@link StandardMarshaller#marshal(Object, Consumer)}. */
+    public static byte[] marshal(StandardMarshaller marshaller, Object value, Consumer<Object> parts) {
+        return marshaller.marshal(value, parts);
+    }
+
+    /** See {@link StandardMarshaller#nestedString}. */
+    public static String nestedString(byte[] bytes, EncodingReader body) {
+        return StandardMarshaller.nestedString(bytes, body);
+    }
+}

@@ -1,0 +1,334 @@
+package io.concordcache.raft.marshal.copy;
+
+import static java.util.Objects.requireNonNull;
+
+import io.concordcache.raft.marshal.ImmutableTypes;
+import io.concordcache.raft.marshal.LibraryClasses;
+import io.concordcache.raft.marshal.RecordShape;
+import io.concordcache.raft.marshal.copy.JdkContainers.Content;
+import io.concordcache.raft.marshal.copy.JdkContainers.Kind;
+import io.concordcache.raft.marshal.copy.ValueTemplate.Step;
+import io.concordcache.raft.marshal.inspect.FieldLayout;
+import io.concordcache.raft.marshal.inspect.JdkClasses;
+import java.io.Serializable;
+import java.lang.reflect.Array;
+import java.lang.reflect.Field;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.Collection;
+import java.util.Date;
+import java.util.EnumSet;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/** Walks a decoded value once, finds its immutable parts, and makes a {@link ValueTemplate}. An instance serves one value. */
+public final class TemplateCompiler {
+    /** A part is mutable, and only deserialization can copy it. */
+    private static final class NotCopyableException extends RuntimeException {
+        private static final long serialVersionUID = 1;
+
+        NotCopyableException() {
+            super(null, null, false, false);
+        }
+    }
+
+    /** Each object's step, or the object itself if it is deeply immutable. */
+    private final IdentityHashMap<Object, Object> visited = new IdentityHashMap<>();
+
+    private final List<Step> steps = new ArrayList<>();
+
+    /** The collections behind shared views. They are immutable only if nothing else refers to them. */
+    private final List<Object> behindViews = new ArrayList<>();
+
+    private boolean mayCopy = true;
+
+    private TemplateCompiler() {}
+
+    /** Null if the value can be neither shared nor copied. */
+    static @Nullable ValueTemplate compile(Object value) {
+        TemplateCompiler compiler = new TemplateCompiler();
+        try {
+            if (!(compiler.visit(value) instanceof Step)) {
+                return ValueTemplate.sharing(value);
+            }
+            return compiler.behindViews.stream().anyMatch(backing -> compiler.visited.get(backing) instanceof Step)
+                    ? null
+                    : ValueTemplate.copying(compiler.steps);
+        } catch (RuntimeException | StackOverflowError | LinkageError e) {
+            return null; // deserialization has succeeded, and will again
+        }
+    }
+
+    /** Whether all readers may share the value. Runs no constructor. */
+    public static boolean isDeeplyImmutable(Object value) {
+        TemplateCompiler compiler = new TemplateCompiler();
+        compiler.mayCopy = false;
+        try {
+            return !(compiler.visit(value) instanceof Step);
+        } catch (RuntimeException | StackOverflowError | LinkageError e) {
+            return false;
+        }
+    }
+
+    /** The object if it is deeply immutable, else its step. */
+    private @Nullable Object visit(@Nullable Object object) {
+        if (object == null || ImmutableTypes.isLeaf(object)) {
+            return object;
+        }
+        Object known = visited.get(object);
+        if (known != null) {
+            return known;
+        }
+        Step step = new Step();
+        visited.put(object, step);
+        Class<?> type = object.getClass();
+        boolean isShared =
+                (type.isArray() || JdkClasses.isJdk(type)) ? visitJdk(object, step) : visitOther(object, step);
+        if (isShared) {
+            visited.put(object, object);
+        }
+        return isShared ? object : step;
+    }
+
+    /** Replaces the mutable parts by their steps; true if there is none. */
+    private boolean visitAll(@Nullable Object[] parts) {
+        boolean areShared = true;
+        for (int i = 0; i < parts.length; i++) {
+            parts[i] = visit(parts[i]);
+            areShared &= !(parts[i] instanceof Step);
+        }
+        return areShared;
+    }
+
+    private void define(Step step, Rebuilder rebuilder, @Nullable Object[] parts) {
+        step.define(steps.size(), rebuilder, parts);
+        steps.add(step);
+    }
+
+    /** Returns whether the object is shared; otherwise defines its step. */
+    private boolean visitJdk(Object object, Step step) {
+        Content content = JdkContainers.contentOf(object);
+        if (content == null) {
+            UnaryOperator<Object> cloner = cloner(object);
+            Object prototype = cloner.apply(object);
+            define(step, (none, parts) -> cloner.apply(prototype), new Object[0]);
+            return false;
+        }
+        if (content.kind() == Kind.UNMODIFIABLE_VIEW && showsImmutables(requireNonNull(content.parts()[0]))) {
+            return true;
+        }
+        if (visitContent(content) && (content.kind() == Kind.IMMUTABLE || content.kind() == Kind.UNMODIFIABLE_VIEW)) {
+            return true;
+        }
+        define(step, content.rebuilder(), content.parts());
+        return false;
+    }
+
+    private boolean visitContent(Content content) {
+        if (visit(content.comparator()) instanceof Step) {
+            throw new NotCopyableException();
+        }
+        return visitAll(content.parts());
+    }
+
+    private boolean showsImmutables(Object backing) {
+        Content content = JdkContainers.contentOf(backing);
+        if (content == null || content.kind() == Kind.CHANGED_BY_READS || !visitContent(content)) {
+            return false;
+        }
+        behindViews.add(backing);
+        return true;
+    }
+
+    /** For the JDK's mutable values that hold no other object. */
+    @SuppressWarnings("JavaUtilDate") // applications have them
+    private static UnaryOperator<Object> cloner(Object object) {
+        if (object instanceof Date) {
+            return date -> ((Date) date).clone();
+        } else if (object instanceof EnumSet) {
+            return set -> ((EnumSet<?>) set).clone();
+        } else if (object instanceof BitSet) {
+            return bits -> BitSet.valueOf(((BitSet) bits).toLongArray());
+        } else if (object.getClass().isArray()) {
+            return array -> {
+                int length = Array.getLength(array);
+                Object copy = Array.newInstance(array.getClass().getComponentType(), length);
+                System.arraycopy(array, 0, copy, 0, length);
+                return copy;
+            };
+        }
+        throw new NotCopyableException();
+    }
+
+    /** As {@link #visitJdk}. */
+    private boolean visitOther(Object object, Step step) {
+        if (LibraryClasses.isImmutableCollection(object.getClass())) {
+            return requireShared(visitAll(elementsAndComparator(object)));
+        }
+        FieldLayout layout = FieldLayout.of(object.getClass());
+        if (layout.isOpaque() || (layout.hasHooks() && !layout.isFinal())) {
+            throw new NotCopyableException();
+        }
+        List<Field> fields = layout.serialized();
+        @Nullable Object[] parts = new Object[fields.size()];
+        for (int i = 0; i < parts.length; i++) {
+            parts[i] = fields.get(i).getType().isPrimitive() ? null : FieldLayout.get(fields.get(i), object);
+        }
+        if (visitAll(parts)
+                && layout.isFinal()
+                && areLeaves(layout.transients(), object)
+                && isInheritedStateShared(layout, object)) {
+            return true;
+        }
+        if (layout.hasHooks() || !mayCopy) {
+            throw new NotCopyableException();
+        }
+        if (object instanceof Record) {
+            defineRecord(step, object);
+        } else {
+            defineBean(step, object, parts);
+        }
+        return false;
+    }
+
+    /** Deserialization runs the constructor of a non-serializable superclass for each reader, and it may ask the reader's thread. */
+    private boolean isInheritedStateShared(FieldLayout layout, Object object) {
+        if (object instanceof Serializable) {
+            return layout.inherited().isEmpty();
+        }
+        return visitAll(layout.inherited().stream()
+                .map(field -> FieldLayout.get(field, object))
+                .toArray());
+    }
+
+    private static boolean requireShared(boolean isShared) {
+        if (!isShared) {
+            throw new NotCopyableException();
+        }
+        return true;
+    }
+
+    private static @Nullable Object[] elementsAndComparator(Object container) {
+        List<@Nullable Object> parts = new ArrayList<>();
+        if (container instanceof Map<?, ?> map) {
+            parts.addAll(map.keySet());
+            parts.addAll(map.values());
+            parts.add(map instanceof SortedMap<?, ?> sorted ? sorted.comparator() : null);
+        } else {
+            parts.addAll((Collection<?>) container);
+            parts.add(container instanceof SortedSet<?> sorted ? sorted.comparator() : null);
+        }
+        return parts.toArray();
+    }
+
+    private static boolean areLeaves(List<Field> fields, Object owner) {
+        for (Field field : fields) {
+            Object value = FieldLayout.get(field, owner);
+            if (value != null && !ImmutableTypes.isLeaf(value)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private void defineRecord(Step step, Object original) {
+        RecordShape shape = RecordShape.of(original.getClass());
+        if (shape == null) {
+            throw new NotCopyableException();
+        }
+        @Nullable Object[] components = new Object[shape.size()];
+        for (int i = 0; i < components.length; i++) {
+            components[i] = visit(shape.get(original, i));
+        }
+        define(step, new RecordRebuilder(shape), components);
+    }
+
+    /** The canonical constructor runs on what it has produced before, so it must not change that again. */
+    private record RecordRebuilder(RecordShape shape) implements Rebuilder {
+        @Override
+        public Object complete(@Nullable Object allocated, @Nullable Object[] parts) {
+            return shape.create(parts.clone());
+        }
+
+        @Override
+        public boolean holds(Object copy, @Nullable Object[] parts) {
+            for (int i = 0; i < parts.length; i++) {
+                if (!Objects.deepEquals(parts[i], shape.get(copy, i))) {
+                    return false;
+                }
+            }
+            return true;
+        }
+    }
+
+    /** @param parts by {@link FieldLayout#serialized} */
+    private void defineBean(Step step, Object original, @Nullable Object[] parts) {
+        FieldCopier copier = FieldCopier.of(original.getClass());
+        if (copier == null) {
+            throw new NotCopyableException();
+        }
+        Object prototype = copier.copy(original);
+        int[] linked = new int[parts.length];
+        int count = 0;
+        for (int i = 0; i < parts.length; i++) {
+            if (parts[i] instanceof Step) {
+                copier.set(prototype, i, null);
+                parts[count] = parts[i];
+                linked[count++] = i;
+            }
+        }
+        define(step, new BeanRebuilder(copier, prototype, Arrays.copyOf(linked, count)), Arrays.copyOf(parts, count));
+    }
+
+    private static final class BeanRebuilder implements Rebuilder {
+        private final FieldCopier copier;
+
+        /** Has the primitive and immutable fields. */
+        private final Object prototype;
+
+        private final int[] linkedFields;
+
+        BeanRebuilder(FieldCopier copier, Object prototype, int[] linkedFields) {
+            this.copier = copier;
+            this.prototype = prototype;
+            this.linkedFields = linkedFields;
+        }
+
+        @Override
+        public Object allocate() {
+            return copier.copy(prototype);
+        }
+
+        @Override
+        public Object complete(@Nullable Object allocated, @Nullable Object[] parts) {
+            Object bean = requireNonNull(allocated);
+            for (int i = 0; i < linkedFields.length; i++) {
+                copier.set(bean, linkedFields[i], parts[i]);
+            }
+            return bean;
+        }
+
+        @Override
+        @SuppressWarnings("ReferenceEquality") // the very objects
+        public boolean holds(Object copy, @Nullable Object[] parts) {
+            List<Field> fields = FieldLayout.of(copy.getClass()).serialized();
+            for (int i = 0, link = 0; i < fields.size(); i++) {
+                Field field = fields.get(i);
+                boolean isLinked = link < linkedFields.length && linkedFields[link] == i;
+                Object expected = isLinked ? parts[link++] : FieldLayout.get(field, prototype);
+                Object actual = FieldLayout.get(field, copy);
+                if (field.getType().isPrimitive() ? !Objects.equals(expected, actual) : expected != actual) {
+                    return false;
+                }
+            }
+            return true;
+        }
+    }
+}

@@ -1,0 +1,5 @@
+/** Shares or copies decoded values, so that a near-cache hit needs no deserialization. Internal. */
+@NullMarked
+package io.concordcache.raft.marshal.copy;
+
+import org.jspecify.annotations.NullMarked;

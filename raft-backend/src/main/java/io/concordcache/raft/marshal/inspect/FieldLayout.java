@@ -1,0 +1,129 @@
+package io.concordcache.raft.marshal.inspect;
+
+import java.io.Externalizable;
+import java.io.ObjectInputStream;
+import java.io.ObjectOutputStream;
+import java.io.Serializable;
+import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** The instance fields of an application class, grouped by what Java serialization does with them, and its hooks. Immutable. */
+public final class FieldLayout {
+    private static final ClassValue<FieldLayout> LAYOUTS = new ClassValue<>() {
+        @Override
+        protected FieldLayout computeValue(Class<?> type) {
+            return new FieldLayout(type);
+        }
+    };
+
+    private final List<Field> serialized = new ArrayList<>();
+    private final List<Field> transients = new ArrayList<>();
+    private final List<Field> inherited = new ArrayList<>();
+    private final List<Field> all = new ArrayList<>();
+    private boolean isOpaque;
+    private boolean hasWriteHook;
+    private boolean hasReadHook;
+    private boolean hasReadResolve;
+    private final boolean isFinal;
+
+    private FieldLayout(Class<?> type) {
+        try {
+            hasWriteHook = Externalizable.class.isAssignableFrom(type);
+            for (Class<?> each = type; each != null; each = each.getSuperclass()) {
+                addHooks(each);
+                addFields(each, type.isRecord() || Serializable.class.isAssignableFrom(each));
+            }
+        } catch (LinkageError e) {
+            isOpaque = true; // a class that it mentions is missing
+        }
+        isFinal = all.stream().allMatch(field -> Modifier.isFinal(field.getModifiers()));
+    }
+
+    /** @param type no array, and no class of the JDK: a value attached to one would pin this class loader */
+    public static FieldLayout of(Class<?> type) {
+        return LAYOUTS.get(type);
+    }
+
+    private void addHooks(Class<?> owner) {
+        hasWriteHook |= FieldTypes.declares(owner, "writeObject", ObjectOutputStream.class)
+                || FieldTypes.declares(owner, "writeReplace");
+        hasReadResolve |= FieldTypes.declares(owner, "readResolve");
+        hasReadHook |= FieldTypes.declares(owner, "readObject", ObjectInputStream.class)
+                || FieldTypes.declares(owner, "readObjectNoData");
+    }
+
+    private void addFields(Class<?> owner, boolean isSerialized) {
+        for (Field field : owner.getDeclaredFields()) {
+            if (Modifier.isStatic(field.getModifiers())) {
+                hasWriteHook |= field.getName().equals("serialPersistentFields");
+            } else if (JdkClasses.isJdk(owner) || !field.trySetAccessible()) {
+                isOpaque = true;
+            } else {
+                all.add(field);
+                if (!isSerialized) {
+                    inherited.add(field);
+                } else if (Modifier.isTransient(field.getModifiers())) {
+                    transients.add(field);
+                } else {
+                    serialized.add(field);
+                }
+            }
+        }
+    }
+
+    /** The fields that default serialization writes. */
+    public List<Field> serialized() {
+        return serialized;
+    }
+
+    /** The transient fields of the serializable classes. */
+    public List<Field> transients() {
+        return transients;
+    }
+
+    /** The fields of the classes that are not {@link Serializable}. */
+    public List<Field> inherited() {
+        return inherited;
+    }
+
+    public List<Field> all() {
+        return all;
+    }
+
+    /** Whether it has further fields, which are inaccessible: those of a JDK superclass or of a closed module. */
+    public boolean isOpaque() {
+        return isOpaque;
+    }
+
+    /** Whether all accessible fields are final. */
+    public boolean isFinal() {
+        return isFinal;
+    }
+
+    /** Whether the class decides itself what is written. */
+    public boolean hasWriteHook() {
+        return hasWriteHook;
+    }
+
+    /** Whether deserialization may return another object. */
+    public boolean hasReadResolve() {
+        return hasReadResolve;
+    }
+
+    /** Whether serialization or deserialization does more than copy {@link #serialized} fields. */
+    public boolean hasHooks() {
+        return hasWriteHook || hasReadHook || hasReadResolve;
+    }
+
+    /** Reads a field of this layout. */
+    public static @Nullable Object get(Field field, Object owner) {
+        try {
+            return field.get(owner);
+        } catch (IllegalAccessException e) {
+            throw new IllegalStateException("was made accessible: " + field, e);
+        }
+    }
+}

@@ -1,0 +1,5 @@
+/** Inspects the fields and bytecode of classes, without running their code. Internal. */
+@NullMarked
+package io.concordcache.raft.marshal.inspect;
+
+import org.jspecify.annotations.NullMarked;

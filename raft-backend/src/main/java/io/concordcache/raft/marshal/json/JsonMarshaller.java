@@ -1,0 +1,192 @@
+package io.concordcache.raft.marshal.json;
+
+import io.concordcache.raft.marshal.BuiltIn;
+import io.concordcache.raft.marshal.EncodingReader;
+import io.concordcache.raft.marshal.EncodingWriter;
+import io.concordcache.raft.marshal.MarshalException;
+import io.concordcache.raft.marshal.MarshalInternals;
+import io.concordcache.raft.marshal.Marshaller;
+import io.concordcache.raft.marshal.StandardMarshaller;
+import io.concordcache.raft.marshal.StringCodec;
+import io.concordcache.raft.marshal.Tag;
+import io.concordcache.raft.marshal.copy.TemplateCompiler;
+import io.concordcache.raft.marshal.copy.ValueTemplate;
+import java.io.IOException;
+import java.io.Serializable;
+import java.lang.reflect.GenericArrayType;
+import java.lang.reflect.ParameterizedType;
+import java.lang.reflect.Type;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Values of declared types as JSON, by Jackson 3 or 2. The bytes are a tag, the name of the declared type, and the JSON text. That name
+ * only selects among the types declared here: no class is loaded by it. Strings, numbers, dates, exceptions and Spring's cached null are
+ * left to the standard marshaller, which also reads what it has written before. Internal. Thread-safe.
+ */
+public final class JsonMarshaller implements Marshaller, ValueTemplate.Factory {
+
+    private static final Set<Class<?>> UNSPECIFIC = Set.of(Object.class, Serializable.class, Comparable.class);
+    private static final String SPRING_NULL = "org.springframework.cache.support.NullValue";
+
+    private final JsonCodec codec;
+    private final StandardMarshaller standard;
+
+    /** By name. */
+    private final Map<String, Type> declared = new TreeMap<>();
+
+    /**
+     * For values of these types.
+     *
+     * @throws MarshalException if Jackson is missing
+     */
+    public JsonMarshaller(StandardMarshaller standard, Collection<? extends Type> types) {
+        this(findCodec(), standard, types);
+    }
+
+    JsonMarshaller(JsonCodec codec, StandardMarshaller standard, Collection<? extends Type> types) {
+        this.codec = codec;
+        this.standard = standard;
+        for (Type type : types) {
+            if (!UNSPECIFIC.contains(raw(type))) {
+                declared.put(type.getTypeName(), type);
+            }
+        }
+    }
+
+    /** Throws a {@link MarshalException} that names the artifact if Jackson is missing. */
+    public static void requireLibrary() {
+        if (!hasJackson3() && !isPresent("com.fasterxml.jackson.databind.json.JsonMapper")) {
+            throw new MarshalException("the setting marshaller=json needs Jackson on the class path: add"
+                    + " tools.jackson.core:jackson-databind, or com.fasterxml.jackson.core:jackson-databind");
+        }
+    }
+
+    private static boolean hasJackson3() {
+        return isPresent("tools.jackson.databind.json.JsonMapper");
+    }
+
+    private static boolean isPresent(String className) {
+        try {
+            Class.forName(className, false, JsonMarshaller.class.getClassLoader());
+            return true;
+        } catch (ClassNotFoundException | LinkageError e) {
+            return false;
+        }
+    }
+
+    private static JsonCodec findCodec() {
+        requireLibrary();
+        return hasJackson3() ? new Jackson3Codec() : new Jackson2Codec();
+    }
+
+    private static Class<?> raw(Type type) {
+        if (type instanceof ParameterizedType generic) {
+            return raw(generic.getRawType());
+        } else if (type instanceof GenericArrayType array) {
+            return raw(array.getGenericComponentType()).arrayType();
+        }
+        return type instanceof Class<?> plain ? plain : Object.class;
+    }
+
+    private static boolean isLeftToStandard(Object value) {
+        return value instanceof String
+                || value instanceof Boolean
+                || value instanceof Throwable
+                || BuiltIn.of(value.getClass()) != null
+                || value.getClass().getName().equals(SPRING_NULL);
+    }
+
+    /** Writes the value as the first declared type from which it is read back unchanged. */
+    @Override
+    public byte[] marshal(Object value) {
+        if (isLeftToStandard(value)) {
+            return standard.marshal(value);
+        }
+        List<Type> candidates = declared.values().stream()
+                .filter(type -> raw(type).isInstance(value))
+                .sorted(Comparator.comparing((Type type) -> raw(type) != value.getClass())
+                        .thenComparing(type -> type instanceof Class))
+                .toList();
+        MarshalException first = null;
+        for (Type type : candidates) {
+            try {
+                return write(value, type);
+            } catch (MarshalException e) {
+                first = first == null ? e : first;
+            }
+        }
+        throw first != null
+                ? first
+                : new MarshalException("an object of " + value.getClass() + " cannot be stored as JSON, because its"
+                        + " type is not declared. Declare it as the value type of the cache, as the return type of a"
+                        + " cached method, or by ConcordCacheManager.declareValueType");
+    }
+
+    private byte[] write(Object value, Type type) {
+        String refusal = "an object of " + value.getClass() + " cannot be stored as JSON of " + type.getTypeName();
+        byte[] json;
+        String difference;
+        try {
+            json = codec.write(value, type);
+            difference = JsonComparison.firstDifference(value, codec.read(json, 0, type));
+        } catch (IOException | RuntimeException | StackOverflowError e) {
+            throw new MarshalException(refusal + ": " + firstLine(e), e);
+        }
+        if (difference != null) {
+            throw new MarshalException(refusal + ": " + difference
+                    + ". Declare the exact type with its type arguments, annotate a base type with @JsonTypeInfo,"
+                    + " or exclude the field by transient or @JsonIgnore");
+        }
+        return new EncodingWriter(Tag.JSON, json.length + 63)
+                .writeNested(StringCodec.encode(type.getTypeName()))
+                .writeBytes(json)
+                .toBytes();
+    }
+
+    private static String firstLine(Throwable e) {
+        String line = String.valueOf(e.getMessage()).lines().findFirst().orElse("");
+        return e.getClass().getSimpleName() + ": " + line.replaceAll("\\p{Cntrl}", "?");
+    }
+
+    /** {@inheritDoc} */
+    @Override
+    public Object unmarshal(byte[] bytes) {
+        if (bytes.length == 0 || bytes[0] != Tag.JSON) {
+            return standard.unmarshal(bytes);
+        }
+        EncodingReader body = new EncodingReader(bytes, 1, bytes.length);
+        String name = MarshalInternals.nestedString(bytes, body);
+        Type type = declared.get(name);
+        if (type == null) {
+            throw MarshalException.ofOtherVersion(
+                    "the value is JSON of " + MarshalInternals.printable(name) + ", which is not declared here", null);
+        }
+        Object value;
+        try {
+            value = codec.read(bytes, body.position(), type);
+        } catch (IOException | RuntimeException | StackOverflowError e) {
+            throw MarshalException.ofOtherVersion(
+                    "the JSON is damaged, or of another version of " + name + ": "
+                            + e.getClass().getSimpleName(),
+                    e);
+        }
+        if (value == null) {
+            throw new MarshalException("the bytes are damaged: the JSON of a value is null");
+        }
+        return value;
+    }
+
+    /** Only shares: Jackson runs constructors and setters, which a copy would not. */
+    @Override
+    public @Nullable ValueTemplate template(Object decoded) {
+        return standard.isImmutable(decoded.getClass()) || TemplateCompiler.isDeeplyImmutable(decoded)
+                ? ValueTemplate.sharing(decoded)
+                : null;
+    }
+}

@@ -1,0 +1,278 @@
+package io.concordcache.raft.marshal.key;
+
+import io.concordcache.raft.marshal.GraphLimits;
+import io.concordcache.raft.marshal.ImmutableTypes;
+import io.concordcache.raft.marshal.KeyTypes;
+import io.concordcache.raft.marshal.copy.FieldCopier;
+import io.concordcache.raft.marshal.inspect.FieldLayout;
+import io.concordcache.raft.marshal.inspect.HibernateObjects;
+import io.concordcache.raft.marshal.inspect.JdkClasses;
+import java.lang.reflect.Field;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds out why a key is not equal to its stored copy: because a part has lost state, or only because a part compares identity, as arrays
+ * and classes without an {@code equals} do. Those are compared by their content. An instance serves one key.
+ */
+public final class KeyComparison {
+    private static final int MAX_STEPS = GraphLimits.REFERENCES;
+
+    private static final ClassValue<Boolean> COMPARES_IDENTITY = new ClassValue<>() {
+        @Override
+        protected Boolean computeValue(Class<?> type) {
+            try {
+                return type.getMethod("equals", Object.class).getDeclaringClass() == Object.class;
+            } catch (NoSuchMethodException | LinkageError e) {
+                return false;
+            }
+        }
+    };
+
+    /** From the best to the worst. */
+    private enum Result {
+        EQUAL,
+        SAME_CONTENT,
+        DIFFERENT;
+
+        Result and(Result other) {
+            return compareTo(other) >= 0 ? this : other;
+        }
+    }
+
+    private final boolean holdsUrl;
+    private final Set<Object> path = Collections.newSetFromMap(new IdentityHashMap<>());
+
+    /** The parts that have the same content as a copy, each with that copy. */
+    private final IdentityHashMap<Object, Object> matched = new IdentityHashMap<>();
+
+    private int steps;
+
+    /** The innermost application object that differs. */
+    private @Nullable Object culprit;
+
+    private KeyComparison(boolean holdsUrl) {
+        this.holdsUrl = holdsUrl;
+    }
+
+    /**
+     * The part of a key that has lost state; null if none has.
+     *
+     * @param holdsUrl if so, {@code equals} would query DNS, and all is compared by content
+     */
+    static @Nullable Object findLoss(Object key, Object copy, boolean holdsUrl) {
+        KeyComparison comparison = new KeyComparison(holdsUrl);
+        try {
+            return comparison.compare(key, copy) == Result.DIFFERENT
+                    ? Objects.requireNonNullElse(comparison.culprit, key)
+                    : null;
+        } catch (RuntimeException | StackOverflowError e) {
+            return key; // a collection of the application cannot be iterated
+        }
+    }
+
+    /** Whether the class has no {@code equals} of its own. Attaches nothing to a class of the JDK. */
+    public static boolean comparesIdentity(Class<?> type) {
+        return type.isArray() || (!JdkClasses.isJdk(type) && COMPARES_IDENTITY.get(type));
+    }
+
+    /** False also if {@code equals} fails for what the other lacks. */
+    static boolean areEqual(Object one, @Nullable Object other) {
+        try {
+            return other != null && one.equals(other);
+        } catch (RuntimeException | StackOverflowError e) {
+            return false;
+        }
+    }
+
+    @SuppressWarnings("ReferenceEquality") // the very copy
+    private Result compare(@Nullable Object part, @Nullable Object copy) {
+        if (part == null || copy == null || ++steps > MAX_STEPS) {
+            return part == null && copy == null ? Result.EQUAL : Result.DIFFERENT;
+        }
+        if (holdsUrl && ImmutableTypes.isLeaf(part)) {
+            return part.toString().equals(copy.toString()) ? Result.EQUAL : Result.DIFFERENT;
+        }
+        if (path.contains(part) || matched.get(part) == copy) {
+            return Result.SAME_CONTENT;
+        } else if (HibernateObjects.isLazy(part)) {
+            return Result.SAME_CONTENT.and(compareLoaded(part, copy));
+        } else if (!holdsUrl && areEqual(part, copy)) {
+            return Result.EQUAL;
+        }
+        path.add(part);
+        Result result = compareContent(part, copy);
+        path.remove(part);
+        if (result == Result.EQUAL) {
+            result = holdsUrl || COMPARES_IDENTITY.get(part.getClass()) ? Result.SAME_CONTENT : Result.DIFFERENT;
+        }
+        if (result == Result.SAME_CONTENT) {
+            matched.put(part, copy);
+        }
+        if (result == Result.DIFFERENT && culprit == null && !isOfJdk(part)) {
+            culprit = part;
+        }
+        return result;
+    }
+
+    /** What is not loaded is stored as its id. Hibernate's own fields and {@code equals} say nothing about the rest. */
+    private Result compareLoaded(Object lazy, Object copy) {
+        if (HibernateObjects.isLazy(copy) && !HibernateObjects.isLoadedCollection(copy)) {
+            return Result.SAME_CONTENT; // equals may have loaded the original since it was written
+        }
+        Object entity = HibernateObjects.loadedEntity(lazy);
+        if (entity != null) {
+            return compare(entity, copy);
+        }
+        List<@Nullable Object> elements = HibernateObjects.isLoadedCollection(lazy) ? elements(lazy) : null;
+        List<@Nullable Object> copies = elements == null ? null : elements(copy);
+        if (elements == null || copies == null) {
+            return Result.SAME_CONTENT;
+        }
+        path.add(lazy);
+        Result result = compareElements(lazy, elements, copies);
+        path.remove(lazy);
+        return result;
+    }
+
+    private Result compareElements(Object part, List<@Nullable Object> elements, List<@Nullable Object> copies) {
+        return part instanceof Set || part instanceof Map
+                ? compareUnordered(elements, copies)
+                : compareInOrder(elements, copies);
+    }
+
+    private static boolean isOfJdk(Object part) {
+        return part.getClass().isArray() || JdkClasses.isJdk(part.getClass());
+    }
+
+    private Result compareContent(Object part, Object copy) {
+        List<@Nullable Object> elements = elements(part);
+        List<@Nullable Object> copies = elements(copy);
+        if (elements != null && copies != null) {
+            Result ofElements = compareElements(part, elements, copies);
+            return isOfJdk(part) || part.getClass() != copy.getClass()
+                    ? ofElements
+                    : ofElements.and(compareFields(
+                            part, copy, FieldLayout.of(part.getClass()).serialized()));
+        } else if (part.getClass() != copy.getClass()) {
+            return Result.DIFFERENT;
+        } else if (isOfJdk(part)) {
+            return Result.EQUAL; // the JDK stores all state of its values
+        }
+        FieldLayout layout = FieldLayout.of(part.getClass());
+        Result result = compareFields(part, copy, layout.serialized());
+        if (result == Result.SAME_CONTENT && !isExplainedByIdentity(part, copy)) {
+            return Result.DIFFERENT;
+        }
+        boolean ignoresTransients =
+                layout.transients().isEmpty() || areEqual(part, FieldCopier.copyWithout(part, layout.transients()));
+        return ignoresTransients ? result : result.and(compareFields(part, copy, layout.transients()));
+    }
+
+    /** Whether {@code equals} holds once the copy has the original's own parts wherever those are not equal. */
+    private boolean isExplainedByIdentity(Object part, Object copy) {
+        FieldLayout layout = FieldLayout.of(part.getClass());
+        if (holdsUrl || layout.isOpaque() || COMPARES_IDENTITY.get(part.getClass())) {
+            return true;
+        }
+        Map<Field, @Nullable Object> originals = new HashMap<>();
+        for (Field field : layout.serialized()) {
+            Object value = FieldLayout.get(field, part);
+            if (value != null && (HibernateObjects.isLazy(value) || !areEqual(value, FieldLayout.get(field, copy)))) {
+                originals.put(field, value);
+            }
+        }
+        Object patched = FieldCopier.copyWith(copy, originals);
+        return patched == null || areEqual(part, patched);
+    }
+
+    private Result compareFields(Object part, Object copy, List<Field> fields) {
+        Result result = Result.EQUAL;
+        for (int i = 0; result != Result.DIFFERENT && i < fields.size(); i++) {
+            Field field = fields.get(i);
+            result = result.and(compare(FieldLayout.get(field, part), FieldLayout.get(field, copy)));
+        }
+        return result;
+    }
+
+    /** Null for what is no container. */
+    private static @Nullable List<@Nullable Object> elements(Object part) {
+        if (part instanceof Object[] array) {
+            return Arrays.asList(array);
+        } else if (part instanceof Collection<?> collection) {
+            return new ArrayList<>(collection);
+        } else if (part instanceof Map<?, ?> map) {
+            return new ArrayList<>(map.entrySet());
+        } else if (part instanceof Map.Entry<?, ?> entry) {
+            return Arrays.asList(entry.getKey(), entry.getValue());
+        }
+        return part instanceof Optional<?> optional ? Arrays.asList(optional.orElse(null), null) : null;
+    }
+
+    private Result compareInOrder(List<@Nullable Object> elements, List<@Nullable Object> copies) {
+        Result result = elements.size() == copies.size() ? Result.EQUAL : Result.DIFFERENT;
+        for (int i = 0; result != Result.DIFFERENT && i < elements.size(); i++) {
+            result = result.and(compare(elements.get(i), copies.get(i)));
+        }
+        return result;
+    }
+
+    private Result compareUnordered(List<@Nullable Object> elements, List<@Nullable Object> copies) {
+        Map<Integer, List<@Nullable Object>> byHash = new HashMap<>();
+        copies.forEach(copy -> byHash.computeIfAbsent(shallowHash(copy), hash -> new ArrayList<>())
+                .add(copy));
+        Result result = elements.size() == copies.size() ? Result.EQUAL : Result.DIFFERENT;
+        for (int i = 0; result != Result.DIFFERENT && i < elements.size(); i++) {
+            Object element = elements.get(i);
+            List<@Nullable Object> likely = byHash.getOrDefault(shallowHash(element), new ArrayList<>());
+            Object culpritBefore = culprit;
+            Result match = removeMatch(element, likely);
+            if (match == Result.DIFFERENT) {
+                culprit = culpritBefore;
+                match = removeMatch(element, new ArrayList<>(copies)); // a hook may have changed the fields
+            }
+            result = result.and(match);
+        }
+        return result;
+    }
+
+    private Result removeMatch(@Nullable Object element, List<@Nullable Object> copies) {
+        Object culpritBefore = culprit;
+        for (int i = copies.size() - 1; i >= 0; i--) {
+            culprit = culpritBefore;
+            Result match = compare(element, copies.get(i));
+            if (match != Result.DIFFERENT) {
+                copies.remove(i);
+                return match;
+            }
+        }
+        return Result.DIFFERENT;
+    }
+
+    /** Of the texts and numbers that an object holds directly. Runs no code of the application. */
+    private static int shallowHash(@Nullable Object part) {
+        Object loaded = part != null && HibernateObjects.isLazy(part) ? HibernateObjects.loadedEntity(part) : part;
+        if (loaded == null || isOfJdk(loaded)) {
+            return loaded instanceof Map.Entry<?, ?> entry ? shallowHash(entry.getKey()) : leafHash(loaded);
+        }
+        int hash = 0;
+        for (Field field : FieldLayout.of(loaded.getClass()).serialized()) {
+            hash = 31 * hash + leafHash(FieldLayout.get(field, loaded));
+        }
+        return hash;
+    }
+
+    private static int leafHash(@Nullable Object value) {
+        return value != null && KeyTypes.equalsAsStored(value.getClass()) ? value.hashCode() : 0;
+    }
+}

@@ -1,0 +1,174 @@
+package io.concordcache.raft.marshal.key;
+
+import io.concordcache.raft.log.Log;
+import io.concordcache.raft.marshal.MarshalException;
+import io.concordcache.raft.marshal.MarshalInternals;
+import io.concordcache.raft.marshal.RecordShape;
+import io.concordcache.raft.marshal.StandardMarshaller;
+import io.concordcache.raft.marshal.inspect.FieldLayout;
+import io.concordcache.raft.marshal.inspect.FieldTypes;
+import io.concordcache.raft.marshal.inspect.JdkClasses;
+import java.io.Serializable;
+import java.lang.reflect.Field;
+import java.lang.reflect.InaccessibleObjectException;
+import java.lang.reflect.Modifier;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/**
+ * Tries once for each class of a key or of its parts whether its {@code equals} compares what is written of it: with a copy, and with copies
+ * that differ in one field each. Nothing can be read off the method, so it is called.
+ */
+final class KeyEqualityCheck {
+    private static final Logger LOG = Log.of(KeyMarshaller.class);
+
+    private static final ClassValue<AtomicBoolean> DONE = new ClassValue<>() {
+        @Override
+        protected AtomicBoolean computeValue(Class<?> type) {
+            return new AtomicBoolean(type.isArray() || type.isEnum() || JdkClasses.isJdk(type));
+        }
+    };
+
+    private KeyEqualityCheck() {}
+
+    /** Warns if equal keys of this class may have different bytes, or if it compares identity. */
+    static void once(StandardMarshaller marshaller, Object key) {
+        AtomicBoolean done = DONE.get(key.getClass());
+        if (done.get() || done.getAndSet(true)) {
+            return;
+        }
+        String problem;
+        try {
+            problem = examine(MarshalInternals.unfiltered(marshaller), key);
+        } catch (RuntimeException | LinkageError | StackOverflowError e) {
+            LOG.debug("Whether keys of {} can be found by their bytes was not tried", key.getClass(), e);
+            return;
+        }
+        if (problem != null) {
+            LOG.warn(
+                    "Keys of class {} are found by what is serialized of them, but {}",
+                    key.getClass().getName(),
+                    problem);
+        }
+    }
+
+    /** Only copies are compared, because {@code equals} may fill a lazy field of the application's key. */
+    private static @Nullable String examine(StandardMarshaller marshaller, Object key) {
+        byte[] bytes = marshaller.marshal(key);
+        Object copy = marshaller.unmarshal(bytes);
+        byte[] before = marshaller.marshal(copy);
+        String problem = problem(copy, marshaller.unmarshal(bytes));
+        return problem != null || Arrays.equals(before, marshaller.marshal(copy))
+                ? problem
+                : "equals changes a field, as a lazy getter does. Equal keys that differ there are different entries."
+                        + " Leave that field out of the key class.";
+    }
+
+    private static @Nullable String problem(Object key, Object copy) {
+        if (!key.equals(copy)) {
+            return "a copy of one is not equal to it: equals compares identity, of the key or of a part. Write equals and"
+                    + " hashCode that compare the fields, or make the class a record.";
+        }
+        if (copy == key || FieldLayout.of(copy.getClass()).hasReadResolve()) {
+            return null; // the application's own, in which nothing may be changed
+        }
+        List<String> ignored = new ArrayList<>();
+        if (copy instanceof Record) {
+            addIgnored(key, copy, RecordShape.of(copy.getClass()), ignored);
+        } else {
+            for (Class<?> type = copy.getClass();
+                    type != null && !JdkClasses.isJdk(type) && Serializable.class.isAssignableFrom(type);
+                    type = type.getSuperclass()) {
+                addIgnored(key, copy, type, ignored);
+            }
+        }
+        return ignored.isEmpty()
+                ? null
+                : "equals ignores " + String.join(", ", ignored) + ". Equal keys that differ there are different"
+                        + " entries. Make such a field transient; if it holds a hash code, compute it anew after reading.";
+    }
+
+    private static void addIgnored(Object key, Object copy, Class<?> type, List<String> ignored) {
+        for (Field field : type.getDeclaredFields()) {
+            if ((field.getModifiers() & (Modifier.STATIC | Modifier.TRANSIENT)) != 0) {
+                continue;
+            }
+            try {
+                field.setAccessible(true);
+                Object before = field.get(copy);
+                Object other = other(before, field.getType());
+                if (other == null && before == null) {
+                    continue;
+                }
+                field.set(copy, other);
+                if (isEqual(key, copy)) {
+                    ignored.add(field.getName());
+                }
+                field.set(copy, before);
+            } catch (IllegalAccessException | InaccessibleObjectException e) {
+                return; // its module does not let us
+            }
+        }
+    }
+
+    private static void addIgnored(Object key, Object copy, @Nullable RecordShape shape, List<String> ignored) {
+        if (shape == null || !FieldTypes.declares(copy.getClass(), "equals", Object.class)) {
+            return;
+        }
+        for (int i = 0; i < shape.size(); i++) {
+            @Nullable Object[] components = shape.defaults();
+            for (int j = 0; j < components.length; j++) {
+                components[j] = shape.get(copy, j);
+            }
+            Object before = components[i];
+            components[i] =
+                    other(before, copy.getClass().getRecordComponents()[i].getType());
+            if (before == null && components[i] == null) {
+                continue;
+            }
+            try {
+                if (isEqual(key, shape.create(components))) {
+                    ignored.add(copy.getClass().getRecordComponents()[i].getName());
+                }
+            } catch (MarshalException e) {
+                LOG.debug("A record that differs in one component is refused by its constructor", e);
+            }
+        }
+    }
+
+    private static boolean isEqual(Object key, Object changed) {
+        try {
+            return key.equals(changed);
+        } catch (RuntimeException e) {
+            return false; // it looked at the field, and did not like what it saw
+        }
+    }
+
+    /** A value that no equals takes for the same; null if there is none. */
+    private static @Nullable Object other(@Nullable Object value, Class<?> type) {
+        if (type == String.class) {
+            return value + "'";
+        } else if (!type.isPrimitive()) {
+            return null;
+        } else if (value instanceof Boolean truth) {
+            return !truth;
+        } else if (value instanceof Character letter) {
+            return (char) (letter ^ 1);
+        } else if (value instanceof Byte number) {
+            return (byte) (number ^ 1);
+        } else if (value instanceof Short number) {
+            return (short) (number ^ 1);
+        } else if (value instanceof Integer number) {
+            return number ^ 1;
+        } else if (value instanceof Long number) {
+            return number ^ 1;
+        } else if (value instanceof Float number) {
+            return number == 1 ? 2f : 1f;
+        }
+        return value instanceof Double number && number == 1 ? 2.0 : 1.0;
+    }
+}

@@ -1,0 +1,222 @@
+package io.concordcache.raft.marshal.key;
+
+import io.concordcache.raft.marshal.GraphLimits;
+import io.concordcache.raft.marshal.LibraryClasses;
+import io.concordcache.raft.marshal.MarshalException;
+import io.concordcache.raft.marshal.MarshalInternals;
+import io.concordcache.raft.marshal.StandardMarshaller;
+import io.concordcache.raft.marshal.Tag;
+import io.concordcache.raft.marshal.copy.FieldCopier;
+import io.concordcache.raft.marshal.inspect.FieldLayout;
+import io.concordcache.raft.marshal.inspect.JdkClasses;
+import java.io.Serializable;
+import java.lang.reflect.Array;
+import java.lang.reflect.Field;
+import java.net.URL;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Refuses a key whose {@code equals} depends on state that its bytes lack, because an unequal key could have the same bytes. An accepted
+ * key equals an object that its bytes alone determine, so two accepted keys with the same bytes are equal. A class without an {@code
+ * equals} of its own is compared by its fields. An instance serves one key, and is given each part as it is written.
+ */
+final class KeyVerifier implements Consumer<Object> {
+    /** Whether a warning about the class helps: it is no constant, no stand-in, and not of a library. */
+    private static final ClassValue<Boolean> IS_APPLICATION_DATA = new ClassValue<>() {
+        @Override
+        protected Boolean computeValue(Class<?> type) {
+            FieldLayout layout = FieldLayout.of(type);
+            return !layout.all().isEmpty()
+                    && !layout.hasReadResolve()
+                    && !LibraryClasses.contains(type)
+                    && !type.getName().startsWith("kotlin.");
+        }
+    };
+
+    private final StandardMarshaller marshaller;
+
+    /** The parts that are not of the JDK. */
+    private final List<Object> parts = new ArrayList<>();
+
+    /** Whether the canonical bytes lack the order of a part. */
+    private boolean losesOrder;
+
+    private boolean holdsUrl;
+
+    KeyVerifier(StandardMarshaller marshaller) {
+        this.marshaller = marshaller;
+    }
+
+    @Override
+    public void accept(Object part) {
+        if (JdkClasses.isJdk(part.getClass())) {
+            losesOrder |= part instanceof LinkedHashSet || part instanceof LinkedHashMap;
+            holdsUrl |= part instanceof URL;
+        } else if (!part.getClass().isArray() && !(part instanceof Enum)) {
+            parts.add(part);
+        }
+    }
+
+    /**
+     * Also has each class of the key examined by {@link KeyEqualityCheck}.
+     *
+     * @param canonical the key's bytes
+     * @throws MarshalException if an unequal key could have the same bytes
+     */
+    void verify(Object key, byte[] canonical) {
+        if (canonical[0] == Tag.SERIALIZED) {
+            parts.forEach(this::verifyInheritedFields);
+            parts.forEach(this::verifyRestoredFields);
+            if ((losesOrder && !parts.isEmpty())
+                    || parts.stream().anyMatch(part -> mayLoseState(part, key))
+                    || !KeyFingerprint.isTransparent(key)) {
+                verifyByRoundTrip(key, canonical);
+            }
+        }
+        KeyEqualityCheck.once(marshaller, key);
+        for (Object part : parts) {
+            if (IS_APPLICATION_DATA.get(part.getClass())) {
+                KeyEqualityCheck.once(marshaller, part);
+            }
+        }
+    }
+
+    /** Not left to a round trip: the superclass's constructor may take the same value from the calling thread again. */
+    private void verifyInheritedFields(Object part) {
+        FieldLayout layout = FieldLayout.of(part.getClass());
+        List<Field> inherited = part instanceof Serializable ? fieldsWithValues(layout.inherited(), part) : List.of();
+        Object without = inherited.isEmpty() ? null : FieldCopier.copyWithout(part, inherited);
+        if (inherited.isEmpty()
+                || KeyComparison.areEqual(part, without)
+                || (layout.hasWriteHook() && without != null && !haveSameBytes(part, without))) {
+            return;
+        }
+        throw new MarshalException(refusal(part) + "its field " + names(inherited) + " is not stored, because "
+                + inherited.get(0).getDeclaringClass().getName()
+                + " does not implement java.io.Serializable. Let that class implement it");
+    }
+
+    /** A hook may derive unwritten fields from written ones, but not take them from the calling thread. */
+    private void verifyRestoredFields(Object part) {
+        FieldLayout layout = FieldLayout.of(part.getClass());
+        if (!layout.hasHooks() || layout.isOpaque() || !needsTransients(part)) {
+            return;
+        }
+        Object without = FieldCopier.copyWithout(part, layout.transients());
+        if (without == null || !haveSameBytes(part, without)) {
+            return;
+        }
+        StandardMarshaller unfiltered = MarshalInternals.unfiltered(marshaller);
+        byte[] bytes = unfiltered.marshal(part);
+        Supplier<Object> read = () -> unfiltered.unmarshal(bytes);
+        if (KeyComparison.areEqual(part, resultOrNull(read, Runnable::run))
+                && !KeyComparison.areEqual(part, resultOrNull(read, KeyVerifier::startWithoutThreadLocals))) {
+            throw notEqualToCopy(part);
+        }
+    }
+
+    private static void startWithoutThreadLocals(Runnable task) {
+        Thread thread = new Thread(null, task, "concord-key-check", 0, false);
+        thread.setContextClassLoader(Thread.currentThread().getContextClassLoader());
+        thread.setDaemon(true);
+        thread.start();
+    }
+
+    /** Null if it fails, or takes longer than reading may. An interrupt does not end the wait. */
+    private static @Nullable Object resultOrNull(Supplier<Object> read, Executor executor) {
+        try {
+            return CompletableFuture.supplyAsync(read, executor)
+                    .orTimeout(GraphLimits.READING_NANOS, TimeUnit.NANOSECONDS)
+                    .join();
+        } catch (CompletionException e) {
+            return null;
+        }
+    }
+
+    private boolean haveSameBytes(Object one, Object other) {
+        try {
+            StandardMarshaller unfiltered = MarshalInternals.unfiltered(marshaller);
+            return Arrays.equals(unfiltered.marshal(one), unfiltered.marshal(other));
+        } catch (MarshalException e) {
+            return false; // the hook needs the fields
+        }
+    }
+
+    /** The {@code equals} of another part may read this one's fields, so only the root is judged by its own. */
+    @SuppressWarnings("ReferenceEquality") // the root itself
+    private static boolean mayLoseState(Object part, Object key) {
+        FieldLayout layout = FieldLayout.of(part.getClass());
+        if (part != key) {
+            return !fieldsWithValues(layout.transients(), part).isEmpty()
+                    || !fieldsWithValues(layout.inherited(), part).isEmpty();
+        }
+        return needsTransients(part);
+    }
+
+    private static boolean needsTransients(Object part) {
+        List<Field> transients =
+                fieldsWithValues(FieldLayout.of(part.getClass()).transients(), part);
+        return !transients.isEmpty() && !KeyComparison.areEqual(part, FieldCopier.copyWithout(part, transients));
+    }
+
+    private void verifyByRoundTrip(Object key, byte[] canonical) {
+        Object lossy;
+        // Only equals can tell whether a lost order counts, even if it queries DNS for a URL.
+        try {
+            lossy = KeyComparison.findLoss(key, marshaller.unmarshal(canonical), holdsUrl && !losesOrder);
+        } catch (MarshalException unreadable) {
+            lossy = parts.stream()
+                    .filter(KeyVerifier::needsTransients)
+                    .findFirst()
+                    .orElse(null);
+        }
+        if (lossy != null) {
+            throw notEqualToCopy(lossy);
+        }
+    }
+
+    private static List<Field> fieldsWithValues(List<Field> fields, Object owner) {
+        return fields.isEmpty()
+                ? fields
+                : fields.stream()
+                        .filter(field -> !Objects.equals(FieldLayout.get(field, owner), defaultOf(field.getType())))
+                        .toList();
+    }
+
+    private static @Nullable Object defaultOf(Class<?> type) {
+        return type.isPrimitive() ? Array.get(Array.newInstance(type, 1), 0) : null;
+    }
+
+    private static String names(List<Field> fields) {
+        return fields.stream().map(Field::getName).collect(Collectors.joining(", "));
+    }
+
+    private static String refusal(Object part) {
+        return "an object of class " + part.getClass().getName()
+                + " cannot be part of a key, since unequal keys would share an entry: ";
+    }
+
+    private static MarshalException notEqualToCopy(Object part) {
+        Class<?> type = part.getClass();
+        List<Field> transients = type.isArray() || JdkClasses.isJdk(type)
+                ? List.of()
+                : fieldsWithValues(FieldLayout.of(type).transients(), part);
+        return new MarshalException(refusal(part) + "it is not equal to its stored copy"
+                + (transients.isEmpty() ? "" : " (transient: " + names(transients) + ")")
+                + ". Let equals compare what is serialized and nothing else, and not the order of a set or map;"
+                + " or use a record");
+    }
+}

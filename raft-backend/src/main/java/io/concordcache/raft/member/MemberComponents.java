@@ -1,0 +1,478 @@
+package io.concordcache.raft.member;
+
+import io.concordcache.raft.access.Access;
+import io.concordcache.raft.commit.CircuitBreaker;
+import io.concordcache.raft.commit.GroupCommit;
+import io.concordcache.raft.commit.LeaderClock;
+import io.concordcache.raft.commit.LifecycleLogger;
+import io.concordcache.raft.commit.Threads;
+import io.concordcache.raft.commit.Ticker;
+import io.concordcache.raft.commit.Writes;
+import io.concordcache.raft.core.Applied;
+import io.concordcache.raft.core.CacheState;
+import io.concordcache.raft.core.Change;
+import io.concordcache.raft.core.Footprint;
+import io.concordcache.raft.member.admin.FeatureLevelReconciler;
+import io.concordcache.raft.member.admin.FeatureLevelUpgrader;
+import io.concordcache.raft.member.admin.GracefulShutdown;
+import io.concordcache.raft.member.admin.MemberAdmin;
+import io.concordcache.raft.member.admin.MemberStatusReporter;
+import io.concordcache.raft.member.admin.MembershipMonitor;
+import io.concordcache.raft.member.admin.VoterReconciler;
+import io.concordcache.raft.member.identity.IdentityFile;
+import io.concordcache.raft.member.identity.IncarnationFiles;
+import io.concordcache.raft.member.identity.KnownMembers;
+import io.concordcache.raft.member.memory.DataLimit;
+import io.concordcache.raft.member.memory.Evictor;
+import io.concordcache.raft.member.memory.MemberBudgets;
+import io.concordcache.raft.member.memory.MemoryPressure;
+import io.concordcache.raft.member.memory.WriteAdmission;
+import io.concordcache.raft.member.read.MemberReads;
+import io.concordcache.raft.member.read.PeerConnections;
+import io.concordcache.raft.member.read.PeerReconnector;
+import io.concordcache.raft.member.read.ReadBarrier;
+import io.concordcache.raft.member.read.ReadConsistency;
+import io.concordcache.raft.member.replica.MemberMeters;
+import io.concordcache.raft.member.replica.MemberSnapshots;
+import io.concordcache.raft.member.replica.Replica;
+import io.concordcache.raft.member.replica.StateExport;
+import io.concordcache.raft.member.replica.StoreDirectory;
+import io.concordcache.raft.member.replica.StoreRegistrations;
+import io.concordcache.raft.member.rpc.AppendHandler;
+import io.concordcache.raft.member.rpc.ChangeStreams;
+import io.concordcache.raft.member.rpc.MemberService;
+import io.concordcache.raft.member.rpc.PeerHandler;
+import io.concordcache.raft.member.rpc.ReadHandler;
+import io.concordcache.raft.member.rpc.RequestAuthorizer;
+import io.concordcache.raft.member.rpc.StreamHandler;
+import io.concordcache.raft.membership.LogPosition;
+import io.concordcache.raft.membership.MemberContext;
+import io.concordcache.raft.membership.Predecessor;
+import io.concordcache.raft.ratis.LogWriter;
+import io.concordcache.raft.ratis.PeerClient;
+import io.concordcache.raft.ratis.RatisMember;
+import io.concordcache.raft.ratis.lease.ClientLeaseManager;
+import io.concordcache.raft.ratis.lease.ReadLeaseManager;
+import io.concordcache.raft.ratis.link.LinkCompression;
+import io.concordcache.raft.ratis.link.MemberCheck;
+import io.concordcache.raft.ratis.link.ReplyBuffers;
+import io.concordcache.raft.ratis.statemachine.RatisStateMachine;
+import io.concordcache.raft.ratis.storage.SnapshotRepair;
+import io.concordcache.raft.ratis.storage.StartupChecks;
+import io.concordcache.raft.settings.ClusterSettings;
+import io.concordcache.raft.settings.Durability;
+import io.concordcache.raft.settings.MemberSettings;
+import io.concordcache.raft.store.BufferPool;
+import io.concordcache.raft.store.Member;
+import io.concordcache.raft.store.MemoryBudget;
+import io.concordcache.raft.store.Observers;
+import io.concordcache.raft.store.StoreUnavailableException;
+import io.concordcache.raft.store.Subscriptions;
+import io.concordcache.raft.store.Traces;
+import io.concordcache.raft.tls.Tls;
+import io.concordcache.raft.tls.TlsSettings;
+import io.concordcache.raft.wire.Request;
+import io.concordcache.raft.wire.Response;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a member is made of, and who hears of whom. Nothing runs before {@link Replica#start}; {@link MemberLifecycle} does the rest
+ * of the start, and the end.
+ */
+final class MemberComponents {
+    final MemberSettings settings;
+    /** Null for a member that stands alone; so are the parts that a cluster needs. */
+    final @Nullable ClusterSettings cluster;
+
+    final StoreDirectory directory;
+    final LifecycleLogger log = new LifecycleLogger(System::nanoTime);
+    final AtomicBoolean closed = new AtomicBoolean();
+
+    final ScheduledExecutorService scheduler;
+    final ExecutorService snapshotWriter;
+
+    final StoreRegistrations users;
+    private final Observers observers;
+    private final Traces traces;
+    private final Subscriptions subscriptions;
+    final MemberMeters meters;
+
+    final @Nullable Access access;
+    final @Nullable Tls tls;
+    final LinkCompression linkCompression;
+    final PeerClient forwarding;
+    private final MemberCheck memberCheck;
+
+    private final LeaderClock clock = new LeaderClock(System::currentTimeMillis, System::nanoTime);
+    private final LogWriter writer;
+    /** The way of callers to the log. */
+    final GroupCommit commit;
+    /** The way of evictions, ticks and read leases to the log, so that no caller waits for them. */
+    final GroupCommit upkeep;
+
+    final Writes writes;
+    private final Ticker ticker;
+
+    final Replica replica;
+    final ReadBarrier barrier;
+    final ReadConsistency consistency;
+    final MemberReads reads;
+    final ReadLeaseManager leases;
+    private final ClientLeaseManager clients;
+    private final MemberBudgets budgets;
+    private final MemoryPressure pressure;
+    final Evictor evictor;
+    final MemberStatusReporter standing;
+    final PeerReconnector reconnector;
+    final MemberSnapshots snapshots;
+    final StateExport copy;
+    final ChangeStreams feeds;
+    final BufferPool buffers;
+
+    final FeatureLevelUpgrader levels;
+    final FeatureLevelReconciler levelReconciler;
+    final @Nullable MemberAdmin admin;
+    final @Nullable MembershipMonitor monitor;
+    final @Nullable VoterReconciler seats;
+    final @Nullable GracefulShutdown departure;
+    private final @Nullable IdentityFile identity;
+    private final @Nullable MemberService service;
+
+    /**
+     * Reads the files that the settings name, and connects to nobody.
+     *
+     * @param predecessor null unless an earlier incarnation in this process held data
+     * @throws io.concordcache.raft.store.StartException if one cannot be used; the message says why and what to do
+     */
+    MemberComponents(
+            MemberSettings settings,
+            StoreDirectory directory,
+            StoreRegistrations users,
+            @Nullable Predecessor predecessor) {
+        this.users = users;
+        this.observers = users.observers();
+        this.traces = users.traces();
+        this.subscriptions = users.subscriptions();
+        this.meters = new MemberMeters(users.uses());
+        this.settings = settings;
+        this.cluster = settings.cluster();
+        this.directory = directory;
+        TlsSettings secured = settings.security().tls();
+        Path accessFile = settings.security().accessFile();
+        access = accessFile == null || cluster == null ? null : Access.open(accessFile);
+        tls = secured == null || cluster == null ? null : Tls.open(secured);
+        scheduler = Threads.timer("concord-timer");
+        snapshotWriter = Executors.newSingleThreadExecutor(Threads.daemon("concord-snapshot"));
+        linkCompression = new LinkCompression(settings.linkCompression());
+        forwarding = new PeerClient(settings.clusterName(), linkCompression, tls, traces);
+        buffers = new BufferPool(users.memory());
+        clients = new ClientLeaseManager(
+                cluster == null ? Duration.ZERO : settings.readLease(),
+                this::ownLease,
+                scheduler,
+                settings.logDurability() == Durability.MEMORY ? null : directory.path(),
+                this::confirmed,
+                buffers);
+        replica = new Replica(
+                settings, users.memory(), directory.path(), clock, clients, snapshotWriter, new Starter(), new News());
+
+        budgets = new MemberBudgets(cluster == null ? null : cluster.self(), users.memory(), forwarding.channels());
+        pressure = new MemoryPressure(this::dataLimit, users.memory());
+        WriteAdmission admission = new WriteAdmission(
+                () -> replica.isLeading() ? replica.state() : null, this::dataLimit, this::growing, users.memory());
+        writer = new LogWriter(
+                cluster, replica::stateMachine, replica::memberOrNull, forwarding, observers, traces, admission);
+        commit = groupCommit(users.breaker());
+        upkeep = groupCommit(CircuitBreaker.disabled());
+        writes = new Writes(commit, settings.limits(), settings.operationTimeout(), observers);
+        ticker = new Ticker(clock, scheduler, upkeep);
+
+        PeerConnections others = new PeerConnections(cluster, replica, forwarding);
+        barrier = new ReadBarrier(others, scheduler);
+        reconnector = new PeerReconnector(others);
+        evictor = new Evictor(upkeep, forwarding.channels(), scheduler, replica::state, new Lead(), pressure);
+        standing = new MemberStatusReporter(settings, directory, replica, barrier, meters, clients, users);
+        leases = new ReadLeaseManager(
+                cluster == null ? "" : cluster.self().id(),
+                cluster == null ? Duration.ZERO : settings.readLease(),
+                replica::stateMachine,
+                replica::memberOrNull,
+                scheduler,
+                upkeep,
+                clients);
+        consistency = new ReadConsistency(settings, replica, leases::wanted, barrier, clock, writes, users);
+        reads = new MemberReads(consistency, replica, evictor, cluster == null);
+        feeds = new ChangeStreams(subscriptions, replica, consistency, buffers, settings.limits());
+        snapshots = new MemberSnapshots(replica, upkeep, group());
+        copy = new StateExport(writes, replica, directory);
+
+        users.memory().trackData(this::dataSize);
+        if (cluster == null) {
+            memberCheck = MemberCheck.none();
+            identity = null;
+            admin = null;
+            monitor = null;
+            seats = null;
+            departure = null;
+            service = null;
+            levels = new FeatureLevelUpgrader(replica, upkeep, null, settings.operationTimeout());
+            levelReconciler = new FeatureLevelReconciler(settings.featureLevel(), replica::level, levels::raise);
+            return;
+        }
+        memberCheck = tls == null
+                ? MemberCheck.none()
+                : MemberCheck.of(new KnownMembers(cluster, this::currentMembers, forwarding.channels()));
+        identity = IdentityFile.of(directory.path(), cluster.self());
+        seats = new VoterReconciler(cluster, replica);
+        boolean hasDisk = settings.durability() != Durability.MEMORY;
+        LogPosition retired = new IncarnationFiles(directory.path(), settings.clusterName()).restorable(cluster);
+        MemberContext context = new MemberContext(
+                cluster, hasDisk, settings.readLease(), predecessor, retired, new SecureRandom()::nextLong);
+        monitor = new MembershipMonitor(context, identity, replica, standing, forwarding.channels());
+        levels = new FeatureLevelUpgrader(replica, upkeep, monitor, settings.operationTimeout());
+        admin = new MemberAdmin(
+                settings, replica, seats, monitor, forwarding.channels(), snapshots, clients, levels, budgets);
+        levelReconciler = new FeatureLevelReconciler(settings.featureLevel(), replica::level, admin::raiseLevel);
+        departure = new GracefulShutdown(cluster, admin, monitor.prober(), hasDisk);
+        RequestAuthorizer gate = new RequestAuthorizer(access, memberCheck, replica, consistency);
+        service = new MemberService(
+                traces,
+                monitor.guard(),
+                gate,
+                new AppendHandler(settings, replica, writer, leases.notifier(), gate, forwarding),
+                new StreamHandler(gate, feeds, consistency, reads, copy),
+                List.of(
+                        new PeerHandler(
+                                cluster.self(),
+                                replica,
+                                monitor,
+                                leases.notifier(),
+                                snapshots,
+                                () -> Files.isDirectory(group())),
+                        (request, caller) -> answerFromSettings(request),
+                        new ReadHandler(replica, consistency, reads, meters, evictor, clients)),
+                admin,
+                new ReplyBuffers(buffers.account(), settings.limits().valueBytes()));
+    }
+
+    private @Nullable Response answerFromSettings(Request request) {
+        if (request instanceof Request.ServerDefinition asked && !asked.cache().isEmpty()) {
+            return new Response.ServerDefinition(users.serverDefinitions().apply(asked.cache()));
+        }
+        return request instanceof Request.Memory
+                ? new Response.Memory(users.memory().use(), users.memory().dataBounds())
+                : null;
+    }
+
+    /** For how many nanoseconds clients may count on this member: as long as it may itself. */
+    private long ownLease(long now) {
+        if (replica.leadsAlone()) {
+            return Long.MAX_VALUE;
+        }
+        long left = replica.stateMachine().leases().left(now);
+        if (left == 0) {
+            leases.wanted();
+        }
+        return left;
+    }
+
+    /** Those of the log; without a leader also those that the probes have found, one of whom may lead. */
+    private List<Member> currentMembers() {
+        return standing.leader() != null || monitor == null
+                ? replica.members()
+                : Stream.concat(replica.members().stream(), monitor.discovered().stream())
+                        .toList();
+    }
+
+    private MemoryBudget.DataSize dataSize() {
+        CacheState state = replica.state();
+        Footprint footprint = state.footprint();
+        return new MemoryBudget.DataSize(
+                footprint.totalBytes() + state.transferBytes(), footprint.surplusBytes(), footprint.evictableBytes());
+    }
+
+    DataLimit dataLimit() {
+        return budgets.lowest(replica.state().footprint().surplusBytes());
+    }
+
+    private void growing(long demand) {
+        pressure.growing(demand);
+        evictor.checkPressure(replica.state());
+    }
+
+    /** Learns the memory budgets of the other members, if this one leads or may do so. */
+    void pollBudgets() {
+        if (replica.isLeading()) {
+            budgets.refresh(cluster == null ? List.of() : replica.members());
+            evictor.checkPressure(replica.state());
+        } else if (cluster != null
+                && replica.membership().isVoter(cluster.self().id())) {
+            budgets.complete(replica.members());
+        }
+    }
+
+    private void confirmed() {
+        leases.stabilize();
+    }
+
+    private GroupCommit groupCommit(CircuitBreaker breaker) {
+        return new GroupCommit(
+                writer::append,
+                scheduler,
+                settings.operationTimeout(),
+                settings.limits().commandBytes(),
+                traces,
+                breaker);
+    }
+
+    /** Where Ratis keeps what it has of the group. */
+    private Path group() {
+        return RatisMember.groupDirectory(directory.path(), settings.clusterName());
+    }
+
+    /** How the Raft server of this member is started. */
+    private final class Starter implements Replica.Starter {
+        @Override
+        public RatisMember start(RatisStateMachine machine) {
+            machine.retainFilesIn(directory.restoreFiles());
+            if (cluster == null) {
+                return RatisMember.startAlone(settings, directory.path(), machine);
+            }
+            RatisMember started = RatisMember.startInCluster(
+                    settings,
+                    cluster,
+                    directory.path(),
+                    machine,
+                    Objects.requireNonNull(service),
+                    leases,
+                    linkCompression,
+                    tls,
+                    memberCheck,
+                    Objects.requireNonNull(monitor).guard(),
+                    Objects.requireNonNull(identity).initialMembership());
+            try {
+                identity.settleRecovery(started.position().configurationIndex());
+                return started;
+            } catch (IOException e) {
+                started.close();
+                throw StartupChecks.startException(settings, directory.path(), e);
+            }
+        }
+
+        /** A damaged snapshot is taken from another member. */
+        @Override
+        public boolean mend() {
+            return cluster != null
+                    && new SnapshotRepair(settings.clusterName(), cluster, group(), forwarding.channels(), closed::get)
+                            .mend();
+        }
+
+        @Override
+        public void recovering(long configurationIndex) {
+            try {
+                Objects.requireNonNull(identity).recovering(configurationIndex);
+            } catch (IOException e) {
+                throw StartupChecks.startException(settings, directory.path(), e);
+            }
+        }
+    }
+
+    /** Who hears what the log brings. */
+    private final class News implements Replica.Listener {
+        @Override
+        public void changed(List<Change> changes) {
+            subscriptions.publish(changes);
+            meters.applied(changes);
+        }
+
+        @Override
+        public void missed() {
+            subscriptions.publishMissed();
+        }
+
+        @Override
+        public void applied(Applied applied, CacheState state, long index) {
+            users.memory().trimNearCaches();
+            feeds.applied(index, clock);
+            if (replica.isLeading()) {
+                evictor.applied(applied.changes(), state);
+                ticker.due(state.nextDeadline());
+            }
+        }
+
+        @Override
+        public void advanced(long index) {
+            feeds.applied(index, clock);
+            if (cluster != null) {
+                leases.stabilize();
+            }
+        }
+
+        @Override
+        public void leading(CacheState state) {
+            evictor.leading(state);
+            if (cluster != null) {
+                budgets.refresh(replica.members());
+            }
+            ticker.due(state.nextDeadline());
+        }
+
+        @Override
+        public void notLeading() {
+            evictor.notLeading();
+        }
+
+        @Override
+        public void leaderChanged() {
+            meters.leaderChanged();
+            forwarding.leaderChanged();
+            leases.renew();
+        }
+
+        @Override
+        public void ended() {
+            evictor.notLeading();
+        }
+
+        @Override
+        public void diverged(String why) {
+            Objects.requireNonNull(monitor).diverged(why);
+        }
+
+        @Override
+        public void fatal(Error error) {
+            users.errors().record(Thread.currentThread(), error);
+        }
+
+        @Override
+        public void failed(StoreUnavailableException why) {
+            commit.closeBecause(why);
+            upkeep.closeBecause(why);
+        }
+    }
+
+    /** Who is told which entries of bounded caches are read here. */
+    private final class Lead implements Evictor.Lead {
+        @Override
+        public boolean isHere() {
+            return replica.isLeading();
+        }
+
+        @Override
+        public @Nullable Member member() {
+            return standing.leader();
+        }
+    }
+}

@@ -1,0 +1,356 @@
+package io.concordcache.raft.member;
+
+import io.concordcache.raft.access.Access;
+import io.concordcache.raft.commit.Threads;
+import io.concordcache.raft.core.Stamp;
+import io.concordcache.raft.log.Log;
+import io.concordcache.raft.member.admin.ErrorWatchdog;
+import io.concordcache.raft.member.admin.FeatureLevelReconciler;
+import io.concordcache.raft.member.admin.MembershipMonitor;
+import io.concordcache.raft.member.identity.IncarnationFiles;
+import io.concordcache.raft.member.memory.MemberBudgets;
+import io.concordcache.raft.member.replica.StartDeadline;
+import io.concordcache.raft.membership.Decision;
+import io.concordcache.raft.ratis.RatisMember;
+import io.concordcache.raft.ratis.Voters;
+import io.concordcache.raft.ratis.storage.StartupChecks;
+import io.concordcache.raft.settings.ClusterSettings;
+import io.concordcache.raft.settings.Durability;
+import io.concordcache.raft.store.Member;
+import io.concordcache.raft.store.StartException;
+import io.concordcache.raft.store.StoreException;
+import io.concordcache.raft.tls.FileWatch;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/** The start of a member after its Raft server runs, what is looked after while it serves, and its end. */
+final class MemberLifecycle {
+    private static final Logger LOG = Log.of(MemberLifecycle.class);
+    /** Longer than a log that does not end is waited for: whoever starts again in this directory needs it. */
+    private static final long CLOSE_TIMEOUT_MILLIS = 45_000;
+
+    /** How long a graceful shutdown waits for a snapshot that is being written. */
+    private static final long SNAPSHOT_GRACE_SECONDS = 5;
+
+    /** For a cancelled snapshot, which may be in an fsync of gigabytes. */
+    private static final long SNAPSHOT_CANCEL_SECONDS = 120;
+
+    private static final long INTERRUPTED_MILLIS = 3_000;
+    private static final long START_PAUSE_MILLIS = 5;
+    private static final long CATCH_UP_POLL_MILLIS = 200;
+    private static final long CONNECT_NANOS = TimeUnit.SECONDS.toNanos(2);
+    private static final long CONNECT_PAUSE_MILLIS = 20;
+    /** How often we look whether Ratis gave the member up, and whether it can be started again. */
+    private static final long SUPERVISE_MILLIS = 500;
+
+    /** Platforms give a process 10 to 30 seconds to end. */
+    private static final Duration LEAVE_PATIENCE = Duration.ofSeconds(10);
+
+    private final MemberComponents parts;
+    private final ErrorWatchdog watchdog;
+
+    /** The read barrier that the start waits for; null for none. Used by the thread that waits. */
+    private @Nullable CompletableFuture<Void> catchUp;
+
+    /** Whether this member was part of its cluster, and so has something to leave. */
+    private volatile boolean served;
+
+    MemberLifecycle(MemberComponents parts) {
+        this.parts = parts;
+        this.watchdog = new ErrorWatchdog(parts.users.errors(), parts.replica, parts.admin);
+    }
+
+    MemberComponents parts() {
+        return parts;
+    }
+
+    /**
+     * Starts the Raft server; blocks.
+     *
+     * @param bootstrap one that the previous incarnation decided; null for none
+     */
+    void start(Decision.@Nullable Bootstrap bootstrap) {
+        parts.replica.start();
+        try {
+            if (parts.monitor != null) {
+                parts.monitor.start(bootstrap);
+            }
+        } catch (IOException e) {
+            throw StartupChecks.startException(parts.settings, parts.directory.path(), e);
+        }
+    }
+
+    /** Completes with the decision that ends this incarnation; never for a single node. */
+    CompletableFuture<Decision> ended() {
+        return parts.monitor == null ? new CompletableFuture<>() : parts.monitor.ended();
+    }
+
+    /**
+     * Waits until the member serves; one that an operator has to add, until it waits for that.
+     *
+     * @return false if this incarnation has {@link #ended} instead
+     */
+    boolean awaitService() {
+        ClusterSettings cluster = parts.cluster;
+        if (cluster == null) {
+            parts.replica.awaitLead();
+        } else if (!awaitCluster(cluster)) {
+            return false;
+        }
+        boolean isNew = parts.monitor == null
+                ? parts.replica.state().lastStamp() == Stamp.ZERO
+                : parts.monitor.hasBootstrapped();
+        parts.commit.start();
+        parts.upkeep.start();
+        if (cluster == null || !isToBeAdded(cluster)) {
+            parts.levelReconciler.start(isNew);
+            repeat(parts.levelReconciler::reconcile, FeatureLevelReconciler.INTERVAL_MILLIS);
+        }
+        repeat(
+                parts.snapshots::shortenIdleLog,
+                parts.settings.snapshots().interval().toMillis());
+        repeat(parts::pollBudgets, MemberBudgets.POLL_MILLIS);
+        if (parts.cluster != null) {
+            repeat(this::supervise, SUPERVISE_MILLIS);
+        }
+        Access access = parts.access;
+        if (access != null) {
+            repeat(() -> lookAt(access), FileWatch.LOOK_MILLIS);
+        }
+        watchdog.start();
+        tellTheLog();
+        served = true;
+        return true;
+    }
+
+    /** Whether somebody has to add this member. */
+    private static boolean isToBeAdded(ClusterSettings cluster) {
+        return cluster.joining() && !cluster.takesIn() && !cluster.self().isLaterLife();
+    }
+
+    private void tellTheLog() {
+        String data = parts.settings.durability() == Durability.MEMORY
+                ? "nothing is kept when " + (parts.cluster == null ? "it ends" : "more than half of them end")
+                        + " (durability memory)" + temporaryFiles()
+                : "data in " + parts.directory.path() + " (durability "
+                        + parts.settings.durability().name().toLowerCase(Locale.ROOT) + ")";
+        if (parts.cluster == null) {
+            parts.log.serves("cluster '" + parts.settings.clusterName() + "', alone in this JVM", null, data);
+            return;
+        }
+        String who = "member " + parts.cluster.self() + " of cluster '" + parts.settings.clusterName() + "'";
+        if (isToBeAdded(parts.cluster)) {
+            parts.log.waits(who, "to be added");
+            return;
+        }
+        Member leads = parts.standing.leader();
+        parts.log.serves(
+                who,
+                leads,
+                "members " + parts.replica.members() + ", " + (leads == null ? "nobody" : leads.id()) + " leads; "
+                        + data);
+    }
+
+    /** What a member with durability {@code memory} writes to files nevertheless; a single node writes no entries. */
+    private String temporaryFiles() {
+        return parts.cluster == null
+                ? ""
+                : "; until this member stops, its entries are also in unencrypted temporary files in "
+                        + parts.directory.path() + ": up to 2 snapshots of all entries, and a log of about "
+                        + Math.max(1, parts.settings.snapshots().bytes() >> 20)
+                        + " MB plus up to twice the size of a snapshot";
+    }
+
+    private void lookAt(Access access) {
+        if (access.look()) {
+            parts.feeds.checkAll();
+        }
+    }
+
+    private void repeat(Runnable task, long millis) {
+        var unused = parts.scheduler.scheduleWithFixedDelay(task, millis, millis, TimeUnit.MILLISECONDS);
+    }
+
+    /** Waits until there is a leader and this replica is up to date; false if the incarnation ends first. */
+    private boolean awaitCluster(ClusterSettings cluster) {
+        StartDeadline deadline = StartDeadline.of(parts.directory.path());
+        boolean hasSeenLeader = false;
+        while (parts.standing.leader() == null || !isUpToDate()) {
+            RatisMember member = parts.replica.memberOrNull();
+            if (ended().isDone()) {
+                return false;
+            }
+            if (isToBeAdded(cluster) && member != null && member.hasGroup()) {
+                return true;
+            }
+            parts.replica.superviseStart();
+            StoreException why = parts.replica.unreadable();
+            if (why != null && !parts.replica.hasDiverged()) {
+                throw new StartException(
+                        "the store in " + parts.directory.path() + " cannot serve: " + why.getMessage(), why);
+            }
+            hasSeenLeader |= parts.standing.leader() != null;
+            if (parts.monitor != null && parts.monitor.wasQueued()) {
+                deadline.deferred();
+            }
+            if (deadline.hasPassed(hasSeenLeader)) {
+                String usual = parts.standing.leader() == null ? "no leader was elected" : "it did not catch up";
+                throw new StartException("the member in " + parts.directory.path() + " did not serve within "
+                        + deadline.seconds() + " s: "
+                        + Objects.requireNonNullElse(parts.standing.problem(), usual + "; see concord status"));
+            }
+            if (Thread.currentThread().isInterrupted()) {
+                throw new StartException("interrupted while the store started");
+            }
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(START_PAUSE_MILLIS));
+        }
+        if (cluster.self().isLaterLife()) {
+            awaitConnections();
+        }
+        try {
+            new IncarnationFiles(parts.directory.path(), parts.settings.clusterName()).deleteRetired();
+        } catch (IOException e) {
+            LOG.warn("The retired data in {} cannot be deleted: {}", parts.directory.path(), e.toString());
+        }
+        return true;
+    }
+
+    /**
+     * One that comes to a cluster that serves can be elected at once, and vote: whoever replaces all members one after the other
+     * ends the next when it hears that this one serves. Waits a moment at most.
+     */
+    private void awaitConnections() {
+        long began = System.nanoTime();
+        while (System.nanoTime() - began < CONNECT_NANOS) {
+            Voters voters = parts.replica.member().voters();
+            if (voters == null || parts.reconnector.areOpen(voters.others())) {
+                return;
+            }
+            parts.reconnector.look(voters.others());
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(CONNECT_PAUSE_MILLIS));
+        }
+    }
+
+    /** Waits a moment for the read barrier. One that takes longer stays pending for the next call. */
+    private boolean isUpToDate() {
+        CompletableFuture<Void> pass =
+                catchUp == null || catchUp.isCompletedExceptionally() ? parts.barrier.await() : catchUp;
+        catchUp = pass;
+        try {
+            pass.get(CATCH_UP_POLL_MILLIS, TimeUnit.MILLISECONDS);
+            return true;
+        } catch (ExecutionException | TimeoutException | CancellationException e) {
+            return false;
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new StartException("interrupted while the store started", e);
+        }
+    }
+
+    private void supervise() {
+        if (parts.closed.get()) {
+            return; // one that leaves has no server any more, and needs none
+        }
+        RatisMember started = parts.replica.memberOrNull();
+        Voters voters = started == null ? null : started.voters();
+        if (voters != null) {
+            parts.reconnector.look(voters.others());
+        }
+        parts.directory.checkFiles();
+        parts.replica.supervise();
+        if (parts.seats != null) {
+            parts.seats.look();
+        }
+        if (voters != null) {
+            parts.log.leads(parts.standing.leader());
+        }
+    }
+
+    /** Ends the member; waits for that for 45 s at most, for 3 s if it is interrupted. Does nothing the second time. */
+    void close() {
+        if (!parts.closed.compareAndSet(false, true)) {
+            return;
+        }
+        watchdog.close();
+        MembershipMonitor monitor = parts.monitor;
+        if (monitor != null) {
+            monitor.close();
+        }
+        RatisMember running = parts.replica.memberOrNull();
+        if (running != null && parts.cluster != null) {
+            parts.leases.giveBack();
+            if (parts.departure != null) {
+                parts.departure.run(running, served ? LEAVE_PATIENCE : Duration.ZERO);
+            }
+        }
+        parts.replica.close();
+        parts.commit.close();
+        parts.upkeep.close();
+        parts.barrier.close();
+        parts.scheduler.shutdownNow();
+        Thread closer = Threads.daemon("concord-close").newThread(() -> {
+            parts.forwarding.close();
+            if (monitor != null) {
+                monitor.awaitClosed();
+            }
+            RatisMember ending = parts.replica.awaitStart();
+            if (ending != null) {
+                ending.close();
+                parts.replica.awaitEnd(); // else the next store in this directory would find it still written
+            }
+            if (parts.tls != null) {
+                parts.tls.close();
+            }
+            parts.buffers.close();
+            finishSnapshot();
+            parts.replica.stateMachine().release();
+            parts.directory.close();
+        });
+        closer.start();
+        if (hasEnded(closer)) {
+            parts.log.ended();
+        } else {
+            LOG.warn("the store in {} is still closing", parts.directory.path());
+        }
+    }
+
+    /** Waits for it; one who is interrupted waits a little, too, for the next store needs the directory and the port. */
+    private static boolean hasEnded(Thread closer) {
+        try {
+            closer.join(CLOSE_TIMEOUT_MILLIS);
+        } catch (InterruptedException e) {
+            try {
+                closer.join(INTERRUPTED_MILLIS);
+            } catch (InterruptedException again) {
+                LOG.debug("interrupted twice", again);
+            }
+            Thread.currentThread().interrupt();
+        }
+        return !closer.isAlive();
+    }
+
+    private void finishSnapshot() {
+        parts.snapshotWriter.shutdown();
+        try {
+            if (parts.snapshotWriter.awaitTermination(SNAPSHOT_GRACE_SECONDS, TimeUnit.SECONDS)) {
+                return;
+            }
+            parts.replica.stateMachine().release(); // cancels it; the log has all that it would hold
+            if (!parts.snapshotWriter.awaitTermination(SNAPSHOT_CANCEL_SECONDS, TimeUnit.SECONDS)) {
+                LOG.warn("a snapshot is still being written to {}", parts.directory.path());
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

@@ -1,0 +1,134 @@
+package io.concordcache.raft.member.admin;
+
+import io.concordcache.raft.commit.Threads;
+import io.concordcache.raft.core.FeatureLevel;
+import io.concordcache.raft.log.Log;
+import io.concordcache.raft.settings.MemberSettings;
+import io.concordcache.raft.store.RequestRejectedException;
+import io.concordcache.raft.store.StoreException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.IntConsumer;
+import java.util.function.IntSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/** Requests the feature level that this member's settings ask for, or the newest for a new store, and logs what is off. */
+public final class FeatureLevelReconciler {
+    private static final Logger LOG = Log.of(FeatureLevelReconciler.class);
+
+    public static final long INTERVAL_MILLIS = 2_000;
+
+    /** The other founders of a cluster may still be opening their logs. */
+    private static final long START_NANOS = TimeUnit.SECONDS.toNanos(3);
+
+    private static final long START_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
+
+    private final int setting;
+    private final IntSupplier level;
+    private final IntConsumer request;
+    private final AtomicBoolean isRequesting = new AtomicBoolean();
+
+    private volatile int wanted = FeatureLevel.INITIAL;
+    private volatile @Nullable String obstacle;
+    private volatile String logged = "";
+
+    /**
+     * @param setting as {@link MemberSettings#featureLevel}
+     * @param request has the leader raise the level; blocks
+     */
+    public FeatureLevelReconciler(int setting, IntSupplier level, IntConsumer request) {
+        this.setting = setting;
+        this.level = level;
+        this.request = request;
+    }
+
+    /**
+     * Before the member serves; blocks for a moment, so that the first loads of a new store are guarded.
+     *
+     * @param isNew whether this process has just created the store
+     */
+    public void start(boolean isNew) {
+        wanted = setting != MemberSettings.AUTO_LEVEL ? setting : isNew ? FeatureLevel.LATEST : FeatureLevel.INITIAL;
+        long began = System.nanoTime();
+        boolean mayPass = request();
+        while (isNew && mayPass && isBelowWanted() && System.nanoTime() - began < START_NANOS) {
+            LockSupport.parkNanos(START_PAUSE_NANOS);
+            mayPass = obstacle == null || request();
+        }
+        report();
+    }
+
+    /** Does not block. */
+    public void reconcile() {
+        if (isBelowWanted() && isRequesting.compareAndSet(false, true)) {
+            Threads.daemon("concord-feature-level")
+                    .newThread(() -> {
+                        try {
+                            var unused = request();
+                        } finally {
+                            isRequesting.set(false);
+                        }
+                    })
+                    .start();
+        }
+        report();
+    }
+
+    private boolean isBelowWanted() {
+        return level.getAsInt() < wanted;
+    }
+
+    /** Returns false if the request was refused. */
+    private boolean request() {
+        try {
+            if (isBelowWanted()) {
+                request.accept(wanted);
+            }
+            obstacle = null;
+            return true;
+        } catch (StoreException e) {
+            obstacle = e.getMessage();
+            boolean isRefused = e instanceof RequestRejectedException;
+            if (isRefused && setting == MemberSettings.AUTO_LEVEL) {
+                wanted = FeatureLevel.INITIAL; // founded with an older release, to which the operator may roll back
+            }
+            return !isRefused;
+        }
+    }
+
+    private void report() {
+        int now = level.getAsInt();
+        String why = obstacle;
+        if (now < wanted && why == null) {
+            return; // raised at the leader, and not yet applied here
+        }
+        String warning = warning(now, why);
+        if (!warning.equals(logged)) {
+            if (warning.isEmpty()) {
+                LOG.info("The feature level is now {}", now);
+            } else {
+                LOG.warn("{}", warning);
+            }
+            logged = warning;
+        }
+    }
+
+    /** Empty if there is nothing to say. */
+    private String warning(int now, @Nullable String why) {
+        if (setting != MemberSettings.AUTO_LEVEL && setting < now) {
+            return "The setting feature-level is " + setting + ", but the level is " + now
+                    + " and never falls; remove the setting";
+        }
+        if (now >= FeatureLevel.LATEST) {
+            return "";
+        }
+        return "The feature level is " + now + ", so these are off: " + String.join(", ", FeatureLevel.disabledAt(now))
+                + ". "
+                + (now < wanted
+                        ? "It is raised as soon as possible (" + why + ")"
+                        : "When no rollback is needed any more, run 'concord upgrade finalize' or set feature-level to "
+                                + FeatureLevel.LATEST);
+    }
+}

@@ -1,0 +1,486 @@
+package io.concordcache.raft.member.admin;
+
+import io.concordcache.raft.core.FeatureLevel;
+import io.concordcache.raft.member.memory.MemberBudgets;
+import io.concordcache.raft.member.replica.MemberSnapshots;
+import io.concordcache.raft.member.replica.Replica;
+import io.concordcache.raft.membership.AdmissionPolicy;
+import io.concordcache.raft.membership.Membership;
+import io.concordcache.raft.ratis.RatisMember;
+import io.concordcache.raft.ratis.lease.ClientLeaseManager;
+import io.concordcache.raft.ratis.link.Channels;
+import io.concordcache.raft.ratis.link.NotSentException;
+import io.concordcache.raft.ratis.link.Replies;
+import io.concordcache.raft.settings.ClusterSettings;
+import io.concordcache.raft.settings.MemberSettings;
+import io.concordcache.raft.store.ClusterAdmin;
+import io.concordcache.raft.store.ClusterStatus;
+import io.concordcache.raft.store.ClusterStatus.MemberStatus;
+import io.concordcache.raft.store.ClusterStatus.Role;
+import io.concordcache.raft.store.Member;
+import io.concordcache.raft.store.MemoryUse;
+import io.concordcache.raft.store.OutcomeUnknownException;
+import io.concordcache.raft.store.RequestRejectedException;
+import io.concordcache.raft.store.RequestRejectedException.Reason;
+import io.concordcache.raft.store.StoreException;
+import io.concordcache.raft.store.StoreUnavailableException;
+import io.concordcache.raft.wire.Request;
+import io.concordcache.raft.wire.Response;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
+
+/** Administers the cluster from this member, at the wish of this process or of another. Thread-safe. */
+public final class MemberAdmin implements ClusterAdmin {
+    private static final Duration JOIN_TIMEOUT = Duration.ofSeconds(3);
+    private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(1);
+    private static final Duration CHANGE_TIMEOUT = Duration.ofSeconds(75);
+
+    /** A joining member recognizes this in a refusal. */
+    static final String CHANGE_IN_PROGRESS = "another membership change is in progress";
+
+    private final MemberSettings settings;
+    private final ClusterSettings cluster;
+    private final Replica replica;
+    private final VoterReconciler seats;
+    private final MembershipMonitor monitor;
+    private final Channels channels;
+    private final ClientLeaseManager clients;
+    private final MemberSnapshots snapshots;
+    private final QuorumRecovery recovery;
+    private final FeatureLevelUpgrader levels;
+    private final MemberBudgets budgets;
+
+    private record Addition(Member member, CompletableFuture<?> done) {}
+
+    private volatile @Nullable Addition latestAddition;
+
+    /** @param settings of a member in a cluster */
+    public MemberAdmin(
+            MemberSettings settings,
+            Replica replica,
+            VoterReconciler seats,
+            MembershipMonitor monitor,
+            Channels channels,
+            MemberSnapshots snapshots,
+            ClientLeaseManager clients,
+            FeatureLevelUpgrader levels,
+            MemberBudgets budgets) {
+        this.budgets = budgets;
+        this.levels = levels;
+        this.settings = settings;
+        this.clients = clients;
+        this.cluster = Objects.requireNonNull(settings.cluster());
+        this.replica = replica;
+        this.seats = seats;
+        this.monitor = monitor;
+        this.channels = channels;
+        this.snapshots = snapshots;
+        this.recovery = new QuorumRecovery(replica, monitor, channels);
+    }
+
+    @Override
+    public ClusterStatus status() {
+        return status(STATUS_TIMEOUT);
+    }
+
+    @Override
+    public ClusterStatus status(Duration timeout) {
+        Response.Here own = monitor.here(null);
+        MemberStatus ownStatus = own.status().withMemory(budgets.own());
+        List<Member> all = own.all();
+        Map<String, CompletableFuture<MemberStatus>> asked = new LinkedHashMap<>();
+        for (Member member : all.isEmpty() ? cluster.members() : all) {
+            asked.put(
+                    member.id(),
+                    member.id().equals(cluster.self().id())
+                            ? CompletableFuture.completedFuture(ownStatus)
+                            : statusOf(member, own, timeout));
+        }
+        for (Member replicating : own.replicas()) {
+            asked.computeIfPresent(
+                    replicating.id(),
+                    (id, answer) -> answer.thenApply(status -> status.role() == Role.UNREACHABLE
+                            ? MemberStatus.silentReplica(replicating, status.problem())
+                            : status));
+        }
+        asked.computeIfAbsent(cluster.self().id(), self -> CompletableFuture.completedFuture(ownStatus));
+        List<MemberStatus> answers = asked.values().stream()
+                .map(CompletableFuture::join)
+                .sorted(Comparator.comparing(status -> status.member().id()))
+                .toList();
+        long term = answers.stream().mapToLong(MemberStatus::term).max().orElse(0);
+        String leader = answers.stream()
+                .filter(status -> status.role() == Role.LEADER && status.term() == term)
+                .map(status -> status.member().id())
+                .findFirst()
+                .orElse(null);
+        return new ClusterStatus(
+                settings.clusterName(), leader, term, answers, own.clusterId().text(), levels.level());
+    }
+
+    private CompletableFuture<MemberStatus> statusOf(Member member, Response.Here own, Duration timeout) {
+        CompletableFuture<Optional<MemoryUse>> memory =
+                budgets.useOf(member).completeOnTimeout(Optional.empty(), timeout.toNanos(), TimeUnit.NANOSECONDS);
+        return probe(member, own)
+                .completeOnTimeout(
+                        MemberStatus.unreachable(member, noAnswer(timeout)), timeout.toNanos(), TimeUnit.NANOSECONDS)
+                .thenCompose(status -> status.role() == Role.UNREACHABLE
+                        ? CompletableFuture.completedFuture(status)
+                        : memory.thenApply(use -> status.withMemory(use.orElse(null))));
+    }
+
+    private CompletableFuture<MemberStatus> probe(Member member, Response.Here own) {
+        return channels.call(member, new Request.Probe(null, true), STATUS_TIMEOUT)
+                .handle((response, failure) -> response instanceof Response.Here here
+                        ? statusAt(member, here, own)
+                        : MemberStatus.unreachable(
+                                member,
+                                failure instanceof NotSentException
+                                        ? String.valueOf(failure.getMessage())
+                                        : noAnswer(STATUS_TIMEOUT)));
+    }
+
+    private static String noAnswer(Duration timeout) {
+        return "no answer within " + timeout.toMillis() + " ms";
+    }
+
+    /** An address may have been reused; a new incarnation of the member is shown in its place. */
+    private static MemberStatus statusAt(Member asked, Response.Here here, Response.Here own) {
+        if (!here.clusterId().matches(own.clusterId())) {
+            return MemberStatus.unreachable(
+                    asked,
+                    "its address is used by another cluster (id "
+                            + here.clusterId().text() + ")");
+        }
+        return own.members().isEmpty() || here.member().name().equals(asked.name())
+                ? here.status()
+                : MemberStatus.unreachable(asked, "its address is used by " + here.member());
+    }
+
+    /** Does what another member, a client or this process wants. */
+    public void administer(Request request) {
+        if (request instanceof Request.AddMember add) {
+            add(add.member());
+        } else if (request instanceof Request.RemoveMember remove) {
+            remove(remove.id());
+        } else if (request instanceof Request.ReplaceVoter replace) {
+            replace(replace.id());
+        } else if (request instanceof Request.RaiseLevel raise) {
+            raiseLevel(raise.target());
+        } else if (request instanceof Request.Recover) {
+            requireNoList("members recover");
+            recovery.recover();
+        } else if (request instanceof Request.Transfer transfer) {
+            transfer(transfer.id());
+        } else if (request instanceof Request.Snapshot snapshot) {
+            takeSnapshot(snapshot.id());
+        } else {
+            throw new RequestRejectedException(Reason.NOT_UNDERSTOOD, "no answer to " + request);
+        }
+    }
+
+    /** At the wish of this process. */
+    private void ofThisProcess(Request request) {
+        AuditFormatter.telling(
+                "this process",
+                cluster.self().toString(),
+                String.valueOf(AuditFormatter.what(request)),
+                () -> administer(request));
+    }
+
+    @Override
+    public void addMember(Member added) {
+        ofThisProcess(new Request.AddMember(added));
+    }
+
+    @Override
+    public void removeMember(String id) {
+        ofThisProcess(new Request.RemoveMember(id));
+    }
+
+    @Override
+    public void recover() {
+        ofThisProcess(new Request.Recover());
+    }
+
+    @Override
+    public void finalizeUpgrade() {
+        ofThisProcess(new Request.RaiseLevel(FeatureLevel.LATEST));
+    }
+
+    /** Without an entry in this member's audit log. */
+    public void raiseLevel(int target) {
+        if (replica.member().isLeader()) {
+            levels.raise(target);
+            return;
+        }
+        try {
+            forward(new Request.RaiseLevel(target), settings.operationTimeout().multipliedBy(3));
+        } catch (RequestRejectedException e) {
+            throw e.reason() == Reason.NOT_UNDERSTOOD
+                    ? rejected("not finalized: the leader runs an older release; upgrade all members first")
+                    : e;
+        }
+    }
+
+    @Override
+    public void transferLeadership(@Nullable String id) {
+        ofThisProcess(new Request.Transfer(id == null ? "" : id));
+    }
+
+    @Override
+    public void snapshot(@Nullable String id) {
+        ofThisProcess(new Request.Snapshot(id == null ? "" : id));
+    }
+
+    /** Members that begin an empty cluster by themselves count those of their list, so nobody else may vote. */
+    private void requireNoList(String command) {
+        if (cluster.startsEmpty()) {
+            throw rejected(AdmissionPolicy.fixedList(command));
+        }
+    }
+
+    private void add(Member added) {
+        RatisMember member = replica.member();
+        if (!member.isLeader()) {
+            forward(new Request.AddMember(added), CHANGE_TIMEOUT);
+            return;
+        }
+        Addition last = latestAddition;
+        if (last != null && last.member.equals(added) && !last.done.isDone()) {
+            change(last.done, "added"); // it asks again while it receives the data
+            return;
+        }
+        Membership now = member.membership();
+        AdmissionPolicy.Outcome outcome =
+                AdmissionPolicy.decide(cluster, monitor.guard().clusterId(), now, added, this::isRunning);
+        if (outcome instanceof AdmissionPolicy.Refused refused) {
+            throw rejected(refused.why());
+        }
+        Membership next = ((AdmissionPolicy.Admitted) outcome).next();
+        if (next.equals(now)) {
+            return;
+        }
+        Response answer;
+        try {
+            answer = channels.callPatiently(added, new Request.Probe(null), JOIN_TIMEOUT)
+                    .get(2 * JOIN_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (ExecutionException | TimeoutException e) {
+            throw new StoreUnavailableException(
+                    "not added: " + added + " does not answer; start it with join first", e);
+        } catch (InterruptedException e) {
+            throw interrupted(e);
+        }
+        if (!(answer instanceof Response.Here here)
+                || here.status().role() != Role.JOINING
+                || !here.status().member().equals(added)) {
+            throw rejected(added + " is not a member that waits to join; start it with join and an empty directory"
+                    + " (it answered " + answer + ")");
+        }
+        if (member.members().size() == 2) {
+            clients.callBackAll(); // one that was alone granted leases of which others know nothing, and may soon lead
+            // without it
+        }
+        CompletableFuture<?> done = levels.admit(here, () -> member.change(now, next));
+        if (last == null || last.done.isDone()) {
+            latestAddition = new Addition(added, done);
+        }
+        change(done, "added");
+    }
+
+    private boolean isRunning(Member member) {
+        return !monitor.prober()
+                .answering(new Membership(List.of(member), List.of()))
+                .isEmpty();
+    }
+
+    private void remove(String id) {
+        RatisMember member = replica.member();
+        if (!member.isLeader()) {
+            forward(new Request.RemoveMember(id), CHANGE_TIMEOUT);
+            return;
+        }
+        Membership now = member.membership();
+        Member removed = withName(id, now.all());
+        requireNoList("members remove");
+        if (now.all().size() == 1) {
+            throw rejected("the last member cannot be removed");
+        }
+        remove(
+                member,
+                removed,
+                now,
+                cluster.takesIn() ? seats.without(removed, now, answering(now, removed)) : now.without(removed));
+    }
+
+    private void replace(String id) {
+        RatisMember member = replica.member();
+        if (!member.isLeader()) {
+            forward(new Request.ReplaceVoter(id), CHANGE_TIMEOUT);
+            return;
+        }
+        Membership now = member.membership();
+        Member voter = now.find(id);
+        if (voter != null && now.isVoter(id)) {
+            remove(member, voter, now, seats.replacing(voter, now, answering(now, voter)));
+        }
+    }
+
+    private Set<String> answering(Membership now, Member except) {
+        return monitor.prober().answering(now.without(except));
+    }
+
+    private static void remove(RatisMember leader, Member removed, Membership now, Membership next) {
+        if (next.voters().equals(List.of(removed))) {
+            throw new StoreUnavailableException(
+                    "not removed: " + removed + " is the only voter, and no replica answers");
+        }
+        change(leader.change(now, next), "removed");
+        if (next.all().contains(removed)) { // a replica had to become a voter first
+            change(leader.change(next, next.without(removed)), "removed");
+        }
+    }
+
+    /** Has the leader carry out a request, without an entry in this member's audit log. */
+    void atLeader(Request request, Duration timeout) {
+        if (replica.member().isLeader()) {
+            administer(request);
+        } else {
+            forward(request, timeout);
+        }
+    }
+
+    /** Id of the best successor as leader; null if no other voter answers, or this member does not lead. */
+    @Nullable
+    String heir(RatisMember leading) {
+        List<String> heirs = leading.heirs();
+        Set<String> answering = monitor.prober()
+                .answering(new Membership(
+                        leading.membership().voters().stream()
+                                .filter(voter -> heirs.contains(voter.id()))
+                                .toList(),
+                        List.of()));
+        return heirs.stream().filter(answering::contains).findFirst().orElse(null);
+    }
+
+    private void transfer(String id) {
+        RatisMember member = replica.member();
+        if (!member.isLeader()) {
+            forward(new Request.Transfer(id), settings.operationTimeout());
+            return;
+        }
+        String heir = id.isEmpty() ? heir(member) : id;
+        List<Member> members = member.members();
+        if (heir == null) {
+            throw new StoreUnavailableException("not handed over: no other member answers");
+        }
+        change(
+                member.transferLeadership(
+                        withName(heir, members).id(),
+                        settings.operationTimeout().toMillis()),
+                "handed over");
+    }
+
+    /** The member that is called so: by its id, or by the name that stays. */
+    private static Member withName(String called, List<Member> members) {
+        return members.stream()
+                .filter(known -> known.id().equals(called) || known.name().equals(called))
+                .findFirst()
+                .orElseThrow(() -> unknown(called, members));
+    }
+
+    private void takeSnapshot(String id) {
+        boolean all = id.isEmpty();
+        for (Member member : replica.member().members()) {
+            if (!all && !id.equals(member.id()) && !id.equals(member.name())) {
+                continue;
+            }
+            if (member.id().equals(cluster.self().id())) {
+                snapshots.want();
+                if (!all) {
+                    return;
+                }
+            } else {
+                ask(member, new Request.Snapshot(member.id()), settings.operationTimeout());
+                if (!all) {
+                    return;
+                }
+            }
+        }
+        if (!all) {
+            throw unknown(id, replica.member().members());
+        }
+    }
+
+    private void forward(Request request, Duration timeout) {
+        Member leader = replica.member().leader();
+        if (leader == null || leader.equals(cluster.self())) {
+            throw new StoreUnavailableException("not done: no leader is known; perhaps one is being elected");
+        }
+        ask(leader, request, timeout);
+    }
+
+    private void ask(Member member, Request request, Duration timeout) {
+        try {
+            Response response = channels.call(member, request, timeout)
+                    .get(timeout.toMillis() + STATUS_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+            StoreException failure = Replies.failure(response);
+            if (failure != null) {
+                throw failure;
+            }
+        } catch (ExecutionException | TimeoutException e) {
+            throw Objects.requireNonNullElse(e.getCause(), e) instanceof NotSentException
+                    ? new StoreUnavailableException("not done: " + member + " cannot be reached", e)
+                    : new OutcomeUnknownException("no answer from " + member + "; look at the status", e);
+        } catch (InterruptedException e) {
+            throw interrupted(e);
+        }
+    }
+
+    private static void change(CompletableFuture<?> change, String what) {
+        try {
+            var unused = change.get(CHANGE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (ExecutionException e) {
+            Throwable cause = Objects.requireNonNullElse(e.getCause(), e);
+            if (RatisMember.isLostLead(cause)) {
+                // The change may stand in the log, and the next leader goes on with it.
+                throw new OutcomeUnknownException(
+                        "not known whether it was " + what
+                                + ", for this member lost the lead meanwhile; look at the status",
+                        e);
+            }
+            String why =
+                    RatisMember.isChangeInProgress(cause) ? CHANGE_IN_PROGRESS + "; try again" : cause.getMessage();
+            throw new StoreUnavailableException("not " + what + ": " + why, e);
+        } catch (TimeoutException e) {
+            throw new OutcomeUnknownException(
+                    "no answer within " + CHANGE_TIMEOUT.toSeconds() + " s; look at the status", e);
+        } catch (InterruptedException e) {
+            throw interrupted(e);
+        }
+    }
+
+    private static OutcomeUnknownException interrupted(InterruptedException e) {
+        Thread.currentThread().interrupt();
+        return new OutcomeUnknownException("interrupted; look at the status", e);
+    }
+
+    private static RequestRejectedException rejected(String message) {
+        return new RequestRejectedException(Reason.NO_CLUSTER, message);
+    }
+
+    private static RequestRejectedException unknown(String id, List<Member> members) {
+        return rejected("there is no member '" + id + "'; the members are " + members);
+    }
+}

@@ -1,0 +1,167 @@
+package io.concordcache.raft.member.admin;
+
+import io.concordcache.raft.core.CacheInfo;
+import io.concordcache.raft.lease.SubLeases;
+import io.concordcache.raft.member.read.ReadBarrier;
+import io.concordcache.raft.member.replica.MemberMeters;
+import io.concordcache.raft.member.replica.Replica;
+import io.concordcache.raft.member.replica.StoreDirectory;
+import io.concordcache.raft.member.replica.StoreRegistrations;
+import io.concordcache.raft.membership.MemberPolicy;
+import io.concordcache.raft.ratis.RatisMember;
+import io.concordcache.raft.ratis.lease.ClientLeaseManager;
+import io.concordcache.raft.ratis.statemachine.RatisStateMachine;
+import io.concordcache.raft.settings.ClusterSettings;
+import io.concordcache.raft.settings.MemberSettings;
+import io.concordcache.raft.store.ClusterStatus;
+import io.concordcache.raft.store.Member;
+import io.concordcache.raft.store.StoreException;
+import io.concordcache.raft.store.StoreMetrics;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** What this member does in the group, and how it fares. */
+public final class MemberStatusReporter {
+    /** Stands for the id of a member that has none. */
+    private static final String ALONE = "member";
+
+    private final MemberSettings settings;
+    private final @Nullable ClusterSettings cluster;
+    private final StoreDirectory directory;
+    private final Replica replica;
+    private final ReadBarrier barrier;
+    private final MemberMeters meters;
+    private final ClientLeaseManager clients;
+    private final StoreRegistrations users;
+
+    /** Why this member has no place in a working cluster, and what helps; null if nothing is known to be wrong. */
+    private volatile @Nullable String advice;
+
+    public MemberStatusReporter(
+            MemberSettings settings,
+            StoreDirectory directory,
+            Replica replica,
+            ReadBarrier barrier,
+            MemberMeters meters,
+            ClientLeaseManager clients,
+            StoreRegistrations users) {
+        this.users = users;
+        this.clients = clients;
+        this.settings = settings;
+        this.cluster = settings.cluster();
+        this.directory = directory;
+        this.replica = replica;
+        this.barrier = barrier;
+        this.meters = meters;
+    }
+
+    void advise(@Nullable String problem) {
+        advice = problem;
+    }
+
+    /** Why this member cannot serve; null if nothing is known to be wrong. */
+    public @Nullable String problem() {
+        String own = ownProblem();
+        String advised = advice;
+        return own != null || advised == null || leader() != null ? own : advised;
+    }
+
+    /** A fatal error comes first: the member may get over the other problems by itself. */
+    private @Nullable String ownProblem() {
+        String fatal = users.errors().problem();
+        return fatal != null ? fatal : replica.problem();
+    }
+
+    /** Null also for a single node, which has no address. Ratis would never let a replica forget a leader that is silent. */
+    public @Nullable Member leader() {
+        RatisMember started = cluster == null ? null : replica.memberOrNull();
+        return started == null || started.leaderSilentMillis() >= MemberPolicy.LEADER_TIMEOUT.toMillis()
+                ? null
+                : started.leader();
+    }
+
+    /** What this member does in the group. */
+    ClusterStatus.Role role(@Nullable RatisMember now) {
+        if (now == null || replica.problem() != null) {
+            return ClusterStatus.Role.IMPAIRED;
+        }
+        if (now.isLeader()) {
+            return ClusterStatus.Role.LEADER;
+        }
+        if (now.voters() == null) {
+            return ClusterStatus.Role.JOINING;
+        }
+        if (cluster == null || leader() == null) {
+            return ClusterStatus.Role.CANDIDATE;
+        }
+        return now.membership().isVoter(cluster.self().id()) ? ClusterStatus.Role.FOLLOWER : ClusterStatus.Role.REPLICA;
+    }
+
+    /** As the members of a cluster tell each other. */
+    ClusterStatus.MemberStatus status() {
+        Member self = Objects.requireNonNull(cluster).self();
+        RatisMember now = replica.memberOrNull();
+        if (now == null) {
+            return new ClusterStatus.MemberStatus(
+                    self, ClusterStatus.Role.IMPAIRED, 0, -1, -1, -1, 0, 0, ownProblem(), leased());
+        }
+        RatisStateMachine machine = replica.stateMachine();
+        List<CacheInfo> caches = machine.state().caches();
+        long entries = 0;
+        for (CacheInfo cache : caches) {
+            entries += machine.state().size(cache.id());
+        }
+        return new ClusterStatus.MemberStatus(
+                self,
+                role(now),
+                now.term(),
+                now.position().lastIndex(),
+                machine.applied().get(),
+                machine.snapshotIndex(),
+                caches.size(),
+                entries,
+                problem(),
+                leased());
+    }
+
+    private StoreMetrics.LeasedClients leased() {
+        SubLeases.Counts held = clients.counts();
+        return new StoreMetrics.LeasedClients(held.leases(), held.copies(), held.drops(), held.waiting());
+    }
+
+    /** @param now null if no Raft server runs */
+    public StoreMetrics.MemberMetrics metrics(@Nullable RatisMember now) {
+        RatisStateMachine machine = replica.stateMachine();
+        ClusterStatus.Role role = role(now);
+        boolean leads = role == ClusterStatus.Role.LEADER;
+        Member known = leader();
+        String alone = cluster == null && leads ? ALONE : null;
+        String leader = known == null ? alone : known.name();
+        long applied = machine.applied().get();
+        long commit = Math.max(applied, now == null ? -1 : now.commitIndex());
+        long lag = meters.lagMillis(commit == applied, now == null || leads ? 0 : now.leaderSilentMillis());
+        String problem = problem();
+        StoreException why = replica.unreadable();
+        StoreDirectory.Sizes sizes = directory.sizes();
+        return new StoreMetrics.MemberMetrics(
+                settings.clusterName(),
+                cluster == null ? ALONE : cluster.self().name(),
+                role,
+                leader,
+                problem == null && why != null ? why.getMessage() : problem,
+                now == null ? 0 : now.term(),
+                meters.elections(),
+                leader == null ? 0 : meters.leaderMillis(),
+                now == null ? applied : now.position().lastIndex(),
+                commit,
+                applied,
+                leads ? 0 : lag,
+                cluster != null && machine.leases().isHeld(System.nanoTime()),
+                barrier.rounds(),
+                barrier.waiting(),
+                sizes.log(),
+                sizes.snapshots(),
+                leased());
+    }
+}

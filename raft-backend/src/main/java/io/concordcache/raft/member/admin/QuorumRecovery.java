@@ -1,0 +1,116 @@
+package io.concordcache.raft.member.admin;
+
+import io.concordcache.raft.log.Log;
+import io.concordcache.raft.member.replica.Replica;
+import io.concordcache.raft.membership.MemberPolicy;
+import io.concordcache.raft.membership.Peers;
+import io.concordcache.raft.membership.RecoveryPolicy;
+import io.concordcache.raft.ratis.RatisMember;
+import io.concordcache.raft.ratis.link.Channels;
+import io.concordcache.raft.ratis.link.Replies;
+import io.concordcache.raft.store.Member;
+import io.concordcache.raft.store.OutcomeUnknownException;
+import io.concordcache.raft.store.RequestRejectedException;
+import io.concordcache.raft.store.RequestRejectedException.Reason;
+import io.concordcache.raft.store.StoreException;
+import io.concordcache.raft.store.StoreUnavailableException;
+import io.concordcache.raft.wire.Request;
+import io.concordcache.raft.wire.Response;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import org.slf4j.Logger;
+
+/** Carries out {@code concord members recover}; {@link RecoveryPolicy} decides. */
+public final class QuorumRecovery {
+    private static final Logger LOG = Log.of(QuorumRecovery.class);
+
+    /** For the restart of the Raft server and an election. */
+    public static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+    private static final long POLL_MILLIS = 20;
+
+    private final Replica replica;
+    private final MembershipMonitor monitor;
+    private final Channels channels;
+
+    QuorumRecovery(Replica replica, MembershipMonitor monitor, Channels channels) {
+        this.replica = replica;
+        this.monitor = monitor;
+        this.channels = channels;
+    }
+
+    /** Blocks until the survivors have a leader. */
+    void recover() {
+        Peers peers = settledPeers();
+        RecoveryPolicy.Outcome outcome = monitor.decideRecovery(peers);
+        if (outcome instanceof RecoveryPolicy.Refused refused) {
+            throw new RequestRejectedException(Reason.NO_CLUSTER, refused.why());
+        }
+        if (outcome instanceof RecoveryPolicy.Forward forward) {
+            forward(forward.to());
+        } else if (outcome instanceof RecoveryPolicy.Proceed proceed) {
+            List<Member> lost = new ArrayList<>(peers.own().all());
+            lost.removeAll(proceed.membership().all());
+            LOG.warn(
+                    "Recovering with the voters {} and the replicas {}; dropped are {}, with any writes that only they had",
+                    proceed.membership().voters(),
+                    proceed.membership().replicas(),
+                    lost);
+            replica.recover(proceed.membership());
+            await(() -> {
+                RatisMember member = replica.memberOrNull();
+                return replica.problem() == null && member != null && member.leader() != null;
+            });
+        }
+    }
+
+    /** Waits for survivors that have only just stopped answering; ten seconds at most for each. */
+    private Peers settledPeers() {
+        long began = System.nanoTime();
+        Peers peers = monitor.discover().peers();
+        while (monitor.awaitsSurvivor(peers)) {
+            if (System.nanoTime() - began > TIMEOUT.toNanos()
+                    || Thread.currentThread().isInterrupted()) {
+                throw new StoreUnavailableException(
+                        "not recovered: other members keep starting and stopping; try again");
+            }
+            LockSupport.parkNanos(MemberPolicy.INTERVAL.toNanos());
+            peers = monitor.discover().peers();
+        }
+        return peers;
+    }
+
+    /** That member restarts its Raft server, which ends the connection; so its answer is a refusal or none. */
+    private void forward(Member newest) {
+        Response answer = channels.call(newest, new Request.Recover(), TIMEOUT)
+                .handle((response, failure) -> response)
+                .join();
+        StoreException failure = answer == null ? null : Replies.failure(answer);
+        if (failure instanceof RequestRejectedException) {
+            throw failure;
+        }
+        // Not by way of this member, which may be dropped and restart meanwhile.
+        if (answer == null || failure != null) {
+            await(() -> channels.call(newest, new Request.Probe(null), Duration.ofSeconds(1))
+                    .handle((response, none) -> response instanceof Response.Here here && here.leader() != null)
+                    .join());
+        }
+    }
+
+    private static void await(BooleanSupplier hasLeader) {
+        long began = System.nanoTime();
+        while (!hasLeader.getAsBoolean()) {
+            if (Thread.currentThread().isInterrupted()) { // the restart ends all remote requests
+                throw new OutcomeUnknownException("interrupted; the recovery continues, see concord status");
+            }
+            if (System.nanoTime() - began > TIMEOUT.toNanos()) {
+                throw new OutcomeUnknownException("no leader yet after the recovery; see concord status");
+            }
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(POLL_MILLIS));
+        }
+    }
+}

@@ -1,0 +1,88 @@
+package io.concordcache.raft.member.admin;
+
+import io.concordcache.raft.core.FeatureLevel;
+import io.concordcache.raft.store.CacheStore;
+import io.concordcache.raft.store.ClusterAdmin;
+import io.concordcache.raft.store.ClusterStatus;
+import io.concordcache.raft.store.ClusterStatus.MemberStatus;
+import io.concordcache.raft.store.Member;
+import io.concordcache.raft.store.RequestRejectedException;
+import io.concordcache.raft.store.RequestRejectedException.Reason;
+import io.concordcache.raft.store.StoreMetrics;
+import io.concordcache.raft.store.StoreMetrics.MemberMetrics;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** A member that stands alone, as a cluster of one: it can be looked at, and there is nothing to change. */
+public final class SingleNodeAdmin implements ClusterAdmin {
+    private final CacheStore store;
+    private final FeatureLevelUpgrader levels;
+
+    public SingleNodeAdmin(CacheStore store, FeatureLevelUpgrader levels) {
+        this.levels = levels;
+        this.store = store;
+    }
+
+    @Override
+    public ClusterStatus status() {
+        StoreMetrics metrics = store.metrics();
+        MemberMetrics member = Objects.requireNonNull(metrics.member());
+        int caches = 0;
+        long entries = 0;
+        for (StoreMetrics.CacheMetrics cache : metrics.caches()) {
+            StoreMetrics.Stored stored = cache.stored();
+            caches += stored == null ? 0 : 1;
+            entries += stored == null ? 0 : stored.entries();
+        }
+        MemberStatus own = new MemberStatus(
+                new Member(member.id(), "localhost", 0),
+                member.role(),
+                member.term(),
+                member.commitIndex(),
+                member.appliedIndex(),
+                -1,
+                caches,
+                entries,
+                member.problem(),
+                member.clients(),
+                store.memory().use());
+        return new ClusterStatus(member.cluster(), member.leader(), member.term(), List.of(own), null, levels.level());
+    }
+
+    @Override
+    public void addMember(Member member) {
+        throw alone();
+    }
+
+    @Override
+    public void removeMember(String id) {
+        throw alone();
+    }
+
+    @Override
+    public void recover() {
+        throw alone();
+    }
+
+    @Override
+    public void finalizeUpgrade() {
+        levels.raise(FeatureLevel.LATEST);
+    }
+
+    @Override
+    public void transferLeadership(@Nullable String id) {
+        throw alone();
+    }
+
+    @Override
+    public void snapshot(@Nullable String id) {
+        throw alone();
+    }
+
+    private static RequestRejectedException alone() {
+        return new RequestRejectedException(
+                Reason.NO_CLUSTER,
+                "this store stands alone, and there is no cluster to change; the setting members makes one");
+    }
+}

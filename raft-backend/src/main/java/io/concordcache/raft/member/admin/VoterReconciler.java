@@ -1,0 +1,95 @@
+package io.concordcache.raft.member.admin;
+
+import io.concordcache.raft.commit.Threads;
+import io.concordcache.raft.log.Log;
+import io.concordcache.raft.member.replica.Replica;
+import io.concordcache.raft.membership.Membership;
+import io.concordcache.raft.membership.VoterPolicy;
+import io.concordcache.raft.ratis.RatisMember;
+import io.concordcache.raft.ratis.replication.FollowerTracker;
+import io.concordcache.raft.settings.ClusterSettings;
+import io.concordcache.raft.store.Member;
+import io.concordcache.raft.store.StoreUnavailableException;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
+import org.slf4j.Logger;
+
+/** Keeps the number of voters up while this member leads a cluster with dynamic membership; {@link VoterPolicy} decides. */
+public final class VoterReconciler {
+    private static final Logger LOG = Log.of(VoterReconciler.class);
+
+    private final ClusterSettings cluster;
+    private final Replica replica;
+    private final VoterPolicy policy;
+    private final AtomicBoolean changing = new AtomicBoolean();
+
+    public VoterReconciler(ClusterSettings cluster, Replica replica) {
+        this.cluster = cluster;
+        this.replica = replica;
+        this.policy = new VoterPolicy(cluster.voters(), cluster.away());
+    }
+
+    /** Makes the next change, if one is due and none is under way. Does not wait. */
+    public void look() {
+        RatisMember member = replica.memberOrNull();
+        if (member == null || !cluster.takesIn() || !replica.isLeading() || !changing.compareAndSet(false, true)) {
+            return;
+        }
+        Membership now = member.membership();
+        Membership next = policy.next(now, cluster.self(), this::seen);
+        if (next == null) {
+            changing.set(false);
+            return;
+        }
+        // Whoever holds the lock of the Raft server may wait for a disk.
+        Threads.daemon("concord-seats")
+                .newThread(() -> change(member, now, next))
+                .start();
+    }
+
+    private void change(RatisMember member, Membership now, Membership next) {
+        var unused = member.change(now, next).whenComplete((done, failure) -> {
+            changing.set(false);
+            if (failure == null) {
+                LOG.info("voting members are {} now, replicas {}", next.voters(), next.replicas());
+            } else {
+                LOG.debug("the members that vote were not changed this time", failure);
+            }
+        });
+    }
+
+    /**
+     * The configuration after a member is removed, see {@link VoterPolicy#without}.
+     *
+     * @param answering ids of the members that answered just now
+     * @throws StoreUnavailableException if this member has not led for long enough to know
+     */
+    Membership without(Member leaving, Membership now, Set<String> answering) {
+        Membership next = policy.without(leaving, now, cluster.self(), seen(answering));
+        if (next == null) {
+            throw new StoreUnavailableException(
+                    "not removed: " + cluster.self() + " has just become leader and does not know yet who answers");
+        }
+        return next;
+    }
+
+    /** As {@link #without}, if a replica takes the voter's place. */
+    Membership replacing(Member voter, Membership now, Set<String> answering) {
+        Membership next = policy.replacing(voter, now, cluster.self(), seen(answering));
+        if (next == null) {
+            throw new StoreUnavailableException("not replaced: no replica can take the place of " + voter + " now");
+        }
+        return next;
+    }
+
+    private Function<Member, VoterPolicy.Seen> seen(Set<String> answering) {
+        return member ->
+                answering.contains(member.id()) ? seen(member) : seen(member).unanswered();
+    }
+
+    private VoterPolicy.Seen seen(Member member) {
+        FollowerTracker followers = replica.stateMachine().followers();
+        return new VoterPolicy.Seen(followers.silentMillis(member.id()), followers.matching(member.id()));
+    }
+}

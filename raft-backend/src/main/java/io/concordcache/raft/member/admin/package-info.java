@@ -1,0 +1,5 @@
+/** Membership changes, recovery, feature levels, graceful shutdown and status. Carries out the decisions of {@code raft.membership}. Internal. */
+@NullMarked
+package io.concordcache.raft.member.admin;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,78 @@
+package io.concordcache.raft.member.identity;
+
+import io.concordcache.raft.membership.ExchangePolicy;
+import io.concordcache.raft.membership.PeerSeedLists;
+import io.concordcache.raft.ratis.transport.ClusterGuard;
+import io.concordcache.raft.store.Member;
+import io.concordcache.raft.wire.ClusterId;
+import io.concordcache.raft.wire.Envelope;
+import io.concordcache.raft.wire.Request;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/** Checks the cluster id in each exchange with others, and holds votes back until the {@link io.concordcache.raft.member.admin.MembershipMonitor} allows them. */
+public final class ClusterIdGuard implements ClusterGuard {
+    /** Longer than the first probes take. */
+    private static final long FIRST_PROBES_MILLIS = 1_500;
+
+    private final Member self;
+    private final IdentityFile identity;
+    private final PeerSeedLists introductions;
+    private final CountDownLatch decided = new CountDownLatch(1);
+    private volatile boolean mayVote;
+
+    public ClusterIdGuard(Member self, IdentityFile identity, PeerSeedLists introductions) {
+        this.self = self;
+        this.identity = identity;
+        this.introductions = introductions;
+    }
+
+    @Override
+    public ClusterId clusterId() {
+        return identity.clusterId();
+    }
+
+    public void allowVotes(boolean allowed) {
+        mayVote = allowed;
+        decided.countDown();
+    }
+
+    @Override
+    public void awaitVoting() throws IOException {
+        try {
+            if (!decided.await(FIRST_PROBES_MILLIS, TimeUnit.MILLISECONDS) || !mayVote) {
+                throw new IOException(self + " does not take part in elections now");
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("interrupted before a vote");
+        }
+    }
+
+    @Override
+    public void following(ClusterId leader) throws IOException {
+        if (!leader.equals(identity.clusterId())) {
+            identity.update(own -> ExchangePolicy.following(own, leader));
+        }
+    }
+
+    /** Notes a probe from a caller that may be a member. */
+    public void introduced(Request.Starting caller, @Nullable Envelope envelope) {
+        introductions.heard(
+                caller, envelope == null ? ClusterId.NONE : envelope.clusterId(), clusterId(), System.nanoTime());
+    }
+
+    /**
+     * Why a request is not for this member; null if it is. Anybody may ask for its state.
+     *
+     * @param envelope null from a caller of release 0.2.0 or older
+     */
+    public @Nullable String refusal(Request request, @Nullable Envelope envelope) {
+        return envelope == null || request instanceof Request.Probe || request instanceof Request.Status
+                ? null
+                : ExchangePolicy.refusal(self.id(), clusterId(), envelope);
+    }
+}

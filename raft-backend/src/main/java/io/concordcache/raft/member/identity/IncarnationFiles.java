@@ -1,0 +1,129 @@
+package io.concordcache.raft.member.identity;
+
+import io.concordcache.raft.log.Log;
+import io.concordcache.raft.membership.Incarnations;
+import io.concordcache.raft.membership.LogPosition;
+import io.concordcache.raft.ratis.RatisMember;
+import io.concordcache.raft.ratis.log.DurableFiles;
+import io.concordcache.raft.ratis.storage.Directories;
+import io.concordcache.raft.ratis.storage.StartupChecks;
+import io.concordcache.raft.settings.ClusterSettings;
+import io.concordcache.raft.store.Member;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/**
+ * The files of a member's incarnation, its Raft group and its {@link IdentityFile}, and those of an earlier one in {@code retired/}.
+ * Each operation is made of atomic renames, so that a crash leaves a state from which the next start continues. The caller holds
+ * the directory's lock.
+ */
+public final class IncarnationFiles {
+    private static final Logger LOG = Log.of(IncarnationFiles.class);
+
+    private final Path directory;
+    private final Path group;
+    private final Path identity;
+    private final Path retired;
+    private final Path retiredGroup;
+    private final Path retiredIdentity;
+
+    public IncarnationFiles(Path directory, String clusterName) {
+        this.directory = directory;
+        this.group = RatisMember.groupDirectory(directory, clusterName);
+        this.identity = directory.resolve(ClusterSettings.MEMBER_FILE);
+        this.retired = directory.resolve("retired");
+        this.retiredGroup = RatisMember.groupDirectory(retired, clusterName);
+        this.retiredIdentity = retired.resolve(ClusterSettings.MEMBER_FILE);
+    }
+
+    /** The incarnation as which a process starts on this directory. */
+    public Member resume(ClusterSettings cluster) throws IOException {
+        if (Files.exists(retiredGroup) && !Files.exists(retiredIdentity) && !Files.exists(group)) {
+            DurableFiles.move(retiredGroup, group); // a crash between the two renames of retire or restore
+        }
+        Member self = cluster.self();
+        IdentityFile stored = IdentityFile.read(directory);
+        String id = stored == null ? null : stored.memberId();
+        if (stored != null && id != null && Member.nameOf(id).equals(self.name())) {
+            Member member = new Member(id, self.host(), self.port());
+            boolean isInitialMember = !stored.initialMembership().voters().isEmpty();
+            Incarnations.Stored facts = new Incarnations.Stored(
+                    member,
+                    Files.exists(group)
+                            || (stored.clusterId().isKnown() && !isInitialMember), // or was about to open one
+                    StartupChecks.hasEntries(group) || (!member.isLaterLife() && StartupChecks.hasConfiguration(group)),
+                    isInitialMember);
+            if (Incarnations.resumes(cluster, facts)) {
+                return member;
+            }
+        } else if (id != null || Files.exists(group)) {
+            return self; // not this member's; the start refuses it and says why
+        }
+        return discardAndRestore(cluster, Incarnations.forEmptyDirectory(cluster, new SecureRandom()::nextLong));
+    }
+
+    /** As {@link #discard}. Returns the retired one if that is restored, else {@code next}. */
+    public Member discardAndRestore(ClusterSettings cluster, Member next) throws IOException {
+        discard();
+        if (!Files.exists(retiredIdentity) || !Incarnations.restoresRetired(cluster)) {
+            return next;
+        }
+        LOG.warn("Restoring the data in {}: the member did not get a newer copy", retired);
+        DurableFiles.move(retiredIdentity, identity);
+        DurableFiles.move(retiredGroup, group);
+        return resume(cluster);
+    }
+
+    /** Deletes an incarnation that has no log entries, or fewer than the retired one. */
+    public void discard() throws IOException {
+        delete(group);
+        if (Files.deleteIfExists(identity)) {
+            DurableFiles.syncDirectory(directory);
+        }
+    }
+
+    /** Where the log of the retired data ends; null if there is none that would be restored. */
+    public @Nullable LogPosition restorable(ClusterSettings cluster) {
+        return Incarnations.restoresRetired(cluster) ? retiredAt() : null;
+    }
+
+    private @Nullable LogPosition retiredAt() {
+        IdentityFile stored = IdentityFile.read(retired);
+        return stored == null ? null : stored.retiredAt();
+    }
+
+    /** Sets aside the data, whose log ends there. If there is retired data already, the newer of the two stays. */
+    public void retire(LogPosition position) throws IOException {
+        LogPosition earlier = retiredAt();
+        IdentityFile own = IdentityFile.read(directory);
+        if (own == null || !StartupChecks.hasEntries(group) || (earlier != null && position.isBefore(earlier))) {
+            discard();
+            return;
+        }
+        own.retiring(position);
+        deleteRetired();
+        Files.createDirectories(retired);
+        DurableFiles.syncDirectory(directory);
+        DurableFiles.move(group, retiredGroup);
+        DurableFiles.move(identity, retiredIdentity);
+        DurableFiles.syncDirectory(directory);
+    }
+
+    /** Called once the member holds the current state of its cluster. */
+    public void deleteRetired() throws IOException {
+        delete(retired);
+    }
+
+    private void delete(Path tree) throws IOException {
+        Path deleted = directory.resolve("deleted");
+        Directories.delete(deleted);
+        if (Files.exists(tree)) {
+            DurableFiles.move(tree, deleted);
+            Directories.delete(deleted);
+        }
+    }
+}

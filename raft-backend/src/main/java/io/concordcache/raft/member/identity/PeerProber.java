@@ -1,0 +1,83 @@
+package io.concordcache.raft.member.identity;
+
+import io.concordcache.raft.membership.Membership;
+import io.concordcache.raft.membership.Peers;
+import io.concordcache.raft.ratis.link.Channels;
+import io.concordcache.raft.store.Member;
+import io.concordcache.raft.wire.Request;
+import io.concordcache.raft.wire.Response;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+
+/** Asks other members for their state. Each call blocks for up to a second per round. Thread-safe. */
+public final class PeerProber {
+    private static final Duration TIMEOUT = Duration.ofSeconds(1);
+
+    /** Members that are named by members that are named by the seeds. */
+    private static final int MAX_ROUNDS = 3;
+
+    /**
+     * The outcome of the probes.
+     *
+     * @param refusals by address: why a member does not talk to this one, such as another cluster name
+     */
+    public record Result(Peers peers, Map<String, String> refusals) {}
+
+    private final Channels channels;
+    private final Supplier<Response.Here> own;
+
+    public PeerProber(Channels channels, Supplier<Response.Here> own) {
+        this.channels = channels;
+        this.own = own;
+    }
+
+    /** Asks these members and those that they name. */
+    public Result discover(List<Member> contacts) {
+        return probe(contacts, MAX_ROUNDS);
+    }
+
+    /** Ids of those of the members that answer as themselves; this member is not asked. */
+    public Set<String> answering(Membership membership) {
+        return probe(membership.all(), 1).peers().answering(membership);
+    }
+
+    private Result probe(List<Member> contacts, int rounds) {
+        Response.Here before = own.get();
+        Request.Probe probe =
+                new Request.Probe(new Request.Starting(before.member(), before.incarnation(), before.list()), true);
+        Set<String> asked = new HashSet<>(Set.of(before.member().address()));
+        Map<String, Response.Here> answers = new LinkedHashMap<>();
+        Map<String, String> refusals = new HashMap<>();
+        List<Member> next = contacts;
+        for (int round = 0; round < rounds && !next.isEmpty(); round++) {
+            Map<String, CompletableFuture<Response>> calls = new LinkedHashMap<>();
+            for (Member contact : next) {
+                if (asked.add(contact.address())) {
+                    calls.put(contact.address(), channels.call(contact, probe, TIMEOUT));
+                }
+            }
+            calls.forEach((address, call) -> {
+                Response response = call.handle((answer, failure) -> answer)
+                        .completeOnTimeout(null, 2 * TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+                        .join();
+                if (response instanceof Response.Here here) {
+                    answers.put(address, here);
+                } else if (response instanceof Response.Failed failed
+                        && failed.kind() == Response.Failed.Kind.REJECTED) {
+                    refusals.put(address, failed.message());
+                }
+            });
+            next = Peers.referrals(answers.values(), asked);
+        }
+        // Its own state is the newest: a decision must not rest on a log or a leader that this member no longer has.
+        return new Result(new Peers(own.get(), answers), refusals);
+    }
+}

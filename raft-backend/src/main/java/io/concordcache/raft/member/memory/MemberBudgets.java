@@ -1,0 +1,130 @@
+package io.concordcache.raft.member.memory;
+
+import io.concordcache.raft.ratis.link.Channels;
+import io.concordcache.raft.store.DataBounds;
+import io.concordcache.raft.store.Member;
+import io.concordcache.raft.store.MemoryBudget;
+import io.concordcache.raft.store.MemoryUse;
+import io.concordcache.raft.wire.Request;
+import io.concordcache.raft.wire.Response;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The data limits of the other members. The leader asks all of them each second. Other voters ask every ten seconds, so that they know
+ * the limit of one that is down when they are elected. Thread-safe; does not block.
+ */
+public final class MemberBudgets {
+    public static final long POLL_MILLIS = 1_000;
+
+    private static final Duration TIMEOUT = Duration.ofSeconds(2);
+
+    /** For followers, and for a member of release 0.2.0, which has no budget until it is upgraded. */
+    private static final long SLOW_POLL_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+    /** @param bounds null if the member has no budget */
+    private record Report(String member, @Nullable DataBounds bounds, long nanos) {}
+
+    private final @Nullable Member self;
+    private final MemoryBudget budget;
+    private final Channels channels;
+    /** By member id. Guarded by this. */
+    private final Map<String, Report> reports = new HashMap<>();
+    /** Ids of the members whose answer is awaited. Guarded by this. */
+    private final Set<String> asked = new HashSet<>();
+
+    /** A copy of the reports, for readers without a lock. */
+    private volatile List<Report> known = List.of();
+
+    /** @param self null on a single node */
+    public MemberBudgets(@Nullable Member self, MemoryBudget budget, Channels channels) {
+        this.self = self;
+        this.budget = budget;
+        this.channels = channels;
+    }
+
+    /** The lowest limit that is known, this member's included, for entries with this surplus. */
+    public DataLimit lowest(long surplusBytes) {
+        DataBounds own = budget.dataBounds();
+        long limit = own.limit(surplusBytes);
+        long peak = own.peakBytes();
+        String member = self == null ? "" : self.name();
+        for (Report report : known) {
+            DataBounds bounds = report.bounds();
+            if (bounds != null) {
+                peak = Math.min(peak, bounds.peakBytes());
+                if (bounds.limit(surplusBytes) < limit) {
+                    limit = bounds.limit(surplusBytes);
+                    member = report.member();
+                }
+            }
+        }
+        return new DataLimit(limit, peak, member);
+    }
+
+    public MemoryUse own() {
+        return budget.use();
+    }
+
+    /** Asks another member now; empty if it does not answer or has no budget. */
+    public CompletableFuture<Optional<MemoryUse>> useOf(Member member) {
+        return channels.call(member, new Request.Memory(), TIMEOUT)
+                .handle((response, failure) ->
+                        response instanceof Response.Memory memory ? Optional.of(memory.use()) : Optional.empty());
+    }
+
+    /** As the leader: asks these members, and forgets all others. */
+    public void refresh(List<Member> members) {
+        due(members, 0).forEach(this::ask);
+    }
+
+    /** As a follower: asks those of these members that have not answered lately, and forgets all others. */
+    public void complete(List<Member> members) {
+        due(members, SLOW_POLL_NANOS).forEach(this::ask);
+    }
+
+    private synchronized List<Member> due(List<Member> members, long maxAgeNanos) {
+        if (!members.isEmpty()) { // else the Raft server is restarting
+            reports.keySet().retainAll(members.stream().map(Member::id).toList());
+            update();
+        }
+        long now = System.nanoTime();
+        List<Member> due = members.stream()
+                .filter(member -> !member.equals(self) && !asked.contains(member.id()))
+                .filter(member -> {
+                    Report last = reports.get(member.id());
+                    return last == null
+                            || now - last.nanos() >= (last.bounds() == null ? SLOW_POLL_NANOS : maxAgeNanos);
+                })
+                .toList();
+        due.forEach(member -> asked.add(member.id()));
+        return due;
+    }
+
+    private void ask(Member member) {
+        var unused = channels.call(member, new Request.Memory(), TIMEOUT)
+                .whenComplete((response, failure) -> answered(member, response));
+    }
+
+    private synchronized void answered(Member member, @Nullable Response response) {
+        asked.remove(member.id());
+        if (response instanceof Response.Memory memory) {
+            reports.put(member.id(), new Report(member.name(), memory.bounds(), System.nanoTime()));
+        } else if (Channels.isNotUnderstood(response)) {
+            reports.put(member.id(), new Report(member.name(), null, System.nanoTime()));
+        }
+        update();
+    }
+
+    private void update() {
+        known = List.copyOf(reports.values());
+    }
+}

@@ -1,0 +1,122 @@
+package io.concordcache.raft.member.memory;
+
+import io.concordcache.raft.access.RateLimitedLogger;
+import io.concordcache.raft.commit.GroupCommit;
+import io.concordcache.raft.commit.Logged;
+import io.concordcache.raft.core.CacheState;
+import io.concordcache.raft.core.Command;
+import io.concordcache.raft.core.LogEntry;
+import io.concordcache.raft.log.Log;
+import io.concordcache.raft.ratis.LogWriter;
+import io.concordcache.raft.store.MemoryBudget;
+import io.concordcache.raft.store.RequestRejectedException;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.LongConsumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps the replicated data within the memory budget, on the leader. An entry that does not fit is not appended: its sender retries if
+ * eviction can make room, and gets {@code STORE_FULL} if not. Thread-safe; does not block.
+ */
+public final class WriteAdmission implements LogWriter.Admission {
+    private static final RateLimitedLogger REFUSALS =
+            new RateLimitedLogger(Log.of(WriteAdmission.class), 1, Duration.ofMinutes(1));
+
+    private final Supplier<@Nullable CacheState> leadingState;
+    private final Supplier<DataLimit> limit;
+    private final LongConsumer growing;
+    private final MemoryBudget budget;
+
+    /** Bytes of the entries that were admitted and have not been answered. Guarded by this. */
+    private long pending;
+
+    /**
+     * @param leadingState null unless this member leads and has applied all entries of earlier leaders
+     * @param growing hears of each entry that adds data, with the bytes that it waits for; 0 if it fits
+     */
+    public WriteAdmission(
+            Supplier<@Nullable CacheState> leadingState,
+            Supplier<DataLimit> limit,
+            LongConsumer growing,
+            MemoryBudget budget) {
+        this.leadingState = leadingState;
+        this.limit = limit;
+        this.growing = growing;
+        this.budget = budget;
+    }
+
+    @Override
+    public CompletableFuture<Logged> admit(LogEntry entry, Function<LogEntry, CompletableFuture<Logged>> append) {
+        CacheState state = leadingState.get();
+        if (state == null) {
+            return append.apply(entry);
+        }
+        WriteCost cost = new WriteCost(entry.commands(), state);
+        long growth = cost.growth() + cost.smallGrowth();
+        if (growth + cost.fills() + cost.peak() == 0) {
+            return append.apply(entry);
+        }
+        DataLimit now = limit.get();
+        long room = now.room(cost, state);
+        long shortfall;
+        boolean keepsFills;
+        synchronized (this) {
+            shortfall = room == Long.MAX_VALUE ? 0 : pending - room;
+            keepsFills = pending + growth + cost.fills() <= now.bytes() - now.used(state);
+            pending += shortfall > 0 ? 0 : growth + (keepsFills ? cost.fills() : 0);
+        }
+        if (shortfall > 0) {
+            return CompletableFuture.failedFuture(notAdmitted(entry, state, now, room, cost));
+        }
+        growing.accept(0);
+        long admitted = growth + (keepsFills ? cost.fills() : 0);
+        CompletableFuture<Logged> appended;
+        try {
+            appended = append.apply(keepsFills || cost.fills() == 0 ? entry : withoutFills(entry));
+        } catch (RuntimeException e) {
+            appended = CompletableFuture.failedFuture(e);
+        }
+        var unused = appended.whenComplete((logged, failure) -> settled(admitted));
+        return appended;
+    }
+
+    private synchronized void settled(long admitted) {
+        pending -= admitted;
+    }
+
+    private RuntimeException notAdmitted(LogEntry entry, CacheState state, DataLimit now, long room, WriteCost cost) {
+        // A command in parts can also wait for others to finish; a small write is not held up by one that was
+        // abandoned.
+        long transfers = cost.peak() > 0 ? WriteCost.TRANSFER_COPIES * state.transferBytes() : 0;
+        if (-room <= now.reclaimable(state) + transfers) {
+            growing.accept(-room <= transfers ? 0 : Math.max(0, now.bytes() - now.used(state) - room));
+            return new GroupCommit.NotAppendedException(
+                    "the leader is evicting entries to make room within memory.max", null);
+        }
+        growing.accept(0);
+        String message = "the store is full: this write needs "
+                + DataLimit.print(Math.max(cost.peak(), cost.growth() + cost.smallGrowth())) + ", "
+                + now.describe(state)
+                + ", and eviction cannot make room. Remove entries, give caches max-entries or a time-to-live, or raise"
+                + " memory.max and the heap";
+        if (entry.commands().size() == 1) { // else each command comes again by itself
+            budget.refused();
+            REFUSALS.warn("{}: {}", "Refusing writes", message);
+        }
+        return new RequestRejectedException(RequestRejectedException.Reason.STORE_FULL, message);
+    }
+
+    /** A lock must end in any case. Without its fill a key stays empty, as it does after concurrent updates. */
+    private static LogEntry withoutFills(LogEntry entry) {
+        List<Command> commands = entry.commands().stream()
+                .map(command -> command instanceof Command.SoftUnlock unlock
+                        ? new Command.SoftUnlock(unlock.id(), List.of(), unlock.marks())
+                        : command)
+                .toList();
+        return new LogEntry(entry.leaderMillis(), entry.client(), entry.sequence(), entry.acknowledged(), commands);
+    }
+}

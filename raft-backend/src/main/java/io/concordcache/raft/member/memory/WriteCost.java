@@ -1,0 +1,149 @@
+package io.concordcache.raft.member.memory;
+
+import io.concordcache.raft.core.Amendment;
+import io.concordcache.raft.core.Bytes;
+import io.concordcache.raft.core.CacheReader;
+import io.concordcache.raft.core.CacheState;
+import io.concordcache.raft.core.Command;
+import io.concordcache.raft.core.Condition;
+import io.concordcache.raft.core.Entry;
+import io.concordcache.raft.core.Expiry;
+import io.concordcache.raft.core.Footprint;
+import io.concordcache.raft.core.Mutation;
+import io.concordcache.raft.core.Slot;
+import io.concordcache.raft.wire.CommandCodec;
+import java.util.List;
+
+/** Estimates how many bytes of heap the commands of a log entry will add to a state. Used by one thread. */
+final class WriteCost {
+    /** An overwrite that grows by no more than this may use the reserve: a flag is switched off, a session gets an attribute. */
+    private static final int SMALL_GROWTH = 1024;
+
+    /** A command in parts exists three times when it is applied: as parts, assembled and decoded. */
+    static final int TRANSFER_COPIES = 3;
+
+    /** What one write of a batch takes while it is decoded, applied and answered. */
+    private static final int DECODED_WRITE_BYTES = 300;
+
+    private final CacheState state;
+    private long growth;
+    private long smallGrowth;
+    private long fills;
+    private long peak;
+    private boolean completesTransfer;
+
+    WriteCost(List<Command> commands, CacheState state) {
+        this.state = state;
+        commands.forEach(this::add);
+    }
+
+    /** Of new entries, and of overwrites that grow much; less what the entry removes. */
+    long growth() {
+        return Math.max(0, growth);
+    }
+
+    /** Of overwrites that grow a little, and of new caches. */
+    long smallGrowth() {
+        return smallGrowth;
+    }
+
+    /** Of the values that come with Hibernate's unlocks, which can be left out. */
+    long fills() {
+        return fills;
+    }
+
+    /** What commands in parts, which begin in this entry, need for a moment when they are applied. */
+    long peak() {
+        return peak;
+    }
+
+    /** Whether the entry has the last part of a command, whose room was reserved with the first. */
+    boolean completesTransfer() {
+        return completesTransfer;
+    }
+
+    private void add(Command command) {
+        if (command instanceof Command.Write write) {
+            add(write);
+        } else if (command instanceof Command.Batch batch) {
+            batch.writes().forEach(this::add);
+        } else if (command instanceof Command.PutFromLoad put) {
+            store(put.slot().cacheId(), put.slot().key(), put.value(), Condition.ANY);
+        } else if (command instanceof Command.SoftUnlock unlock) {
+            unlock.fills()
+                    .forEach(fill -> fills += state.footprint()
+                            .entryBytes(fill.slot().key(), fill.value().length(), true, true));
+        } else if (command instanceof Command.CreateCache create) {
+            // An amendment may be the remedy: it can give a cache bounds.
+            boolean isNew = Amendment.of(create.definition()) == null
+                    && state.cache(create.definition().name()) == null;
+            smallGrowth += isNew ? Footprint.CACHE_BYTES : 0;
+        } else if (command instanceof Command.Part part) {
+            add(part);
+        }
+    }
+
+    private void add(Command.Write write) {
+        if (write.then() instanceof Mutation.Put put && !put.expiry().equals(Expiry.after(0))) {
+            store(write.cacheId(), write.key(), put.value(), write.when());
+        } else if (write.then() instanceof Mutation.Remove) {
+            // So that a batch can move an entry to another key.
+            CacheReader cache = state.reader(write.cacheId());
+            Entry removed = cache == null ? null : cache.get(write.key());
+            growth -= removed == null || !write.when().holds(removed)
+                    ? 0
+                    : state.footprint().entryBytes(write.key(), removed, false);
+        }
+    }
+
+    private void store(long cacheId, Bytes key, Bytes value, Condition when) {
+        CacheReader cache = state.reader(cacheId);
+        if (cache == null) {
+            return;
+        }
+        Footprint footprint = state.footprint();
+        Entry old = cache.get(key);
+        if (old == null) {
+            growth += when instanceof Condition.Present
+                    ? 0
+                    : footprint.entryBytes(key, value.length(), true, cache.isBounded());
+        } else if (!(when instanceof Condition.Absent)) {
+            long more = footprint.entryBytes(key, value.length(), false, false)
+                    - footprint.entryBytes(key, old.value().length(), false, false);
+            if (more > SMALL_GROWTH) {
+                growth += more;
+            } else if (more > 0) {
+                smallGrowth += more;
+            }
+        }
+    }
+
+    private void add(Command.Part part) {
+        if (part.index() == 0 && !part.isLast()) {
+            long size = (long) part.count() * part.content().length();
+            CommandCodec.Head head = CommandCodec.head(part.content());
+            peak += TRANSFER_COPIES * size + (long) head.writes() * DECODED_WRITE_BYTES;
+            Slot first = head.firstStored();
+            // The last part is checked exactly. This refuses early what is likely to add data and cannot fit.
+            if (first != null && state.get(first.cacheId(), first.key()) == null) {
+                long overhead = state.footprint().entryBytes(Bytes.EMPTY, 0, false, false);
+                growth += size - part.content().length() + head.writes() * overhead; // the last part may be tiny
+            }
+        } else if (part.isLast()) {
+            addCompleted(part);
+        }
+    }
+
+    private void addCompleted(Command.Part last) {
+        Command whole;
+        try {
+            whole = state.completedBy(last);
+        } catch (IllegalStateException e) {
+            return; // this leader has not applied the other parts yet; they were admitted
+        }
+        if (whole != null) {
+            add(whole);
+            completesTransfer = true;
+        }
+    }
+}

@@ -1,0 +1,5 @@
+/** The memory budget of the replicated data: write admission and eviction on the leader. Internal. */
+@NullMarked
+package io.concordcache.raft.member.memory;
+
+import org.jspecify.annotations.NullMarked;

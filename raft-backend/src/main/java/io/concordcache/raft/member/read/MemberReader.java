@@ -1,0 +1,148 @@
+package io.concordcache.raft.member.read;
+
+import io.concordcache.raft.core.Bytes;
+import io.concordcache.raft.core.CacheReader;
+import io.concordcache.raft.core.CacheState;
+import io.concordcache.raft.core.Entry;
+import io.concordcache.raft.lease.ReadLeases;
+import io.concordcache.raft.member.memory.Evictor;
+import io.concordcache.raft.member.replica.Replica;
+import io.concordcache.raft.ratis.statemachine.RatisStateMachine;
+import io.concordcache.raft.store.EntryReader;
+import io.concordcache.raft.store.ReadLevel;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads of one cache at a member: the one path on which single keys are read there. What it remembers of the state is
+ * looked up anew when the member took over a snapshot or was started again.
+ */
+public final class MemberReader implements EntryReader {
+    private final ReadConsistency consistency;
+    private final Replica replica;
+    private final long cacheId;
+    private final boolean alone;
+    private final Evictor evictor;
+    private volatile @Nullable Source source;
+    private long lastBase;
+
+    /** Revisions of different sources differ by their base. */
+    private record Source(CacheState state, CacheReader reader, long base) {}
+
+    private static final long NEXT_BASE = 1L << 40;
+
+    MemberReader(ReadConsistency consistency, Replica replica, long cacheId, boolean alone, Evictor evictor) {
+        this.consistency = consistency;
+        this.replica = replica;
+        this.cacheId = cacheId;
+        this.alone = alone;
+        this.evictor = evictor;
+    }
+
+    @Override
+    public @Nullable Entry get(Bytes key, ReadLevel level) {
+        RatisStateMachine from = replica.stateMachine();
+        replica.checkReadable();
+        Entry entry;
+        if (level == ReadLevel.LINEARIZABLE && !alone) {
+            // The lease first, then the entry, then whether it is settled: docs/adr/0009-read-leases.md.
+            ReadLeases leases = from.leases();
+            if (!leases.mayRead(cacheId, key, System.nanoTime())) {
+                from = consistency.passWithoutLease(from);
+                leases = from.leases();
+            }
+            entry = read(from, key, level);
+            if (!leases.isSettled(cacheId, key, entry == null)) {
+                entry = settled(from, key);
+            }
+        } else {
+            entry = read(level == ReadLevel.SESSION ? consistency.seen(from) : from, key, level);
+        }
+        if (entry == null) {
+            consistency.checkExists(cacheId);
+        } else {
+            used(key);
+        }
+        return entry;
+    }
+
+    @Override
+    public long revision(Bytes key) {
+        Source now = source(replica.stateMachine().state());
+        return now == null ? NO_REVISION : now.base + now.reader.revision(key);
+    }
+
+    @Override
+    public boolean isAt(Bytes key, long revision, long expiresAtMillis, ReadLevel level) {
+        RatisStateMachine from = replica.stateMachine();
+        replica.checkReadable();
+        boolean leased = level == ReadLevel.LINEARIZABLE && !alone;
+        // As in get: the lease, the state, whether it is settled.
+        if (leased && !from.leases().mayRead(cacheId, key, System.nanoTime())) {
+            return false;
+        }
+        Source known = source;
+        boolean same = known != null
+                && known.state == from.state()
+                && !consistency.mayBeLate(expiresAtMillis)
+                && (level != ReadLevel.SESSION || replica.hasSeen(from))
+                && from.isAt(known.reader, key, revision - known.base, expiresAtMillis)
+                && (!leased || from.leases().isSettled(cacheId, key, false));
+        if (same) {
+            used(key);
+        }
+        return same;
+    }
+
+    private void used(Bytes key) {
+        Source known = source;
+        if (known == null || known.reader.isBounded()) {
+            evictor.used(cacheId, key);
+        }
+    }
+
+    private @Nullable Entry settled(RatisStateMachine from, Bytes key) {
+        return consistency.settled(
+                from,
+                () -> read(from, key, ReadLevel.LINEARIZABLE),
+                found -> from.leases().isSettled(cacheId, key, found == null));
+    }
+
+    private @Nullable Entry read(RatisStateMachine from, Bytes key, ReadLevel level) {
+        Entry entry = stored(from, key);
+        if (entry == null || !consistency.mayBeLate(entry.expiresAtMillis())) {
+            return entry;
+        }
+        if (level == ReadLevel.EVENTUAL) {
+            return consistency.isLate(entry.expiresAtMillis()) ? null : entry;
+        }
+        consistency.passTime();
+        return stored(from, key);
+    }
+
+    private @Nullable Entry stored(RatisStateMachine from, Bytes key) {
+        while (true) {
+            CacheState state = from.state();
+            Source now = source(state);
+            Entry entry = now == null ? null : from.get(now.reader, key);
+            if (entry != null || !state.isReleased()) {
+                return entry;
+            }
+            consistency.awaitLoaded(from);
+        }
+    }
+
+    private @Nullable Source source(CacheState state) {
+        Source known = source;
+        return known != null && known.state == state ? known : renewed(state);
+    }
+
+    private synchronized @Nullable Source renewed(CacheState state) {
+        CacheReader reader = state.reader(cacheId);
+        if (reader == null) {
+            return null;
+        }
+        Source renewed = new Source(state, reader, lastBase += NEXT_BASE);
+        source = renewed;
+        return renewed;
+    }
+}

@@ -1,0 +1,152 @@
+package io.concordcache.raft.member.read;
+
+import io.concordcache.raft.core.Bytes;
+import io.concordcache.raft.core.CacheInfo;
+import io.concordcache.raft.core.CacheState;
+import io.concordcache.raft.core.Entry;
+import io.concordcache.raft.member.memory.Evictor;
+import io.concordcache.raft.member.replica.Replica;
+import io.concordcache.raft.ratis.statemachine.RatisStateMachine;
+import io.concordcache.raft.store.ReadLevel;
+import io.concordcache.raft.store.StoreUnavailableException;
+import java.util.Iterator;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Reads from the replica of a member, each as {@link ReadConsistency} has it. Thread-safe. */
+public final class MemberReads {
+    private final ReadConsistency consistency;
+    private final Replica replica;
+    private final Evictor evictor;
+    private final boolean alone;
+
+    /** @param alone whether this member is in no cluster */
+    public MemberReads(ReadConsistency consistency, Replica replica, Evictor evictor, boolean alone) {
+        this.consistency = consistency;
+        this.replica = replica;
+        this.evictor = evictor;
+        this.alone = alone;
+    }
+
+    public MemberReader reader(long cacheId) {
+        return new MemberReader(consistency, replica, cacheId, alone, evictor);
+    }
+
+    public List<@Nullable Entry> getAll(long cacheId, List<Bytes> keys, ReadLevel level) {
+        RatisStateMachine from =
+                consistency.readable(level, leases -> leases.mayReadAll(cacheId, keys, System.nanoTime()));
+        List<@Nullable Entry> entries = readAll(from, cacheId, keys, level);
+        if (level == ReadLevel.LINEARIZABLE && !from.leases().areSettled(cacheId, keys, entries)) {
+            entries = consistency.settled(
+                    from,
+                    () -> readAll(from, cacheId, keys, level),
+                    found -> from.leases().areSettled(cacheId, keys, found));
+        }
+        consistency.checkExists(cacheId);
+        used(cacheId, keys, entries);
+        return entries;
+    }
+
+    /** As {@link #getAll} at level {@link ReadLevel#LINEARIZABLE} if nothing has to be waited for, else null. */
+    public @Nullable List<@Nullable Entry> getAllAtOnce(long cacheId, List<Bytes> keys) {
+        RatisStateMachine from = replica.stateMachine();
+        if (replica.unreadable() != null
+                || !(from.leases().mayReadAll(cacheId, keys, System.nanoTime()) || replica.leadsAlone())
+                || !from.state().exists(cacheId)) {
+            return null;
+        }
+        CacheState state = from.state();
+        List<@Nullable Entry> entries = from.getAll(cacheId, keys);
+        boolean isLate =
+                entries.stream().anyMatch(entry -> entry != null && consistency.mayBeLate(entry.expiresAtMillis()));
+        if (isLate || state.isReleased() || !from.leases().areSettled(cacheId, keys, entries)) {
+            return null;
+        }
+        used(cacheId, keys, entries);
+        return entries;
+    }
+
+    private void used(long cacheId, List<Bytes> keys, List<@Nullable Entry> entries) {
+        for (int i = 0; i < entries.size(); i++) {
+            if (entries.get(i) != null) {
+                evictor.used(cacheId, keys.get(i));
+            }
+        }
+    }
+
+    private List<@Nullable Entry> readAll(RatisStateMachine from, long cacheId, List<Bytes> keys, ReadLevel level) {
+        List<@Nullable Entry> entries = stored(from, cacheId, keys);
+        if (entries.stream().noneMatch(entry -> entry != null && consistency.mayBeLate(entry.expiresAtMillis()))) {
+            return entries;
+        }
+        if (level == ReadLevel.EVENTUAL) {
+            return entries.stream()
+                    .<@Nullable Entry>map(
+                            entry -> entry == null || consistency.isLate(entry.expiresAtMillis()) ? null : entry)
+                    .toList();
+        }
+        consistency.passTime();
+        return stored(from, cacheId, keys);
+    }
+
+    private List<@Nullable Entry> stored(RatisStateMachine from, long cacheId, List<Bytes> keys) {
+        return consistency.loaded(from, state -> from.getAll(cacheId, keys));
+    }
+
+    /** The keys of a cache, as they are when the iterator comes to them. */
+    public Iterator<Bytes> keys(long cacheId, ReadLevel level) {
+        consistency.ready(level);
+        consistency.checkExists(cacheId);
+        return consistency.loaded(
+                readable(), state -> new KeyIterator(state, state.keys(cacheId).iterator()));
+    }
+
+    /** Fails in place of ending early when its state is released. */
+    private record KeyIterator(CacheState state, Iterator<Bytes> keys) implements Iterator<Bytes> {
+        @Override
+        public boolean hasNext() {
+            boolean more = keys.hasNext();
+            if (!more && state.isReleased()) {
+                throw new StoreUnavailableException(
+                        "not all keys were read: this member replaced its state meanwhile; iterate again");
+            }
+            return more;
+        }
+
+        @Override
+        public Bytes next() {
+            return keys.next();
+        }
+    }
+
+    private RatisStateMachine readable() {
+        return consistency.readable(ReadLevel.EVENTUAL, leases -> true);
+    }
+
+    public long size(long cacheId) {
+        return consistency.loaded(readable(), state -> state.size(cacheId));
+    }
+
+    public @Nullable CacheInfo cache(String name) {
+        consistency.ready(ReadLevel.LINEARIZABLE);
+        return replica.state().cache(name);
+    }
+
+    /** A cache that this replica lacks may only not have arrived yet, so its absence is confirmed with a quorum. */
+    public @Nullable CacheInfo cache(String name, ReadLevel level) {
+        consistency.ready(level);
+        CacheInfo local = replica.state().cache(name);
+        return local != null || level == ReadLevel.LINEARIZABLE ? local : cache(name);
+    }
+
+    public List<CacheInfo> caches() {
+        consistency.ready(ReadLevel.LINEARIZABLE);
+        return replica.state().caches();
+    }
+
+    /** Up to where the log is applied here; no less than the index of each write acknowledged before the call. */
+    public long acknowledgedIndex() {
+        consistency.ready(ReadLevel.LINEARIZABLE);
+        return replica.stateMachine().applied().get();
+    }
+}

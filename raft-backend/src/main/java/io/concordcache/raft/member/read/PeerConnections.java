@@ -1,0 +1,87 @@
+package io.concordcache.raft.member.read;
+
+import io.concordcache.raft.commit.Threads;
+import io.concordcache.raft.member.replica.Replica;
+import io.concordcache.raft.ratis.PeerClient;
+import io.concordcache.raft.ratis.Position;
+import io.concordcache.raft.ratis.RatisMember;
+import io.concordcache.raft.ratis.Voters;
+import io.concordcache.raft.ratis.transport.VoteConnections;
+import io.concordcache.raft.settings.ClusterSettings;
+import io.concordcache.raft.store.Member;
+import java.io.IOException;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The other members, whom a read asks how far they are; and connections to them: ours, which are given up soon when nothing
+ * answers, and those of Ratis.
+ */
+public final class PeerConnections implements ReadBarrier.Group, PeerReconnector.Links {
+    private final @Nullable ClusterSettings cluster;
+    private final Replica replica;
+    private final PeerClient forwarding;
+
+    public PeerConnections(@Nullable ClusterSettings cluster, Replica replica, PeerClient forwarding) {
+        this.cluster = cluster;
+        this.replica = replica;
+        this.forwarding = forwarding;
+    }
+
+    @Override
+    public String self() {
+        return Objects.requireNonNull(cluster).self().id();
+    }
+
+    @Override
+    public @Nullable Voters voters() {
+        RatisMember started = replica.memberOrNull();
+        return started == null ? null : started.voters();
+    }
+
+    @Override
+    public Position own() {
+        return replica.member().position();
+    }
+
+    @Override
+    public CompletableFuture<Position> ask(Member other) {
+        return forwarding.position(other, self());
+    }
+
+    @Override
+    public CompletableFuture<?> applied(long index) {
+        return replica.stateMachine().applied().await(index);
+    }
+
+    @Override
+    public CompletableFuture<?> connect(Member other, boolean anew) {
+        RatisMember started = replica.memberOrNull();
+        if (started == null) {
+            return CompletableFuture.failedFuture(new IllegalStateException("this member is starting"));
+        }
+        VoteConnections connections = started.voteConnections();
+        CompletableFuture<Void> connected = new CompletableFuture<>();
+        Runnable open = () -> {
+            try {
+                connections.open(other);
+                connected.complete(null);
+            } catch (IOException | RuntimeException e) {
+                connected.completeExceptionally(e);
+            }
+        };
+        Thread opens = Threads.daemon("concord-connect").newThread(open);
+        if (anew) { // on a thread of its own, for it is left interrupted
+            Threads.daemon("concord-disconnect")
+                    .newThread(() -> {
+                        connections.drop(other);
+                        opens.start();
+                    })
+                    .start();
+        } else {
+            opens.start();
+        }
+        return connected;
+    }
+}

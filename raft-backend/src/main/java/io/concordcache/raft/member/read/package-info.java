@@ -1,0 +1,5 @@
+/** Reads from the local replica, and the barrier that makes them linearizable. Internal. */
+@NullMarked
+package io.concordcache.raft.member.read;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,184 @@
+package io.concordcache.raft.member.replica;
+
+import io.concordcache.raft.commit.Threads;
+import io.concordcache.raft.commit.Writes;
+import io.concordcache.raft.core.Bytes;
+import io.concordcache.raft.core.Command;
+import io.concordcache.raft.log.Log;
+import io.concordcache.raft.ratis.link.Replies;
+import io.concordcache.raft.ratis.link.RpcService;
+import io.concordcache.raft.store.StoreException;
+import io.concordcache.raft.store.StoreUnavailableException;
+import io.concordcache.raft.wire.Response;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/** The whole state as of one moment, in a file of its own, which is deleted when it was read. */
+public final class StateExport {
+    private static final Logger LOG = Log.of(StateExport.class);
+    private static final long TIMEOUT_MILLIS = 600_000;
+    private static final long PAUSE_MILLIS = 100;
+    private static final int CHUNK_BYTES = 64 << 10;
+
+    private final Writes writes;
+    private final Replica replica;
+    private final StoreDirectory directory;
+    private final ThreadFactory senders = Threads.daemon("concord-copy");
+
+    /** @param directory where the files are written */
+    public StateExport(Writes writes, Replica replica, StoreDirectory directory) {
+        this.writes = writes;
+        this.replica = replica;
+        this.directory = directory;
+    }
+
+    /** Writes a copy to a stream, which is left open. */
+    public void copyTo(OutputStream out) throws IOException {
+        Path copy = make();
+        try {
+            Files.copy(copy, out);
+        } finally {
+            delete(copy);
+        }
+    }
+
+    /**
+     * Writes a copy that has all that was acknowledged before this call.
+     *
+     * @throws StoreException if it cannot be made
+     */
+    private Path make() {
+        Path file = null;
+        try {
+            file = directory.createCopyFile();
+            var unused = writes.execute(new Command.Tick()); // this replica has seen what was acknowledged
+            CompletableFuture<Void> written = replica.stateMachine().copy(file);
+            long begun = System.nanoTime();
+            do {
+                unused = writes.execute(new Command.Tick()); // the next entry begins it
+            } while (!isDone(written, begun));
+            return file;
+        } catch (IOException | StoreException e) {
+            delete(file);
+            throw e instanceof StoreException known ? known : failed(directory.path(), e);
+        }
+    }
+
+    private static boolean isDone(CompletableFuture<Void> written, long begunNanos) throws IOException {
+        try {
+            var unused = written.get(PAUSE_MILLIS, TimeUnit.MILLISECONDS);
+            return true;
+        } catch (TimeoutException e) {
+            if (System.nanoTime() - begunNanos > TimeUnit.MILLISECONDS.toNanos(TIMEOUT_MILLIS)) {
+                throw new StoreUnavailableException(
+                        "no copy: it was not written in " + TIMEOUT_MILLIS / 60_000 + " min", e);
+            }
+            return false;
+        } catch (ExecutionException e) {
+            throw e.getCause() instanceof IOException failure ? failure : new IOException(e.getCause());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new StoreUnavailableException("no copy: interrupted", e);
+        }
+    }
+
+    private static StoreUnavailableException failed(Path directory, Exception e) {
+        return new StoreUnavailableException(
+                "no copy: it cannot be written to " + directory + ": "
+                        + e.getClass().getSimpleName() + ": " + e.getMessage(),
+                e);
+    }
+
+    private static void delete(@Nullable Path file) {
+        try {
+            if (file != null) {
+                Files.deleteIfExists(file);
+            }
+        } catch (IOException e) {
+            LOG.warn("the copy {} cannot be deleted: {}", file, e.toString());
+        }
+    }
+
+    /** Sends a copy as fast as the connection takes it. Returns at once. */
+    public void stream(RpcService.Sink sink) {
+        Sending sending = new Sending(sink);
+        sink.onReady(sending::send);
+        sink.onCancel(sending::end);
+        senders.newThread(() -> sending.send(this)).start();
+    }
+
+    private static final class Sending {
+        private final RpcService.Sink sink;
+        private @Nullable Path file;
+        private @Nullable InputStream in;
+
+        Sending(RpcService.Sink sink) {
+            this.sink = sink;
+        }
+
+        void send(StateExport copy) {
+            try {
+                begin(copy.make());
+            } catch (StoreException e) {
+                fail(e);
+            } catch (IOException e) {
+                fail(failed(copy.directory.path(), e));
+            }
+        }
+
+        private synchronized void begin(Path made) throws IOException {
+            file = made;
+            if (sink.isCancelled()) {
+                end();
+            } else {
+                in = Files.newInputStream(made);
+                send();
+            }
+        }
+
+        private void fail(StoreException failure) {
+            sink.send(Replies.response(failure));
+            sink.complete();
+            end();
+        }
+
+        synchronized void send() {
+            try {
+                while (in != null && sink.isReady()) {
+                    byte[] some = in.readNBytes(CHUNK_BYTES);
+                    if (some.length > 0) {
+                        sink.send(new Response.Chunk(Bytes.wrap(some)));
+                    } else {
+                        sink.complete();
+                        end();
+                    }
+                }
+            } catch (IOException e) {
+                fail(new StoreUnavailableException("no copy: it cannot be read: " + e.getMessage(), e));
+            }
+        }
+
+        synchronized void end() {
+            try {
+                if (in != null) {
+                    in.close();
+                }
+            } catch (IOException e) {
+                LOG.debug("a copy did not close cleanly", e);
+            }
+            in = null;
+            delete(file);
+            file = null;
+        }
+    }
+}

@@ -1,0 +1,364 @@
+package io.concordcache.raft.member.replica;
+
+import io.concordcache.raft.log.Log;
+import io.concordcache.raft.ratis.log.PrivateFiles;
+import io.concordcache.raft.ratis.log.RetainedFiles;
+import io.concordcache.raft.ratis.storage.Directories;
+import io.concordcache.raft.store.StartException;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.channels.FileLock;
+import java.nio.channels.OverlappingFileLockException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryStream;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.FileVisitResult;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.SimpleFileVisitor;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.nio.file.attribute.UserPrincipal;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/**
+ * The directory of a member, locked against every other process. A temporary one goes with the store, at the latest when
+ * the JVM ends; what a killed process left behind is removed by the next that starts. If a cleaner of temporary files
+ * deletes it earlier, it is restored.
+ */
+public final class StoreDirectory implements AutoCloseable {
+    private static final Logger LOG = Log.of(StoreDirectory.class);
+    private static final String HELD = "io.concordcache.held.";
+    private static final String LOCK_FILE = "concord.lock";
+    private static final int CREATE_ATTEMPTS = 5;
+    private static final String TEMPORARY_PREFIX = "concord-memory-";
+    private static final String COPY_PREFIX = "copy-";
+    private static final String COPY_SUFFIX = ".tmp";
+    private static final String LOG_PREFIX = "log_";
+    private static final String SNAPSHOT_PREFIX = "snapshot.";
+
+    /**
+     * The locked file in a directory.
+     *
+     * @param held the system property that tells this JVM of it
+     */
+    private record Lock(String held, FileChannel file) implements AutoCloseable {
+        @Override
+        public void close() throws IOException {
+            try {
+                file.close();
+            } finally {
+                var unused = System.getProperties().remove(held);
+            }
+        }
+    }
+
+    /** Bytes of the files of Ratis. */
+    public record Sizes(long log, long snapshots) {}
+
+    private final Path path;
+    private final boolean temporary;
+    private final @Nullable Thread removeAtExit;
+    private final RetainedFiles retained;
+    /** Of a temporary directory. */
+    private final @Nullable UserPrincipal owner;
+
+    // Guarded by this.
+    private Lock lock;
+    private boolean deleted;
+
+    private StoreDirectory(Path path, Lock lock, boolean temporary, boolean removedAtExit) throws IOException {
+        this.path = path;
+        this.retained = temporary ? RetainedFiles.in(path) : RetainedFiles.none();
+        this.owner = temporary ? Files.getOwner(path) : null;
+        this.lock = lock;
+        this.temporary = temporary;
+        this.removeAtExit = removedAtExit ? new Thread(this::delete, "concord-remove-temporary") : null;
+    }
+
+    public Path path() {
+        return path;
+    }
+
+    /** Creates a temporary directory and its lock again if they were deleted. */
+    private synchronized void recreate() throws IOException {
+        if (!temporary || deleted) {
+            return;
+        }
+        PrivateFiles.createDirectory(path);
+        // The name is known by now, and the parent is open to all users.
+        if (Files.isSymbolicLink(path)
+                || !Files.getOwner(path, LinkOption.NOFOLLOW_LINKS).equals(owner)) {
+            throw new IOException(path + " was replaced by a link, or by a directory of another user");
+        }
+        if (Files.notExists(path.resolve(LOCK_FILE))) {
+            lock.file().close();
+            FileChannel locked = lockFile(path);
+            if (locked == null) {
+                throw new IOException(path + " was locked by another process");
+            }
+            lock = new Lock(lock.held(), locked);
+        }
+    }
+
+    /** Has the Raft server restarted if some of its temporary files were deleted. Call periodically. */
+    public void checkFiles() {
+        try {
+            recreate();
+        } catch (IOException e) {
+            LOG.debug("{} cannot be created again yet", path, e);
+        }
+        retained.check();
+    }
+
+    /**
+     * Restores the deleted temporary files of the previous Raft server, and returns where the next one retains its own.
+     *
+     * @throws StartException if they cannot be written
+     */
+    public RetainedFiles restoreFiles() {
+        try {
+            recreate();
+            retained.restore();
+            return retained;
+        } catch (IOException e) {
+            throw new StartException("the temporary directory " + path + " cannot be restored: " + reason(e), e);
+        }
+    }
+
+    /** Creates an empty private file for a copy of the state. The caller deletes it. */
+    Path createCopyFile() throws IOException {
+        recreate();
+        return Files.createTempFile(path, COPY_PREFIX, COPY_SUFFIX);
+    }
+
+    /** Deletes the copies that a killed process left. */
+    private static void deleteCopyFiles(Path directory) throws IOException {
+        try (DirectoryStream<Path> found = Files.newDirectoryStream(directory, COPY_PREFIX + "*" + COPY_SUFFIX)) {
+            for (Path leftover : found) {
+                Files.delete(leftover);
+            }
+        }
+    }
+
+    /** How much lies here now. */
+    public Sizes sizes() {
+        return sizes(path);
+    }
+
+    static Sizes sizes(Path path) {
+        AtomicLong log = new AtomicLong();
+        AtomicLong snapshots = new AtomicLong();
+        try {
+            Files.walkFileTree(path, new SimpleFileVisitor<>() {
+                @Override
+                public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) {
+                    String name = file.getFileName().toString();
+                    if (name.startsWith(LOG_PREFIX)) {
+                        log.addAndGet(attributes.size());
+                    } else if (name.startsWith(SNAPSHOT_PREFIX)) {
+                        snapshots.addAndGet(attributes.size());
+                    }
+                    return FileVisitResult.CONTINUE;
+                }
+
+                @Override
+                public FileVisitResult visitFileFailed(Path file, IOException e) {
+                    return FileVisitResult.CONTINUE; // gone meanwhile
+                }
+            });
+        } catch (IOException e) {
+            LOG.debug("cannot look into {}", path, e);
+        }
+        return new Sizes(log.get(), snapshots.get());
+    }
+
+    /** The directory of a durable store; a missing one is created with mode 0700. */
+    public static StoreDirectory open(Path path) {
+        try {
+            PrivateFiles.createDirectory(path);
+        } catch (FileAlreadyExistsException e) {
+            throw new StartException("the directory " + path + " cannot be used: a file stands in its place", e);
+        } catch (IOException e) {
+            throw new StartException("the directory " + path + " cannot be made: " + reason(e), e);
+        }
+        try {
+            Lock lock = lock(path);
+            if (lock == null) {
+                throw new StartException("the directory " + path + " is in use by another store (" + holder(path)
+                        + "); give each its own, or end that one first");
+            }
+            deleteCopyFiles(path);
+            return new StoreDirectory(path, lock, false, false);
+        } catch (IOException e) {
+            throw new StartException("the directory " + path + " cannot be written: " + reason(e), e);
+        }
+    }
+
+    /**
+     * A new directory for durability {@code memory}, at the {@link TemporaryLocation}.
+     *
+     * @param inCluster whether the store needs it while the JVM ends: the member hands over and leaves then. If the application
+     *     does not close it, the next start on this machine removes the directory
+     * @param dataLimit how many bytes of heap the data may take
+     */
+    public static StoreDirectory temporary(boolean inCluster, long dataLimit) {
+        TemporaryLocation.candidates().forEach(StoreDirectory::removeLeftovers); // first: they take room
+        Path parent = TemporaryLocation.choose(TemporaryLocation.neededBytes(dataLimit, inCluster));
+        try {
+            StoreDirectory directory = lockNew(parent, inCluster);
+            if (directory.removeAtExit != null) {
+                Runtime.getRuntime().addShutdownHook(directory.removeAtExit);
+            }
+            return directory;
+        } catch (IOException e) {
+            throw new StartException("no temporary directory can be made in " + parent + ": " + reason(e), e);
+        }
+    }
+
+    /** Another process that starts now may take a directory for a leftover, between the creation of its lock file and the lock. */
+    private static StoreDirectory lockNew(Path parent, boolean inCluster) throws IOException {
+        for (int attempt = 0; attempt < CREATE_ATTEMPTS; attempt++) {
+            Path path = Files.createTempDirectory(parent, TEMPORARY_PREFIX);
+            Lock lock = lock(path);
+            if (lock != null && Files.exists(path.resolve(LOCK_FILE))) {
+                return new StoreDirectory(path, lock, true, !inCluster);
+            }
+            if (lock != null) {
+                lock.close();
+            }
+        }
+        throw new IOException("other processes keep removing the new directories");
+    }
+
+    private static void removeLeftovers(Path parent) {
+        try (DirectoryStream<Path> found = Files.newDirectoryStream(parent, TEMPORARY_PREFIX + "*")) {
+            for (Path leftover : found) {
+                // One without a lock file is being made at this moment by somebody else.
+                if (Files.isWritable(leftover) && Files.exists(leftover.resolve(LOCK_FILE))) {
+                    removeUnlessLocked(leftover);
+                }
+            }
+        } catch (IOException e) {
+            LOG.debug("cannot look for leftovers in {}", parent, e);
+        }
+    }
+
+    private static void removeUnlessLocked(Path leftover) {
+        try (Lock held = lock(leftover)) {
+            if (held != null) {
+                LOG.info("removing what an ended process left in {}", leftover);
+                Directories.delete(leftover);
+            }
+        } catch (IOException e) {
+            LOG.debug("cannot remove {}", leftover, e);
+        }
+    }
+
+    /**
+     * The locked channel, null if somebody else has it. The lock file of a store of this JVM is not even opened: to close it again would
+     * give up the lock (POSIX), and another process could take the directory, or remove it.
+     */
+    private static @Nullable Lock lock(Path directory) throws IOException {
+        String held = held(directory);
+        if (System.getProperties().putIfAbsent(held, "yes") != null) {
+            return null;
+        }
+        FileChannel channel = null;
+        try {
+            channel = lockFile(directory);
+            return channel == null ? null : new Lock(held, channel);
+        } finally {
+            if (channel == null) {
+                var unused = System.getProperties().remove(held);
+            }
+        }
+    }
+
+    /** The system property that says so in this JVM, where several class loaders may have this class. */
+    private static String held(Path directory) throws IOException {
+        return HELD + directory.toRealPath();
+    }
+
+    private static @Nullable FileChannel lockFile(Path directory) throws IOException {
+        FileChannel channel = FileChannel.open(
+                directory.resolve(LOCK_FILE),
+                StandardOpenOption.CREATE,
+                StandardOpenOption.WRITE,
+                StandardOpenOption.READ);
+        FileLock lock = null;
+        try {
+            lock = channel.tryLock();
+        } catch (OverlappingFileLockException e) {
+            LOG.debug("{} is locked by an older release in this process", directory);
+        } finally {
+            if (lock == null) {
+                channel.close();
+            }
+        }
+        if (lock == null) {
+            return null;
+        }
+        channel.truncate(0);
+        channel.write(ByteBuffer.wrap(thisProcess().getBytes(StandardCharsets.UTF_8)));
+        return channel;
+    }
+
+    private static String thisProcess() {
+        return "process " + ProcessHandle.current().pid();
+    }
+
+    private static String holder(Path directory) {
+        try {
+            if (System.getProperty(held(directory)) != null) {
+                return thisProcess();
+            }
+            return Files.readString(directory.resolve(LOCK_FILE));
+        } catch (IOException e) {
+            return "a process";
+        }
+    }
+
+    private static String reason(IOException e) {
+        return e.getClass().getSimpleName() + ": " + e.getMessage();
+    }
+
+    @Override
+    public void close() {
+        if (!temporary) {
+            unlock();
+            return;
+        }
+        delete();
+        if (removeAtExit != null) {
+            try {
+                Runtime.getRuntime().removeShutdownHook(removeAtExit);
+            } catch (IllegalStateException e) {
+                LOG.debug("the JVM is ending already", e);
+            }
+        }
+    }
+
+    private synchronized void delete() {
+        deleted = true;
+        retained.close();
+        try {
+            Directories.delete(path);
+        } catch (IOException e) {
+            LOG.warn("the temporary directory {} cannot be removed: {}", path, reason(e));
+        }
+        unlock();
+    }
+
+    private synchronized void unlock() {
+        try {
+            lock.close();
+        } catch (IOException e) {
+            LOG.warn("the lock of {} cannot be given back: {}", path, reason(e));
+        }
+    }
+}

@@ -1,0 +1,38 @@
+package io.concordcache.raft.member.replica;
+
+import io.concordcache.raft.commit.CircuitBreaker;
+import io.concordcache.raft.commit.FatalErrors;
+import io.concordcache.raft.core.CacheDefinition;
+import io.concordcache.raft.store.CacheUses;
+import io.concordcache.raft.store.MemoryBudget;
+import io.concordcache.raft.store.Observers;
+import io.concordcache.raft.store.Subscriptions;
+import io.concordcache.raft.store.Traces;
+import java.util.function.Function;
+
+/** What those who use a store have left with it, which outlives a member that begins anew. */
+public record StoreRegistrations(
+        Observers observers,
+        Traces traces,
+        Subscriptions subscriptions,
+        CacheUses uses,
+        CircuitBreaker breaker,
+        MemoryBudget memory,
+        FatalErrors errors,
+        Function<String, CacheDefinition> serverDefinitions) {
+    public StoreRegistrations(
+            CircuitBreaker breaker,
+            MemoryBudget memory,
+            FatalErrors errors,
+            Function<String, CacheDefinition> serverDefinitions) {
+        this(
+                new Observers(),
+                Traces.found(),
+                new Subscriptions(),
+                new CacheUses(),
+                breaker,
+                memory,
+                errors,
+                serverDefinitions);
+    }
+}

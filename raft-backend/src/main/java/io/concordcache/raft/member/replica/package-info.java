@@ -1,0 +1,5 @@
+/** A member's local replica: its directory, its state machine and Raft server, and their restarts. Internal. */
+@NullMarked
+package io.concordcache.raft.member.replica;
+
+import org.jspecify.annotations.NullMarked;

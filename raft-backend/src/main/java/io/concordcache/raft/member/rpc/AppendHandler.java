@@ -1,0 +1,150 @@
+package io.concordcache.raft.member.rpc;
+
+import io.concordcache.raft.commit.Causes;
+import io.concordcache.raft.commit.GroupCommit;
+import io.concordcache.raft.commit.Logged;
+import io.concordcache.raft.core.Command;
+import io.concordcache.raft.member.admin.AuditFormatter;
+import io.concordcache.raft.member.replica.Replica;
+import io.concordcache.raft.ratis.LogWriter;
+import io.concordcache.raft.ratis.PeerClient;
+import io.concordcache.raft.ratis.RatisMember;
+import io.concordcache.raft.ratis.link.Caller;
+import io.concordcache.raft.ratis.link.Replies;
+import io.concordcache.raft.ratis.replication.CommitNotifier;
+import io.concordcache.raft.settings.MemberSettings;
+import io.concordcache.raft.store.Member;
+import io.concordcache.raft.store.OutcomeUnknownException;
+import io.concordcache.raft.store.RequestRejectedException;
+import io.concordcache.raft.store.RequestRejectedException.Reason;
+import io.concordcache.raft.store.StoreException;
+import io.concordcache.raft.store.StoreUnavailableException;
+import io.concordcache.raft.wire.Request;
+import io.concordcache.raft.wire.Response;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** Appends the entries that other members and clients send to this one, if it leads, or forwards them on request. */
+public final class AppendHandler {
+    private final MemberSettings settings;
+    private final Replica replica;
+    private final LogWriter log;
+    private final CommitNotifier notifier;
+    private final RequestAuthorizer gate;
+    private final PeerClient forwarding;
+
+    public AppendHandler(
+            MemberSettings settings,
+            Replica replica,
+            LogWriter log,
+            CommitNotifier notifier,
+            RequestAuthorizer gate,
+            PeerClient forwarding) {
+        this.settings = settings;
+        this.replica = replica;
+        this.log = log;
+        this.notifier = notifier;
+        this.gate = gate;
+        this.forwarding = forwarding;
+    }
+
+    /** The leader trusts members, so the caller's roles are checked here. May wait for a cache that this replica lacks. */
+    CompletableFuture<Response> forward(Request.Forward request, Caller caller) {
+        RatisMember member;
+        try {
+            member = replica.member();
+            if (member.isLeader()) {
+                return answer(request.append(), caller);
+            }
+        } catch (StoreException e) {
+            return CompletableFuture.completedFuture(Replies.response(e));
+        }
+        List<AuditFormatter.Action> actions =
+                AuditFormatter.actions(request.entry().commands(), replica.state());
+        CompletableFuture<Logged> relayed;
+        try {
+            gate.pass(request, caller);
+            Member self = Objects.requireNonNull(settings.cluster()).self();
+            relayed = forwarding.relay(member.leader(), self, request);
+        } catch (StoreException e) {
+            actions.forEach(action -> gate.tell(caller, action.what(), AuditFormatter.failed(e)));
+            return CompletableFuture.completedFuture(Replies.response(e));
+        }
+        // Not on the thread that reads the leader's answers, which a slow client would block.
+        return relayed.handleAsync(
+                (logged, failure) -> {
+                    boolean isRetried =
+                            failure != null && Causes.of(failure) instanceof GroupCommit.NotAppendedException;
+                    return response(request.append(), caller, isRetried ? List.of() : actions, logged, failure);
+                },
+                forwarding.relayReplies());
+    }
+
+    /** Must not wait. */
+    CompletableFuture<Response> answer(Request.Append append, Caller caller) {
+        RatisMember member;
+        try {
+            member = replica.member();
+            if (!member.isLeader()) {
+                return CompletableFuture.completedFuture(new Response.NotLeader(member.leader()));
+            }
+        } catch (StoreException e) {
+            return CompletableFuture.completedFuture(Replies.response(e));
+        }
+        List<AuditFormatter.Action> actions =
+                AuditFormatter.actions(append.entry().commands(), replica.state());
+        try {
+            gate.require(caller, append);
+            LogEntryValidator.check(append.entry(), replica.stateMachine(), settings);
+            requireRoom(append.entry().commands());
+        } catch (RequestRejectedException e) {
+            // A leader that has just been elected may not know each cache yet, nor the feature level.
+            StoreException told =
+                    (e.reason() == Reason.NO_SUCH_CACHE || e.reason() == Reason.NOT_UNDERSTOOD) && !member.isReady()
+                            ? new StoreUnavailableException("this member has just begun to lead")
+                            : e;
+            actions.forEach(action -> gate.tell(caller, action.what(), AuditFormatter.failed(told)));
+            return CompletableFuture.completedFuture(Replies.response(told));
+        } catch (StoreException e) {
+            return CompletableFuture.completedFuture(Replies.response(e));
+        }
+        return notifier.appendFor(append.from(), () -> log.append(member, append.entry()))
+                .handle((logged, failure) -> {
+                    if (logged != null && (!append.wantsTerm() || !notifier.has(append.from(), logged.index()))) {
+                        notifier.now(append.from());
+                    }
+                    return response(append, caller, actions, logged, failure);
+                });
+    }
+
+    private Response response(
+            Request.Append append,
+            Caller caller,
+            List<AuditFormatter.Action> actions,
+            @Nullable Logged logged,
+            @Nullable Throwable failure) {
+        if (logged != null) {
+            actions.forEach(
+                    action -> gate.tell(caller, action.what(), AuditFormatter.result(logged.applied(), action)));
+            return new Response.Appended(logged.applied(), logged.index(), append.wantsTerm() ? logged.term() : 0);
+        }
+        Throwable cause = Causes.of(Objects.requireNonNull(failure));
+        StoreException told = cause instanceof RequestRejectedException rejected
+                ? rejected
+                : cause instanceof GroupCommit.NotAppendedException
+                        ? new StoreUnavailableException(String.valueOf(cause.getMessage()))
+                        : new OutcomeUnknownException(String.valueOf(cause.getMessage()));
+        actions.forEach(action -> gate.tell(caller, action.what(), AuditFormatter.failed(told)));
+        return Replies.response(told);
+    }
+
+    private void requireRoom(List<Command> commands) {
+        for (Command command : commands) {
+            if (command instanceof Command.CreateCache create) {
+                LogEntryValidator.requireRoom(create, replica.state(), settings);
+            }
+        }
+    }
+}

@@ -1,0 +1,84 @@
+package io.concordcache.raft.member.rpc;
+
+import io.concordcache.raft.store.BufferPool;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps the unsent changes of all streams of a member within one limit, by dropping those of the stream that lags most. The largest
+ * batch is exempt, so that a change of any value can wait for its connection. Thread-safe.
+ */
+final class ChangeBacklog {
+    /** In the list of a stream, with its spare capacity. */
+    private static final int REFERENCE_BYTES = 8;
+
+    private final BufferPool.Account account;
+    private final List<ChangeStream> streams = new CopyOnWriteArrayList<>();
+
+    /** Guarded by this. */
+    private long counted;
+
+    ChangeBacklog(BufferPool.Account account) {
+        this.account = account;
+    }
+
+    List<ChangeStream> streams() {
+        return streams;
+    }
+
+    void add(ChangeStream stream) {
+        streams.add(stream);
+    }
+
+    void remove(ChangeStream stream) {
+        streams.remove(stream);
+        var unused = recount();
+    }
+
+    /** Sends what waits, after a connection has become ready or has ended. The caller must hold no lock of a stream. */
+    void resume() {
+        for (ChangeStream stream : streams) {
+            if (stream.waitingBytes() > 0) {
+                stream.flush();
+            }
+        }
+        var unused = recount();
+    }
+
+    /** Enforces the limit, after the streams have taken the changes of an entry. The caller must hold no lock of a stream. */
+    void enforce() {
+        for (ChangeStream slowest = recount(); slowest != null; slowest = recount()) {
+            slowest.missed();
+        }
+    }
+
+    /** Updates the account, and returns the stream to cut off; null if the limit holds. Takes no lock of a stream. */
+    private synchronized @Nullable ChangeStream recount() {
+        // The streams of a cache share their changes, so the longest backlog contains the others.
+        Map<Long, Long> longest = null;
+        long bytes = 0;
+        long exempt = 0;
+        ChangeStream slowest = null;
+        for (ChangeStream stream : streams) {
+            long waiting = stream.waitingBytes();
+            if (waiting > 0) {
+                longest = longest == null ? new HashMap<>() : longest;
+                longest.merge(stream.cacheId(), waiting, Math::max);
+                bytes += (long) REFERENCE_BYTES * stream.waitingChanges();
+                exempt = Math.max(exempt, stream.largestBatchBytes());
+                slowest = slowest == null || stream.oldestIndex() < slowest.oldestIndex() ? stream : slowest;
+            }
+        }
+        if (longest != null) {
+            bytes += longest.values().stream().mapToLong(Long::longValue).sum();
+        }
+        if (bytes != counted) {
+            account.add(bytes - counted);
+            counted = bytes;
+        }
+        return slowest != null && bytes - exempt > account.limit() ? slowest : null;
+    }
+}

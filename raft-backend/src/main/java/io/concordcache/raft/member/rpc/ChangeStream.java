@@ -1,0 +1,261 @@
+package io.concordcache.raft.member.rpc;
+
+import io.concordcache.raft.access.RateLimitedLogger;
+import io.concordcache.raft.commit.LeaderClock;
+import io.concordcache.raft.core.Change;
+import io.concordcache.raft.log.Log;
+import io.concordcache.raft.ratis.link.Replies;
+import io.concordcache.raft.ratis.link.RpcService;
+import io.concordcache.raft.store.ChangeListener;
+import io.concordcache.raft.store.StoreException;
+import io.concordcache.raft.wire.Response;
+import io.concordcache.raft.wire.ResponseCodec;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.concurrent.Semaphore;
+
+/** The changes of one cache on their way to one client; they wait while the connection is busy. Thread-safe. */
+final class ChangeStream implements ChangeListener {
+    /** A client that lags by more is told that it missed something. */
+    private static final int MAX_WAITING = 20_000;
+
+    private static final int BATCH_ENTRIES = 64;
+    private static final int BATCH_BYTES = 16 << 10;
+
+    /** A backlog leaves in messages of this size, unless one log entry has more, so that a small client can take it. */
+    private static final int MESSAGE_BYTES = 256 << 10;
+
+    private static final RateLimitedLogger NOT_SENT = new RateLimitedLogger(Log.of(ChangeStream.class));
+
+    /**
+     * The limits that all streams of a member share.
+     *
+     * @param maxEntryBytes a log entry with more changes than this is missed
+     * @param inFlight a permit for each byte of large messages that the transport holds, outside the heap; at least {@code
+     *     maxEntryBytes}
+     */
+    record Limits(long maxEntryBytes, Semaphore inFlight) {}
+
+    /** The changes of whole log entries, which leave as one message: a client's copies rely on that. */
+    private static final class Batch {
+        final List<Change> changes = new ArrayList<>();
+        final long firstIndex;
+        long bytes;
+        long lastIndex;
+        long nowMillis;
+
+        Batch(long firstIndex) {
+            this.firstIndex = firstIndex;
+        }
+    }
+
+    private final long cacheId;
+    private final RpcService.Sink sink;
+    private final Runnable check;
+    private final Limits limits;
+    private final Deque<Batch> waiting = new ArrayDeque<>();
+    private volatile Runnable closing = () -> {};
+
+    /** Changes of the entry that is being applied. */
+    private List<Change> coming = new ArrayList<>();
+
+    private long comingBytes;
+    private int inFlightBytes;
+    private boolean begun;
+    private boolean ended;
+    private boolean missed;
+    private long index = -1;
+    private long nowMillis;
+    private long sentIndex = -1;
+
+    // Written under the lock, and read by the ChangeBacklog without it
+    private volatile long waitingBytes;
+    private volatile int waitingChanges;
+    private volatile long largestBatchBytes;
+    private volatile long oldestIndex;
+
+    /** Creates a stream whose {@code check} throws if the client may not hear of the changes any more. */
+    ChangeStream(long cacheId, RpcService.Sink sink, Runnable check, Limits limits) {
+        this.cacheId = cacheId;
+        this.sink = sink;
+        this.check = check;
+        this.limits = limits;
+    }
+
+    long cacheId() {
+        return cacheId;
+    }
+
+    long waitingBytes() {
+        return waitingBytes;
+    }
+
+    int waitingChanges() {
+        return waitingChanges;
+    }
+
+    long largestBatchBytes() {
+        return largestBatchBytes;
+    }
+
+    /** The log index of the oldest change that waits, if any does. */
+    long oldestIndex() {
+        return oldestIndex;
+    }
+
+    void onClose(Runnable action) {
+        closing = action;
+    }
+
+    void check() {
+        try {
+            check.run();
+        } catch (StoreException e) {
+            end(Replies.response(e));
+        }
+    }
+
+    private synchronized void end(Response last) {
+        if (!ended) {
+            close();
+            sink.send(last);
+            sink.complete();
+        }
+    }
+
+    /** Frees all that the stream holds; it sends nothing more. */
+    synchronized void close() {
+        ended = true;
+        missed();
+        releaseInFlight();
+        closing.run();
+    }
+
+    /** All changes after this index are heard, and what was before is to be read. */
+    synchronized void begin(long at, long millis) {
+        begun = true;
+        index = Math.max(index, at);
+        nowMillis = Math.max(nowMillis, millis);
+        if (send()) {
+            flush();
+        }
+    }
+
+    @Override
+    public synchronized void changed(Change change) {
+        Change sent = sink.needsValues()
+                ? change
+                : new Change(change.kind(), change.cacheId(), change.key(), null, null, change.stamp());
+        coming.add(sent);
+        comingBytes += ResponseCodec.sizeBound(sent);
+    }
+
+    @Override
+    public synchronized void missed() {
+        missed = true;
+        waiting.clear();
+        setBacklog(0, 0, 0);
+    }
+
+    private void setBacklog(long bytes, int changes, long largest) {
+        waitingBytes = bytes;
+        waitingChanges = changes;
+        largestBatchBytes = largest;
+        oldestIndex = waiting.isEmpty() ? Long.MAX_VALUE : waiting.getFirst().firstIndex;
+    }
+
+    /** A member that is behind sends many entries in one message, or many streams could keep it from catching up. */
+    synchronized void applied(long at, long committed, LeaderClock clock) {
+        index = at;
+        nowMillis = clock.estimate();
+        if (!coming.isEmpty()) {
+            boolean isTooLarge = coming.size() > MAX_WAITING || comingBytes > limits.maxEntryBytes;
+            if (isTooLarge || waitingChanges + coming.size() > MAX_WAITING) {
+                missed();
+            }
+            if (!isTooLarge && !ended) {
+                enqueueComing();
+            }
+            coming = new ArrayList<>();
+            comingBytes = 0;
+        }
+        if (at >= committed || at - sentIndex >= BATCH_ENTRIES || waitingBytes >= BATCH_BYTES) {
+            flush();
+        }
+    }
+
+    private void enqueueComing() {
+        Batch last = waiting.peekLast();
+        if (last == null || last.bytes + comingBytes > MESSAGE_BYTES) {
+            last = new Batch(index);
+            waiting.add(last);
+        }
+        last.changes.addAll(coming);
+        last.bytes += comingBytes;
+        last.lastIndex = index;
+        last.nowMillis = nowMillis;
+        setBacklog(waitingBytes + comingBytes, waitingChanges + coming.size(), Math.max(largestBatchBytes, last.bytes));
+    }
+
+    /** Sends as much as the connection takes now. */
+    synchronized void flush() {
+        boolean goesOn = begun;
+        while (goesOn && (index > sentIndex || inFlightBytes > 0) && sink.isReady()) {
+            releaseInFlight();
+            goesOn = index > sentIndex && send();
+        }
+    }
+
+    private void releaseInFlight() {
+        if (inFlightBytes > 0) {
+            limits.inFlight.release(inFlightBytes);
+            inFlightBytes = 0;
+        }
+    }
+
+    /** Sends the next message; false if it did not. */
+    private boolean send() {
+        Batch first = waiting.peekFirst();
+        int permits = first == null || first.bytes <= MESSAGE_BYTES ? 0 : (int) first.bytes;
+        if (ended || (permits > 0 && !limits.inFlight.tryAcquire(permits))) {
+            return false;
+        }
+        inFlightBytes += permits;
+        List<Change> changes = first == null ? List.of() : first.changes;
+        Response.Changes message = first == null || waiting.size() == 1
+                ? new Response.Changes(missed, changes, index, nowMillis)
+                : new Response.Changes(missed, changes, first.lastIndex, first.nowMillis);
+        try {
+            sink.send(message);
+        } catch (RuntimeException | OutOfMemoryError e) {
+            // The thread that applies the log may have come here, and the log goes on without this client.
+            NOT_SENT.warn(
+                    "a client is told that it missed changes up to entry {} of the log, since they could not be sent: {}",
+                    index,
+                    e.toString());
+            missed();
+            releaseInFlight();
+            return false;
+        }
+        sentIndex = message.index();
+        missed = false;
+        if (first != null) {
+            waiting.removeFirst();
+            setBacklog(
+                    waitingBytes - first.bytes,
+                    waitingChanges - changes.size(),
+                    first.bytes < largestBatchBytes ? largestBatchBytes : findLargestBatch());
+        }
+        return true;
+    }
+
+    private long findLargestBatch() {
+        long largest = 0;
+        for (Batch batch : waiting) {
+            largest = Math.max(largest, batch.bytes);
+        }
+        return largest;
+    }
+}

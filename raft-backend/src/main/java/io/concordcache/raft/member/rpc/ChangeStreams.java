@@ -1,0 +1,93 @@
+package io.concordcache.raft.member.rpc;
+
+import io.concordcache.raft.commit.LeaderClock;
+import io.concordcache.raft.member.read.ReadConsistency;
+import io.concordcache.raft.member.replica.Replica;
+import io.concordcache.raft.ratis.link.Rpc;
+import io.concordcache.raft.ratis.link.RpcService;
+import io.concordcache.raft.settings.SizeLimits;
+import io.concordcache.raft.store.BufferPool;
+import io.concordcache.raft.store.CacheStore;
+import io.concordcache.raft.store.JvmHeap;
+import io.concordcache.raft.store.ReadLevel;
+import io.concordcache.raft.store.Subscriptions;
+import java.util.concurrent.Semaphore;
+
+/** The streams of changes that clients read from this member. */
+public final class ChangeStreams {
+    private static final long MAX_MESSAGE_BYTES = Rpc.MAX_MESSAGE_BYTES - (8L << 20);
+    private static final int CHANGE_OVERHEAD = 1 << 10;
+
+    /** The JVM's default limit of direct memory is the size of the heap; the transport may fill this fraction of it. */
+    private static final int IN_FLIGHT_DIVISOR = 4;
+
+    private final Subscriptions subscriptions;
+    private final Replica replica;
+    private final ReadConsistency consistency;
+    private final ChangeBacklog backlog;
+    private final ChangeStream.Limits limits;
+
+    public ChangeStreams(
+            Subscriptions subscriptions,
+            Replica replica,
+            ReadConsistency consistency,
+            BufferPool pool,
+            SizeLimits sizes) {
+        this.subscriptions = subscriptions;
+        this.replica = replica;
+        this.consistency = consistency;
+        this.backlog = new ChangeBacklog(pool.account());
+        long largestUpdate = 2L * sizes.valueBytes() + sizes.keyBytes() + CHANGE_OVERHEAD;
+        long maxEntryBytes = Math.min(MAX_MESSAGE_BYTES, Math.max(pool.limit(), largestUpdate));
+        long inFlight = Math.max(maxEntryBytes, JvmHeap.maxBytes() / IN_FLIGHT_DIVISOR);
+        this.limits =
+                new ChangeStream.Limits(maxEntryBytes, new Semaphore((int) Math.min(Integer.MAX_VALUE, inFlight)));
+    }
+
+    /** Called on the thread that applies the log, after the changes of the entry were published. */
+    public void applied(long index, LeaderClock clock) {
+        if (backlog.streams().isEmpty()) {
+            return;
+        }
+        long committed = replica.stateMachine().committedIndex();
+        for (ChangeStream feed : backlog.streams()) {
+            feed.applied(index, committed, clock);
+        }
+        backlog.enforce();
+    }
+
+    /**
+     * Opens a stream of the changes of a cache. The first message says that it is open.
+     *
+     * @param check throws if the client may not hear of them any more
+     */
+    void open(long cacheId, RpcService.Sink sink, Runnable check) {
+        ChangeStream feed = new ChangeStream(cacheId, sink, check, limits);
+        consistency.ready(ReadLevel.EVENTUAL);
+        CacheStore.Subscription subscription = subscriptions.add(cacheId, feed);
+        feed.onClose(() -> {
+            backlog.remove(feed);
+            subscription.close();
+        });
+        backlog.add(feed);
+        sink.onCancel(() -> {
+            feed.close();
+            backlog.resume();
+        });
+        sink.onReady(() -> {
+            feed.flush();
+            backlog.resume();
+        });
+        // The changes of an entry that is just being applied may have been published before the feed was there to hear.
+        long from = replica.newestIndex();
+        var unused = replica.stateMachine()
+                .applied()
+                .await(from)
+                .thenAccept(applied -> feed.begin(from, consistency.nowMillis()));
+    }
+
+    /** Ends the streams of those who may not hear any more. */
+    public void checkAll() {
+        backlog.streams().forEach(ChangeStream::check);
+    }
+}

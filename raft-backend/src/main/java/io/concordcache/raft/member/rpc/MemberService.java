@@ -1,0 +1,153 @@
+package io.concordcache.raft.member.rpc;
+
+import io.concordcache.raft.member.admin.AuditFormatter;
+import io.concordcache.raft.member.admin.MemberAdmin;
+import io.concordcache.raft.member.identity.ClusterIdGuard;
+import io.concordcache.raft.ratis.link.Caller;
+import io.concordcache.raft.ratis.link.Replies;
+import io.concordcache.raft.ratis.link.ReplyBuffers;
+import io.concordcache.raft.ratis.link.RpcService;
+import io.concordcache.raft.store.ClusterStatus;
+import io.concordcache.raft.store.RequestRejectedException;
+import io.concordcache.raft.store.RequestRejectedException.Reason;
+import io.concordcache.raft.store.StoreException;
+import io.concordcache.raft.store.Traces;
+import io.concordcache.raft.wire.Envelope;
+import io.concordcache.raft.wire.Request;
+import io.concordcache.raft.wire.Response;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Answers the requests of other members, of clients, and of whoever administers the cluster. Ratis' server gives each request
+ * a thread, which may wait.
+ */
+public final class MemberService implements RpcService.Handler {
+    /** Answers requests of some kinds. */
+    public interface Answers {
+        /**
+         * Null for a request of another kind.
+         *
+         * @throws StoreException if it cannot be done; the caller is told
+         */
+        @Nullable
+        Response answer(Request request, Caller caller);
+
+        /** The same if nothing has to be waited for, else null. */
+        default @Nullable Response answerAtOnce(Request request) {
+            return null;
+        }
+    }
+
+    private final Traces traces;
+    private final ClusterIdGuard guard;
+    private final RequestAuthorizer gate;
+    private final AppendHandler appends;
+    private final StreamHandler streams;
+    private final List<Answers> answers;
+    private final MemberAdmin admin;
+    private final ReplyBuffers replyBuffers;
+
+    public MemberService(
+            Traces traces,
+            ClusterIdGuard guard,
+            RequestAuthorizer gate,
+            AppendHandler appends,
+            StreamHandler streams,
+            List<Answers> answers,
+            MemberAdmin admin,
+            ReplyBuffers replyBuffers) {
+        this.replyBuffers = replyBuffers;
+        this.traces = traces;
+        this.guard = guard;
+        this.gate = gate;
+        this.appends = appends;
+        this.streams = streams;
+        this.answers = answers;
+        this.admin = admin;
+    }
+
+    @Override
+    public @Nullable String refusal(Request request, @Nullable Envelope envelope, Caller caller) {
+        Request.Starting from = request instanceof Request.Probe probe ? probe.from() : null;
+        if (from != null && gate.mayJoin(caller, from.self())) { // its answers will be believed
+            guard.introduced(from, envelope);
+        }
+        return guard.refusal(request, envelope);
+    }
+
+    @Override
+    public ReplyBuffers replyBuffers() {
+        return replyBuffers;
+    }
+
+    @Override
+    public Traces traces() {
+        return traces;
+    }
+
+    @Override
+    public CompletableFuture<Response> answer(Request request, Caller caller) {
+        if (request instanceof Request.Append append) {
+            return appends.answer(append, caller);
+        }
+        if (request instanceof Request.Forward forward) {
+            return appends.forward(forward, caller);
+        }
+        Response response;
+        try {
+            gate.pass(request, caller);
+            response = answered(request, caller);
+        } catch (StoreException e) {
+            response = Replies.response(e);
+        }
+        return CompletableFuture.completedFuture(response);
+    }
+
+    @Override
+    public @Nullable Response answerAtOnce(Request request, Caller caller) {
+        try {
+            gate.require(caller, request);
+            for (Answers some : answers) {
+                Response response = some.answerAtOnce(request);
+                if (response != null) {
+                    return response;
+                }
+            }
+            return null;
+        } catch (StoreException e) {
+            return null; // to be told in full
+        }
+    }
+
+    private Response answered(Request request, Caller caller) {
+        for (Answers some : answers) {
+            Response response = some.answer(request, caller);
+            if (response != null) {
+                return response;
+            }
+        }
+        if (request instanceof Request.Status asked) {
+            ClusterStatus status = admin.status();
+            return new Response.Status(asked.wantsClients() ? status : status.withoutClients());
+        }
+        String what = AuditFormatter.what(request);
+        if (what == null) {
+            throw new RequestRejectedException(Reason.NOT_UNDERSTOOD, "no answer to " + request);
+        }
+        AuditFormatter.telling(gate.name(caller), caller.address(), what, () -> admin.administer(request));
+        return new Response.Done();
+    }
+
+    @Override
+    public void stream(Request request, Caller caller, RpcService.Sink sink) {
+        try {
+            gate.pass(request, caller);
+            streams.answer(request, caller, sink);
+        } catch (StoreException e) {
+            sink.send(Replies.response(e));
+            sink.complete();
+        }
+    }
+}

@@ -1,0 +1,142 @@
+package io.concordcache.raft.member.rpc;
+
+import io.concordcache.raft.core.CacheInfo;
+import io.concordcache.raft.core.Entry;
+import io.concordcache.raft.core.Expiry;
+import io.concordcache.raft.member.memory.Evictor;
+import io.concordcache.raft.member.read.MemberReads;
+import io.concordcache.raft.member.read.ReadConsistency;
+import io.concordcache.raft.member.replica.MemberMeters;
+import io.concordcache.raft.member.replica.Replica;
+import io.concordcache.raft.ratis.lease.ClientLeaseManager;
+import io.concordcache.raft.ratis.link.Caller;
+import io.concordcache.raft.store.ReadLevel;
+import io.concordcache.raft.wire.Request;
+import io.concordcache.raft.wire.Response;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** What clients read from the replica of this member. */
+public final class ReadHandler implements MemberService.Answers {
+    /** So many keys are read on the thread that hears of them. */
+    private static final int AT_ONCE = 64;
+
+    private final Replica replica;
+    private final ReadConsistency consistency;
+    private final MemberReads reads;
+    private final MemberMeters meters;
+    private final Evictor evictor;
+    private final ClientLeaseManager clients;
+
+    public ReadHandler(
+            Replica replica,
+            ReadConsistency consistency,
+            MemberReads reads,
+            MemberMeters meters,
+            Evictor evictor,
+            ClientLeaseManager clients) {
+        this.clients = clients;
+        this.replica = replica;
+        this.consistency = consistency;
+        this.reads = reads;
+        this.meters = meters;
+        this.evictor = evictor;
+    }
+
+    @Override
+    public @Nullable Response answer(Request request, Caller caller) {
+        if (request instanceof Request.Read read) {
+            return read(read);
+        } else if (request instanceof Request.ReadToKeep kept) {
+            return read(kept);
+        } else if (request instanceof Request.Lease lease) {
+            return clients.grant(lease.client(), lease.lease(), caller);
+        } else if (request instanceof Request.Dropped dropped) {
+            clients.dropped(dropped.lease(), dropped.number(), dropped.served(), caller);
+            return new Response.Done();
+        } else if (request instanceof Request.Fence) {
+            long acknowledged = reads.acknowledgedIndex();
+            return new Response.Entries(List.of(), acknowledged, acknowledged, consistency.nowMillis());
+        } else if (request instanceof Request.Caches) {
+            return caches();
+        } else if (request instanceof Request.Used used) {
+            evictor.readElsewhere(used);
+            return new Response.Done();
+        }
+        return null;
+    }
+
+    @Override
+    public @Nullable Response answerAtOnce(Request request) {
+        Request.Read read = request instanceof Request.ReadToKeep kept
+                ? kept.read()
+                : request instanceof Request.Read plain ? plain : null;
+        if (read == null
+                || read.keys().size() > AT_ONCE
+                || read.level() != ReadLevel.LINEARIZABLE
+                || read.minIndex() > 0) {
+            return null;
+        }
+        long index = replica.stateMachine().applied().get();
+        List<@Nullable Entry> all = reads.getAllAtOnce(read.cacheId(), read.keys());
+        if (all == null) {
+            return null;
+        }
+        Response.Entries entries = found(read, all, index);
+        return request instanceof Request.ReadToKeep kept ? keep(kept, entries) : entries;
+    }
+
+    /** What is found is noted after the read, which looked at all that was applied before. */
+    private Response.Kept read(Request.ReadToKeep request) {
+        return keep(request, read(request.read()));
+    }
+
+    private Response.Kept keep(Request.ReadToKeep request, Response.Entries found) {
+        Request.Read read = request.read();
+        List<Boolean> kept = new ArrayList<>(found.entries().size());
+        for (int i = 0; i < found.entries().size(); i++) {
+            Entry entry = found.entries().get(i);
+            kept.add(read.level() == ReadLevel.LINEARIZABLE
+                    && clients.keep(
+                            request.lease(),
+                            read.cacheId(),
+                            read.keys().get(i),
+                            found.index(),
+                            entry == null ? Expiry.NEVER : entry.expiresAtMillis()));
+        }
+        return new Response.Kept(found, kept);
+    }
+
+    private Response.Entries read(Request.Read read) {
+        if (read.minIndex() > 0) {
+            consistency.awaitApplied(read.minIndex());
+        }
+        long index = replica.stateMachine().applied().get();
+        List<@Nullable Entry> entries = read.keys().size() == 1
+                ? single(reads.reader(read.cacheId()).get(read.keys().get(0), read.level()))
+                : reads.getAll(read.cacheId(), read.keys(), read.level());
+        return found(read, entries, index);
+    }
+
+    private Response.Entries found(Request.Read read, List<@Nullable Entry> entries, long index) {
+        meters.served(read.cacheId(), entries);
+        return new Response.Entries(
+                entries, index, replica.newestIndex(), consistency.nowMillis(), replica.loadStamp());
+    }
+
+    private static List<@Nullable Entry> single(@Nullable Entry entry) {
+        List<@Nullable Entry> one = new ArrayList<>(1);
+        one.add(entry);
+        return one;
+    }
+
+    private Response caches() {
+        List<Response.SizedCache> all = new ArrayList<>();
+        var unused = reads.acknowledgedIndex();
+        for (CacheInfo info : replica.state().definitions()) { // callers of the release before know no other
+            all.add(new Response.SizedCache(info, reads.size(info.id())));
+        }
+        return new Response.CacheList(all, replica.stateMachine().applied().get(), consistency.nowMillis());
+    }
+}

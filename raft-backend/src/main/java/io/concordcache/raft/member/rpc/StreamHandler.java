@@ -1,0 +1,99 @@
+package io.concordcache.raft.member.rpc;
+
+import io.concordcache.raft.core.Bytes;
+import io.concordcache.raft.member.read.MemberReads;
+import io.concordcache.raft.member.read.ReadConsistency;
+import io.concordcache.raft.member.replica.StateExport;
+import io.concordcache.raft.ratis.link.Caller;
+import io.concordcache.raft.ratis.link.Replies;
+import io.concordcache.raft.ratis.link.RpcService;
+import io.concordcache.raft.store.RequestRejectedException;
+import io.concordcache.raft.store.RequestRejectedException.Reason;
+import io.concordcache.raft.store.StoreException;
+import io.concordcache.raft.wire.Request;
+import io.concordcache.raft.wire.Response;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+
+/** What this member answers with many messages: changes, keys, and a copy of everything. */
+public final class StreamHandler {
+    private static final int KEYS_PER_MESSAGE = 1000;
+
+    private final RequestAuthorizer gate;
+    private final ChangeStreams feeds;
+    private final ReadConsistency consistency;
+    private final MemberReads reads;
+    private final StateExport copy;
+
+    public StreamHandler(
+            RequestAuthorizer gate,
+            ChangeStreams feeds,
+            ReadConsistency consistency,
+            MemberReads reads,
+            StateExport copy) {
+        this.gate = gate;
+        this.feeds = feeds;
+        this.consistency = consistency;
+        this.reads = reads;
+        this.copy = copy;
+    }
+
+    /** Begins the stream; returns soon. */
+    void answer(Request request, Caller caller, RpcService.Sink sink) {
+        if (request instanceof Request.Subscribe subscribe) {
+            feeds.open(subscribe.cacheId(), sink, () -> gate.require(caller, subscribe));
+        } else if (request instanceof Request.Keys keys) {
+            if (keys.minIndex() > 0) {
+                consistency.awaitApplied(keys.minIndex());
+            }
+            new KeyStream(reads.keys(keys.cacheId(), keys.level()), sink).start();
+        } else if (request instanceof Request.Backup) {
+            gate.tell(caller, "backup", "begun");
+            copy.stream(sink);
+        } else {
+            throw new RequestRejectedException(Reason.NOT_UNDERSTOOD, "no stream for " + request);
+        }
+    }
+
+    /** Sends keys as fast as the connection takes them. */
+    private static final class KeyStream {
+        private final Iterator<Bytes> keys;
+        private final RpcService.Sink sink;
+        private boolean complete;
+
+        KeyStream(Iterator<Bytes> keys, RpcService.Sink sink) {
+            this.keys = keys;
+            this.sink = sink;
+        }
+
+        void start() {
+            sink.onReady(this::send);
+            send();
+        }
+
+        private synchronized void send() {
+            try {
+                sendWhileReady();
+            } catch (StoreException e) {
+                complete = true;
+                sink.send(Replies.response(e));
+                sink.complete();
+            }
+        }
+
+        private void sendWhileReady() {
+            while (sink.isReady() && !complete) {
+                List<Bytes> some = new ArrayList<>();
+                while (keys.hasNext() && some.size() < KEYS_PER_MESSAGE) {
+                    some.add(keys.next());
+                }
+                sink.send(new Response.Keys(some));
+                if (!keys.hasNext()) {
+                    complete = true;
+                    sink.complete();
+                }
+            }
+        }
+    }
+}

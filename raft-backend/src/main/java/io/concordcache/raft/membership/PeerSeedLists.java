@@ -1,0 +1,68 @@
+package io.concordcache.raft.membership;
+
+import io.concordcache.raft.store.Member;
+import io.concordcache.raft.wire.ClusterId;
+import io.concordcache.raft.wire.Request;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** What a member learns from the probes that others send it. Thread-safe. */
+public final class PeerSeedLists {
+    /** Within this time a running cluster probes its seeds, even if one of them hangs. */
+    static final Duration ANNOUNCEMENT_TIMEOUT = Duration.ofMillis(1500);
+
+    private static final long CONTACT_NANOS = Duration.ofSeconds(30).toNanos();
+
+    /** More than a cluster has members. */
+    private static final int MAX_CONTACTS = 128;
+
+    private record Contact(Member member, long heardAt) {}
+
+    private final List<Member> seeds;
+    private final Map<String, List<Member>> lists = new HashMap<>();
+    private final Map<String, Contact> contacts = new LinkedHashMap<>();
+
+    /** @param seeds this member's list */
+    public PeerSeedLists(List<Member> seeds) {
+        this.seeds = List.copyOf(seeds);
+    }
+
+    /**
+     * Notes a probe. A caller of the same cluster becomes a contact, as it may have a new address. So does, for a member without a
+     * cluster, one whose list covers its own: a cluster that has moved away from its seeds announces itself in this way, and keeps
+     * them from bootstrapping a second one.
+     */
+    public synchronized void heard(Request.Starting caller, ClusterId callerId, ClusterId ownId, long nowNanos) {
+        String name = caller.self().name();
+        if (!ownId.isKnown() && seeds.stream().anyMatch(seed -> seed.name().equals(name))) {
+            lists.put(name, caller.members());
+        }
+        boolean isContact =
+                ownId.isKnown() ? ownId.bootstrap() == callerId.bootstrap() : covers(caller.members(), seeds);
+        if (isContact && (contacts.size() < MAX_CONTACTS || contacts.containsKey(name))) {
+            contacts.put(name, new Contact(caller.self(), nowNanos));
+        }
+    }
+
+    /** Whether a list has the address of each of these members. */
+    static boolean covers(List<Member> list, List<Member> members) {
+        return members.stream()
+                .allMatch(member -> list.stream()
+                        .anyMatch(listed ->
+                                listed.port() == member.port() && listed.host().equals(member.host())));
+    }
+
+    synchronized List<Member> contacts(long nowNanos) {
+        contacts.values().removeIf(contact -> nowNanos - contact.heardAt > CONTACT_NANOS);
+        return contacts.values().stream().map(Contact::member).toList();
+    }
+
+    /** The list that a seed sent; null if it has sent no probe. */
+    synchronized @Nullable List<Member> listOf(Member seed) {
+        return lists.get(seed.name());
+    }
+}

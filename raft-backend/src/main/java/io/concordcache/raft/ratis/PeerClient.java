@@ -1,0 +1,126 @@
+package io.concordcache.raft.ratis;
+
+import io.concordcache.raft.commit.GroupCommit;
+import io.concordcache.raft.commit.Logged;
+import io.concordcache.raft.commit.Threads;
+import io.concordcache.raft.core.LogEntry;
+import io.concordcache.raft.ratis.link.Channels;
+import io.concordcache.raft.ratis.link.LinkCompression;
+import io.concordcache.raft.ratis.link.Replies;
+import io.concordcache.raft.store.Member;
+import io.concordcache.raft.store.Traces;
+import io.concordcache.raft.tls.Tls;
+import io.concordcache.raft.wire.CommandCodec;
+import io.concordcache.raft.wire.Request;
+import io.concordcache.raft.wire.Response;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/** What a member asks the others, each over one connection. */
+public final class PeerClient implements AutoCloseable {
+    /** An entry that is not answered in this time is sent again, to whoever leads then; it is applied once. */
+    private static final Duration APPEND_TIMEOUT = Duration.ofSeconds(2);
+
+    private static final Duration POSITION_TIMEOUT = Duration.ofSeconds(1);
+
+    /**
+     * Bounds the clients' entries that await the leader's answer. They stay on the heap until then, and this member's own requests
+     * queue behind them on the connection. Above the largest log entry.
+     */
+    private static final int MAX_RELAYED_BYTES = 4 << 20;
+
+    private final Channels channels;
+    private final Semaphore relayedBytes = new Semaphore(MAX_RELAYED_BYTES);
+    /** What the leader has not answered: an entry of each {@link GroupCommit} of this member and its clients at most. */
+    private final Map<Long, CompletableFuture<Logged>> open = new ConcurrentHashMap<>();
+
+    private final ExecutorService relayReplies = Executors.newCachedThreadPool(Threads.daemon("concord-relay"));
+    private final AtomicLong sent = new AtomicLong();
+
+    public PeerClient(String clusterName, LinkCompression compression, @Nullable Tls tls, Traces traces) {
+        channels = new Channels(clusterName, compression, tls, null, traces);
+    }
+
+    public Channels channels() {
+        return channels;
+    }
+
+    /** Sends an entry to the leader. */
+    public CompletableFuture<Logged> append(@Nullable Member leader, Member self, LogEntry entry) {
+        return send(leader, self, new Request.Append(entry, self.id(), true), () -> {});
+    }
+
+    /**
+     * Sends a client's entry to the leader, which treats it as if the client had sent it. Fails with {@link
+     * GroupCommit.NotAppendedException}, so that the client retries, while too many bytes are in flight.
+     */
+    public CompletableFuture<Logged> relay(@Nullable Member leader, Member self, Request.Forward request) {
+        long size = request.entry().commands().stream()
+                .mapToLong(CommandCodec::sizeBound)
+                .sum();
+        int bytes = (int) Math.min(size, MAX_RELAYED_BYTES); // the leader rejects an entry that is too large
+        if (!relayedBytes.tryAcquire(bytes)) {
+            return CompletableFuture.failedFuture(new GroupCommit.NotAppendedException(
+                    "member " + self.id() + " is forwarding too many writes to the leader; try again", null));
+        }
+        try {
+            return send(leader, self, request.append(), () -> relayedBytes.release(bytes));
+        } catch (RuntimeException e) {
+            relayedBytes.release(bytes);
+            throw e;
+        }
+    }
+
+    /** For the replies to relayed entries, which may wait for their clients. */
+    public Executor relayReplies() {
+        return relayReplies;
+    }
+
+    /** @param released runs when the connection no longer holds the request, unless this method throws */
+    private CompletableFuture<Logged> send(
+            @Nullable Member leader, Member self, Request.Append request, Runnable released) {
+        if (leader == null || leader.equals(self)) {
+            released.run();
+            return CompletableFuture.failedFuture(
+                    new GroupCommit.NotAppendedException("no leader is known; perhaps one is being elected", null));
+        }
+        CompletableFuture<Logged> result = channels.call(leader, request, APPEND_TIMEOUT)
+                .whenComplete((response, failure) -> released.run())
+                .handle(Replies::logged);
+        long number = sent.incrementAndGet();
+        open.put(number, result);
+        var unused = result.whenComplete((logged, failure) -> open.remove(number));
+        return result;
+    }
+
+    /** Another member leads, so the one that was asked may never answer. */
+    public void leaderChanged() {
+        open.values()
+                .forEach(entry ->
+                        entry.completeExceptionally(new IllegalStateException("the leader changed meanwhile")));
+    }
+
+    public CompletableFuture<Position> position(Member other, String self) {
+        return channels.call(other, new Request.Position(self), POSITION_TIMEOUT)
+                .thenApply(response -> {
+                    if (response instanceof Response.Position position) {
+                        return new Position(position.lastIndex(), position.configurationIndex());
+                    }
+                    throw new IllegalStateException("answered " + response);
+                });
+    }
+
+    @Override
+    public void close() {
+        relayReplies.shutdown();
+        channels.close();
+    }
+}

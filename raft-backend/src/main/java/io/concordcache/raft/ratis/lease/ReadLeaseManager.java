@@ -1,0 +1,295 @@
+package io.concordcache.raft.ratis.lease;
+
+import io.concordcache.raft.commit.GroupCommit;
+import io.concordcache.raft.core.Command;
+import io.concordcache.raft.lease.ReadLeases;
+import io.concordcache.raft.lease.Renewals;
+import io.concordcache.raft.log.Log;
+import io.concordcache.raft.ratis.RatisMember;
+import io.concordcache.raft.ratis.Voters;
+import io.concordcache.raft.ratis.replication.CommitNotifier;
+import io.concordcache.raft.ratis.statemachine.RatisStateMachine;
+import io.concordcache.raft.ratis.transport.HookedRpcType;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/**
+ * The thread, the clock and the messages for {@link ReadLeases}: asks for the lease of this member while linearizable reads come to
+ * it, and on the leader sees up to where the log is stable.
+ */
+public final class ReadLeaseManager implements HookedRpcType.Hooks {
+    private static final Logger LOG = Log.of(ReadLeaseManager.class);
+    private static final int COMMAND_BYTES = 256;
+    private static final int LARGEST_GROUP = 7;
+    /** If wall clock and elapsed time differ by more between two looks, the machine may have been suspended. */
+    private static final long CLOCK_GAP_MILLIS = 200;
+
+    private static final long GIVE_BACK_MILLIS = 300;
+
+    private final String self;
+    private final Duration lease;
+    private final Supplier<RatisStateMachine> machine;
+    private final Supplier<@Nullable RatisMember> member;
+    private final ScheduledExecutorService scheduler;
+    private final GroupCommit commit;
+    private final ClientLeaseManager clients;
+    private final CommitNotifier notifier;
+    private final AtomicLong nonces = new AtomicLong(new SecureRandom().nextLong());
+    private final AtomicBoolean asking = new AtomicBoolean();
+    private final AtomicBoolean called = new AtomicBoolean();
+    private final AtomicBoolean waking = new AtomicBoolean();
+    private final Renewals renewals;
+    private volatile boolean ended;
+
+    // Of the timer's thread
+
+    /** Null while nobody reads here. */
+    private @Nullable Future<?> nextLook;
+
+    private long wallGap = wallGap();
+
+    /**
+     * Keeps a lease of this length while there are 2 to 7 members; none if it is zero.
+     *
+     * @param machine of the member as it runs now
+     * @param member as it runs now, null while it does not
+     * @param clients who count on the lease of this member
+     */
+    public ReadLeaseManager(
+            String self,
+            Duration lease,
+            Supplier<RatisStateMachine> machine,
+            Supplier<@Nullable RatisMember> member,
+            ScheduledExecutorService scheduler,
+            GroupCommit commit,
+            ClientLeaseManager clients) {
+        this.clients = clients;
+        this.self = self;
+        this.lease = lease;
+        this.machine = machine;
+        this.member = member;
+        this.scheduler = scheduler;
+        this.commit = commit;
+        this.notifier = new CommitNotifier(() -> machine.get().followers(), scheduler, this::stable);
+        this.renewals = new Renewals(lease.toNanos(), System.nanoTime());
+    }
+
+    public CommitNotifier notifier() {
+        return notifier;
+    }
+
+    /** A read came that no lease answers: one is asked for at once, unless that was in vain a moment ago. Does not wait. */
+    public void wanted() {
+        if (lease.isZero() || asking.get()) {
+            return;
+        }
+        ReadLeases leases = machine.get().leases();
+        long now = System.nanoTime();
+        if (!leases.isHeld(now) && renewals.isDue(leases.applied(), now) && called.compareAndSet(false, true)) {
+            onTimer(() -> {
+                called.set(false);
+                look(false);
+            });
+        }
+    }
+
+    /** Another member leads, so the lease has ended: asks for it again if reads come here. Does not wait. */
+    public void renew() {
+        if (!lease.isZero()) {
+            onTimer(() -> look(true));
+        }
+    }
+
+    private void onTimer(Runnable task) {
+        try {
+            scheduler.execute(task);
+        } catch (RejectedExecutionException e) {
+            // the store is closing
+        }
+    }
+
+    private static long wallGap() {
+        return System.currentTimeMillis() - TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
+    }
+
+    /**
+     * Asks for the lease again if that is due, and looks again in a while, as long as there is a lease or somebody reads.
+     *
+     * @param anew whether what was asked for before counts no more
+     */
+    private void look(boolean anew) {
+        if (nextLook != null) {
+            nextLook.cancel(false);
+            nextLook = null;
+        }
+        long gap = wallGap();
+        if (Math.abs(gap - wallGap) > CLOCK_GAP_MILLIS) {
+            machine.get().revokeLease();
+            clients.callBack();
+        }
+        wallGap = gap;
+        ReadLeases leases = machine.get().leases();
+        long now = System.nanoTime();
+        if (leases.takeReads()) {
+            renewals.read(now);
+        }
+        boolean wanted = renewals.isWanted(now);
+        if (wanted && (anew || renewals.isDue(leases.applied(), now))) {
+            ask(leases);
+        }
+        if (wanted || asking.get() || leases.isHeld(now)) {
+            nextLook = scheduler.schedule(() -> look(false), renewals.period(), TimeUnit.NANOSECONDS);
+        } else {
+            leases.revoke(); // what was asked for and is granted late would be a lease without a look at the clock
+        }
+    }
+
+    /** Unless the last request is still under way. */
+    private void ask(ReadLeases leases) {
+        if (ended || !asking.compareAndSet(false, true)) {
+            return;
+        }
+        long began = System.nanoTime();
+        if (!isInSmallGroup()) {
+            renewals.answered(false, began);
+            asking.set(false);
+            return;
+        }
+        long nonce = nonces.incrementAndGet();
+        renewals.asked(leases.applied(), began);
+        leases.asked(nonce, began);
+        var unused = commit.submit(new Command.RenewLease(self, nonce, lease.toMillis()), COMMAND_BYTES)
+                .whenComplete((outcomes, failure) -> {
+                    asking.set(false);
+                    long now = System.nanoTime();
+                    renewals.answered(failure == null && now - began < lease.toNanos() / 2, now);
+                });
+    }
+
+    private boolean isInSmallGroup() {
+        RatisMember now = member.get();
+        Voters voters = now == null ? null : now.voters();
+        int others = voters == null ? 0 : voters.others().size();
+        return others >= 1 && others < LARGEST_GROUP;
+    }
+
+    /** Ends the lease of this member, if it may have one, so that nobody waits for it. */
+    public void giveBack() {
+        ended = true;
+        ReadLeases leases = machine.get().leases();
+        boolean mayHoldOne = asking.get() || leases.holders(System.nanoTime()).contains(self);
+        leases.revoke();
+        // While clients count on the lease, others have to wait for it.
+        if (!clients.end(Duration.ofMillis(GIVE_BACK_MILLIS)) || !mayHoldOne) {
+            return;
+        }
+        try {
+            var unused = commit.submit(new Command.RenewLease(self, 0, 0), COMMAND_BYTES)
+                    .get(GIVE_BACK_MILLIS, TimeUnit.MILLISECONDS);
+        } catch (ExecutionException | TimeoutException e) {
+            LOG.debug("the lease was not given back; it ends by itself", e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    // What members tell each other of the log
+
+    @Override
+    public void appending(AppendEntriesRequestProto request) {
+        machine.get().appending(request);
+    }
+
+    @Override
+    public CompletableFuture<?> confirmed(AppendEntriesRequestProto request) {
+        int count = request.getEntriesCount();
+        return count == 0
+                ? CompletableFuture.completedFuture(null)
+                : clients.await(request.getEntries(count - 1).getIndex());
+    }
+
+    @Override
+    public void replacing(long lastIndex) {
+        clients.replacing(lastIndex);
+    }
+
+    @Override
+    public void appended(AppendEntriesRequestProto request) {
+        long matched = request.getEntriesCount() > 0
+                ? request.getEntries(request.getEntriesCount() - 1).getIndex()
+                : request.hasPreviousLog() ? request.getPreviousLog().getIndex() : -1;
+        machine.get().told(Math.min(request.getLeaderCommit(), matched));
+    }
+
+    @Override
+    public void matched() {
+        stabilize();
+    }
+
+    @Override
+    public boolean isAwaited(String member) {
+        return notifier.isWaiting(member) || machine.get().leases().mayHold(member, System.nanoTime());
+    }
+
+    @Override
+    public long stable() {
+        return machine.get().leases().stable();
+    }
+
+    // The leader
+
+    /** Looks how far the log is stable; called whenever that may have changed. */
+    public void stabilize() {
+        RatisStateMachine now = machine.get();
+        ReadLeases leases = now.leases();
+        long applied = Math.min(leases.applied(), clients.confirmed());
+        long before = leases.stable();
+        // In this order: what was applied while this member led is what its followers match.
+        if (applied <= before || !leads(now)) {
+            return;
+        }
+        long time = System.nanoTime();
+        long after = leases.stabilize(applied, time, now.followers()::matching);
+        if (after > before) {
+            now.stableReached();
+            notifier.due();
+        }
+        if (after < applied) {
+            awaitEnd(leases.untilNextEnd(time));
+        }
+    }
+
+    private boolean leads(RatisStateMachine now) {
+        RatisMember running = member.get();
+        return now.followers().areLed() || (running != null && running.leadsAlone());
+    }
+
+    private void awaitEnd(long nanos) {
+        if (nanos > 0 && waking.compareAndSet(false, true)) {
+            try {
+                var unused = scheduler.schedule(
+                        () -> {
+                            waking.set(false);
+                            stabilize();
+                        },
+                        nanos,
+                        TimeUnit.NANOSECONDS);
+            } catch (RejectedExecutionException e) {
+                waking.set(false); // the store is closing
+            }
+        }
+    }
+}

@@ -1,0 +1,36 @@
+package io.concordcache.raft.ratis.statemachine;
+
+import io.concordcache.raft.commit.Logged;
+import io.concordcache.raft.core.LogEntry;
+import io.concordcache.raft.wire.CommandCodec;
+import java.util.concurrent.CompletableFuture;
+import org.apache.ratis.protocol.Message;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
+
+/** A log entry on its way to a leader in this JVM: the bytes for the log, the object for the state machine. */
+public final class EntryMessage implements Message {
+    private final LogEntry entry;
+    private final ByteString content;
+    private final CompletableFuture<Logged> caller;
+
+    /** @param caller completes with what comes of it */
+    public EntryMessage(LogEntry entry, CompletableFuture<Logged> caller) {
+        this.entry = entry;
+        this.content = UnsafeByteOperations.unsafeWrap(CommandCodec.encodeRequest(entry));
+        this.caller = caller;
+    }
+
+    LogEntry entry() {
+        return entry;
+    }
+
+    CompletableFuture<Logged> caller() {
+        return caller;
+    }
+
+    @Override
+    public ByteString getContent() {
+        return content;
+    }
+}

@@ -1,0 +1,243 @@
+package io.concordcache.raft.ratis.statemachine;
+
+import io.concordcache.raft.core.CacheMachine;
+import io.concordcache.raft.core.StateView;
+import io.concordcache.raft.log.Log;
+import io.concordcache.raft.ratis.log.DurableFiles;
+import io.concordcache.raft.ratis.storage.GroupDirectory;
+import io.concordcache.raft.ratis.storage.SnapshotFile;
+import io.concordcache.raft.ratis.storage.SnapshotLoader;
+import io.concordcache.raft.settings.Durability;
+import io.concordcache.raft.settings.MemberSettings;
+import io.concordcache.raft.store.MemoryBudget;
+import io.concordcache.raft.wire.SnapshotCodec;
+import java.io.BufferedOutputStream;
+import java.io.File;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongConsumer;
+import java.util.function.Supplier;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.raftlog.RaftLog;
+import org.apache.ratis.server.storage.FileInfo;
+import org.apache.ratis.statemachine.impl.SimpleStateMachineStorage;
+import org.apache.ratis.statemachine.impl.SingleFileSnapshotInfo;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/**
+ * Takes snapshots by a {@link SnapshotSchedule}, so that the log stays short. The apply thread only marks the moment; another
+ * thread writes the file, and then Ratis is told, which drops the log up to there.
+ *
+ * <p>A single node with durability {@code memory} writes no file: its snapshot only allows the log to be dropped.
+ */
+final class SnapshotTaker {
+    private static final Logger LOG = Log.of(SnapshotTaker.class);
+    private static final int BUFFER = 1 << 16;
+
+    private final MemberSettings settings;
+    private final SimpleStateMachineStorage storage;
+    private final Executor writer;
+    private final Runnable taken;
+    private final Supplier<Set<String>> leaseHolders;
+
+    private final SnapshotSchedule schedule;
+    private final SnapshotThrottle throttle;
+
+    private record Copy(Path file, CompletableFuture<Void> written) {}
+
+    private final Queue<Copy> copies = new ConcurrentLinkedQueue<>();
+
+    private volatile @Nullable SingleFileSnapshotInfo written;
+    private volatile @Nullable GroupDirectory directory;
+    private volatile boolean wanted;
+    private volatile boolean writing;
+    private final AtomicLong lastIndex = new AtomicLong(RaftLog.INVALID_LOG_INDEX);
+
+    /**
+     * Writes on {@code writer} and runs {@code taken} there after each snapshot.
+     *
+     * @param leaseHolders whose read leases may last, by what is applied
+     */
+    SnapshotTaker(
+            MemberSettings settings,
+            MemoryBudget memory,
+            SimpleStateMachineStorage storage,
+            Executor writer,
+            Runnable taken,
+            Supplier<Set<String>> leaseHolders) {
+        this.settings = settings;
+        this.storage = storage;
+        this.writer = writer;
+        this.taken = taken;
+        this.leaseHolders = leaseHolders;
+        this.throttle = new SnapshotThrottle(memory, System::nanoTime);
+        this.schedule = new SnapshotSchedule(settings.snapshots(), System::nanoTime);
+    }
+
+    /** Where the snapshots are written. */
+    void writeTo(GroupDirectory opened) {
+        directory = opened;
+    }
+
+    /** What the log is applied under while a snapshot is written. */
+    LogApplier.Throttle throttle() {
+        return throttle;
+    }
+
+    /** Loads the latest snapshot in place of this machine, as {@link SnapshotLoader} does; null if there is none. */
+    @Nullable
+    CacheMachine load(CacheMachine old) throws IOException {
+        SingleFileSnapshotInfo latest = storage.getLatestSnapshot();
+        if (latest == null) {
+            return null;
+        }
+        Path file = latest.getFile().getPath();
+        CacheMachine machine = SnapshotLoader.load(file, settings.clusterName(), old);
+        lastIndex.set(latest.getIndex());
+        schedule.completed(schedule.begin(), Files.size(file), SnapshotCodec.entryBytes(machine.state()));
+        return machine;
+    }
+
+    /**
+     * Lets Ratis know of the latest snapshot, when it asks for one to drop the log. If it knew before, it would take that for
+     * fulfilled, unless there were newer entries, and would drop nothing ({@code RaftServerImpl.takeSnapshotAsync}, 3.3.0).
+     */
+    void announce() {
+        SingleFileSnapshotInfo latest = written;
+        if (latest != null) {
+            var unused = storage.updateLatestSnapshot(latest);
+        }
+    }
+
+    /** Index of the latest snapshot that is complete. */
+    long lastIndex() {
+        return lastIndex.get();
+    }
+
+    /** The next entry brings a snapshot, whatever the triggers say. */
+    void want() {
+        wanted = true;
+    }
+
+    /** The state as of one of the next entries is written there, once no snapshot is being written. */
+    CompletableFuture<Void> copy(Path file) {
+        Copy copy = new Copy(file, new CompletableFuture<>());
+        copies.add(copy);
+        return copy.written;
+    }
+
+    /** As {@link SnapshotSchedule#awaitsInterval}. */
+    boolean awaitsInterval() {
+        return schedule.awaitsInterval();
+    }
+
+    /**
+     * Called by the apply thread after each entry.
+     *
+     * @param isWrite whether the entry changed more than the clock and the read leases
+     */
+    void applied(CacheMachine machine, TermIndex upTo, long size, boolean isWrite) {
+        schedule.applied(size, isWrite);
+        throttle.update();
+        if (!writing && !copies.isEmpty()) {
+            writing = true;
+            Copy copy = copies.remove();
+            StateView view = view(machine);
+            writer.execute(() -> write(view, copy));
+        }
+        boolean hasFiles = settings.logDurability() != Durability.MEMORY;
+        if (writing || !(wanted || schedule.isDue(() -> hasFiles ? SnapshotCodec.entryBytes(machine.state()) : 0))) {
+            return;
+        }
+        wanted = false;
+        SnapshotSchedule.Mark begun = schedule.begin();
+        if (!hasFiles) {
+            schedule.completed(begun, 0, 0);
+            lastIndex.set(upTo.getIndex());
+            writer.execute(taken);
+            return;
+        }
+        writing = true;
+        StateView view = view(machine);
+        long entryBytes = SnapshotCodec.entryBytes(machine.state());
+        writer.execute(() -> write(view, upTo, fileBytes -> schedule.completed(begun, fileBytes, entryBytes)));
+    }
+
+    private StateView view(CacheMachine machine) {
+        StateView view = machine.view(leaseHolders.get()::contains);
+        throttle.begin(view);
+        return view;
+    }
+
+    private void write(StateView view, TermIndex upTo, LongConsumer completed) {
+        File file = storage.getSnapshotFile(upTo.getTerm(), upTo.getIndex());
+        Path target = file.toPath();
+        Path temporary = target.resolveSibling(target.getFileName() + ".tmp");
+        try {
+            long size;
+            try (view;
+                    OutputStream out = open(temporary)) {
+                size = SnapshotCodec.write(view, settings.clusterName(), out);
+            } finally {
+                throttle.end();
+            }
+            DurableFiles.syncFile(temporary);
+            DurableFiles.move(temporary, target);
+            var md5 = SnapshotFile.saveSum(target);
+            GroupDirectory in = directory;
+            if (in != null) {
+                in.retain(new SnapshotFile(target, upTo.getIndex()));
+            }
+            written = new SingleFileSnapshotInfo(new FileInfo(target, md5), upTo);
+            // A newer one of the leader may have been installed meanwhile.
+            if (lastIndex.accumulateAndGet(upTo.getIndex(), Math::max) == upTo.getIndex()) {
+                completed.accept(size);
+            }
+        } catch (CancellationException e) {
+            LOG.warn("The snapshot {} was abandoned: {}. The log grows until the next one", target, e.getMessage());
+            return;
+        } catch (IOException | RuntimeException e) {
+            LOG.error("no snapshot could be written to {}; the log grows until one can", target, e);
+            return;
+        } finally {
+            delete(temporary); // unless it was moved
+            writing = false; // after the view is closed: a machine has one at a time
+        }
+        taken.run();
+    }
+
+    private void write(StateView view, Copy copy) {
+        try (view;
+                OutputStream out = open(copy.file)) {
+            var unused = SnapshotCodec.writeBackup(view, settings.clusterName(), out);
+        } catch (IOException | RuntimeException e) {
+            copy.written.completeExceptionally(e);
+        } finally {
+            throttle.end();
+            writing = false;
+        }
+        copy.written.complete(null);
+    }
+
+    private static void delete(Path unfinished) {
+        try {
+            Files.deleteIfExists(unfinished);
+        } catch (IOException e) {
+            LOG.debug("{} cannot be deleted", unfinished, e);
+        }
+    }
+
+    private static OutputStream open(Path file) throws IOException {
+        return new BufferedOutputStream(Files.newOutputStream(file), BUFFER);
+    }
+}

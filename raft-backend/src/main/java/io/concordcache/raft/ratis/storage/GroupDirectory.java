@@ -1,0 +1,136 @@
+package io.concordcache.raft.ratis.storage;
+
+import io.concordcache.raft.log.Log;
+import io.concordcache.raft.ratis.log.DurableFiles;
+import io.concordcache.raft.ratis.log.PrivateFiles;
+import io.concordcache.raft.ratis.log.RetainedFiles;
+import java.io.IOException;
+import java.nio.file.DirectoryIteratorException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.apache.ratis.server.storage.RaftStorageDirectory;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/**
+ * The directory of a Raft group, with the fsyncs that Ratis 3.3.0 leaves out. It fsyncs no directory, nor a snapshot that it
+ * receives. It installs one in three steps ({@code SnapshotManager.rename}): it renames {@code sm} to {@code sm.tmp<time>}, renames
+ * the received directory to {@code sm}, and deletes the old one.
+ */
+public final class GroupDirectory {
+    private static final Logger LOG = Log.of(GroupDirectory.class);
+
+    private final Path root;
+    private final Path snapshots;
+    private final Path received;
+    private final Path current;
+    private final RetainedFiles retained;
+    private @Nullable SnapshotFile retainedSnapshot;
+
+    public GroupDirectory(RaftStorageDirectory directory, RetainedFiles retained) {
+        this.retained = retained;
+        current = directory.getCurrentDir().toPath();
+        root = directory.getRoot().toPath();
+        snapshots = directory.getStateMachineDir().toPath();
+        received = directory.getTmpDir().toPath();
+    }
+
+    /** Makes what Ratis created or found durable, before the member votes or appends. A new group becomes private to its owner. */
+    public void prepare() throws IOException {
+        if (Files.notExists(current.resolve(MembersFile.NAME))) {
+            PrivateFiles.restrict(root);
+        }
+        Files.createDirectories(snapshots);
+        deleteAll(snapshots, "snapshot.*.tmp", null);
+        deleteAll(received, "*", null);
+        DurableFiles.syncTree(snapshots);
+        DurableFiles.syncDirectory(current);
+        DurableFiles.syncDirectory(root);
+        DurableFiles.syncParent(root);
+        List.of(root, current, snapshots).forEach(retained::retainDirectory);
+        retainNewestSnapshot();
+    }
+
+    /** Deletes what earlier transfers have left. Ratis receives each in a directory of its own, and never removes one that broke off. */
+    public void transferStarted(String requestId) {
+        deleteAll(received, "*", "snapshot-" + requestId);
+    }
+
+    private static void deleteAll(Path directory, String glob, @Nullable String except) {
+        if (!Files.isDirectory(directory)) {
+            return;
+        }
+        try (DirectoryStream<Path> found = Files.newDirectoryStream(directory, glob)) {
+            for (Path leftover : found) {
+                if (!String.valueOf(leftover.getFileName()).equals(except)) {
+                    Directories.delete(leftover);
+                }
+            }
+        } catch (IOException | DirectoryIteratorException e) {
+            LOG.warn("An incomplete snapshot in {} cannot be deleted: {}", directory, e.toString());
+        }
+    }
+
+    private void retainNewestSnapshot() throws IOException {
+        SnapshotFile newest = SnapshotFile.newest(SnapshotFile.list(snapshots));
+        if (newest != null) {
+            retain(newest);
+        }
+    }
+
+    /** Retains this snapshot in place of an older one. Call before the log up to it is purged. */
+    public synchronized void retain(SnapshotFile snapshot) throws IOException {
+        SnapshotFile previous = retainedSnapshot;
+        if (previous != null && previous.index() >= snapshot.index()) {
+            return;
+        }
+        retained.retain(snapshot.file());
+        if (Files.exists(SnapshotFile.sum(snapshot.file()))) {
+            retained.retain(SnapshotFile.sum(snapshot.file()));
+        }
+        retainedSnapshot = snapshot;
+        if (previous != null) {
+            retained.release(previous.file());
+            retained.release(SnapshotFile.sum(previous.file()));
+        }
+    }
+
+    /** Call after the last chunk of the leader's snapshot, before it replaces the local snapshots. */
+    public void syncReceivedSnapshot() throws IOException {
+        if (Files.isDirectory(received)) {
+            DurableFiles.syncTree(received);
+        }
+    }
+
+    /** Call after the leader's snapshot has replaced the local ones, before the log is purged. */
+    public void syncInstalledSnapshot() throws IOException {
+        retainNewestSnapshot();
+        DurableFiles.syncDirectory(snapshots); // fails if they were deleted, and then the log stays
+        DurableFiles.syncDirectory(root);
+    }
+
+    /** Puts the old snapshots back if the process ended between the two renames. The log still continues them. */
+    static void undoInterruptedInstall(Path group) throws IOException {
+        Path snapshots = group.resolve(RaftStorageDirectory.STATE_MACHINE_DIR_NAME);
+        Path moved = Files.exists(snapshots) ? null : newestMoved(group);
+        if (moved != null) {
+            LOG.warn("the installation of a snapshot in {} was interrupted; the previous snapshot is used", group);
+            DurableFiles.move(moved, snapshots);
+        }
+    }
+
+    private static @Nullable Path newestMoved(Path group) throws IOException {
+        Path newest = null;
+        try (DirectoryStream<Path> found =
+                Files.newDirectoryStream(group, RaftStorageDirectory.STATE_MACHINE_DIR_NAME + ".tmp*")) {
+            for (Path moved : found) {
+                if (newest == null || moved.compareTo(newest) > 0) {
+                    newest = moved;
+                }
+            }
+        }
+        return newest;
+    }
+}

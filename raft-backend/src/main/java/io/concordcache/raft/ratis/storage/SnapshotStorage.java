@@ -1,0 +1,87 @@
+package io.concordcache.raft.ratis.storage;
+
+import io.concordcache.raft.commit.Threads;
+import io.concordcache.raft.log.Log;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.ThreadFactory;
+import org.apache.ratis.statemachine.SnapshotRetentionPolicy;
+import org.apache.ratis.statemachine.impl.SimpleStateMachineStorage;
+import org.apache.ratis.statemachine.impl.SingleFileSnapshotInfo;
+import org.apache.ratis.util.IOUtils;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/**
+ * The snapshots that are there. That of Ratis 3.3.0 reads the directory with each question until there is one, and Ratis asks with
+ * each entry of the log.
+ */
+public final class SnapshotStorage extends SimpleStateMachineStorage {
+    private static final Logger LOG = Log.of(SnapshotStorage.class);
+
+    private final ThreadFactory threads = Threads.daemon("concord-purge");
+
+    /** Whether the directory was read, and had none. */
+    private volatile boolean isEmpty;
+
+    @Override
+    public @Nullable SingleFileSnapshotInfo getLatestSnapshot() {
+        return isEmpty ? null : super.getLatestSnapshot();
+    }
+
+    /** Reads the directory. */
+    @Override
+    public @Nullable SingleFileSnapshotInfo loadLatestSnapshot() {
+        SingleFileSnapshotInfo found = super.loadLatestSnapshot();
+        isEmpty = found == null;
+        return found;
+    }
+
+    /**
+     * A file system frees a file's blocks when its last handle is closed, which takes seconds for gigabytes. Ratis' thread, which
+     * completes writes, therefore only removes the names.
+     */
+    @Override
+    public void cleanupOldSnapshots(SnapshotRetentionPolicy policy) throws IOException {
+        SingleFileSnapshotInfo latest = getLatestSnapshot();
+        if (latest == null) {
+            return; // a single node with durability memory has none, and its directory may have been deleted
+        }
+        List<FileChannel> handles = new ArrayList<>();
+        try {
+            for (SnapshotFile snapshot :
+                    SnapshotFile.list(latest.getFile().getPath().resolveSibling(""))) {
+                if (snapshot.index() < latest.getIndex()) {
+                    hold(snapshot.file(), handles);
+                }
+            }
+            super.cleanupOldSnapshots(policy);
+        } finally {
+            if (!handles.isEmpty()) {
+                threads.newThread(() -> handles.forEach(handle -> IOUtils.cleanup(LOG, handle)))
+                        .start();
+            }
+        }
+    }
+
+    private static void hold(Path file, List<FileChannel> handles) {
+        try {
+            handles.add(FileChannel.open(file));
+        } catch (IOException e) {
+            LOG.debug("{} cannot be opened", file, e);
+        }
+    }
+
+    /** There is this one now, null for none. */
+    @Override
+    public @Nullable SingleFileSnapshotInfo updateLatestSnapshot(@Nullable SingleFileSnapshotInfo info) {
+        SingleFileSnapshotInfo latest = super.updateLatestSnapshot(info);
+        if (latest != null) {
+            isEmpty = false;
+        }
+        return latest;
+    }
+}

@@ -1,0 +1,5 @@
+/** The files of a Raft group besides its log: snapshots, the vote and the configuration, with their checks at startup. Internal. */
+@NullMarked
+package io.concordcache.raft.ratis.storage;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,352 @@
+package io.concordcache.raft.ratis.transport;
+
+import io.concordcache.raft.membership.ExchangePolicy;
+import io.concordcache.raft.ratis.link.Caller;
+import io.concordcache.raft.ratis.link.GrpcTls;
+import io.concordcache.raft.ratis.link.Link;
+import io.concordcache.raft.ratis.link.MemberCheck;
+import io.concordcache.raft.ratis.link.RpcService;
+import io.concordcache.raft.ratis.replication.ClusterIdField;
+import io.concordcache.raft.ratis.replication.LinkAppender;
+import io.concordcache.raft.ratis.replication.LinkServer;
+import io.concordcache.raft.ratis.statemachine.RatisInternals;
+import io.concordcache.raft.ratis.statemachine.RatisStateMachine;
+import io.concordcache.raft.tls.Peer;
+import io.concordcache.raft.tls.Tls;
+import io.concordcache.raft.wire.ClusterId;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.apache.ratis.client.impl.ClientProtoUtils;
+import org.apache.ratis.conf.Parameters;
+import org.apache.ratis.grpc.GrpcConfigKeys;
+import org.apache.ratis.grpc.GrpcFactory;
+import org.apache.ratis.grpc.server.GrpcServices;
+import org.apache.ratis.grpc.server.GrpcServicesImpl;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
+import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
+import org.apache.ratis.rpc.RpcFactory;
+import org.apache.ratis.rpc.RpcType;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.leader.FollowerInfo;
+import org.apache.ratis.server.leader.LeaderState;
+import org.apache.ratis.server.leader.LogAppender;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.raftlog.RaftLog;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Ratis' gRPC transport, but for the log, which goes over {@link Link}s; with {@link Hooks} on what members tell each other
+ * of the log. Ratis finds it by its class name, hence public.
+ */
+public final class HookedRpcType implements RpcType {
+    public static final String HOOKS = "concord.hooks";
+    public static final String LINKS = "concord.links";
+    public static final String GUARD = "concord.guard";
+
+    /** Called by Ratis' threads; must not block. */
+    public interface Hooks {
+        /** A follower is about to take these in. */
+        void appending(AppendEntriesRequestProto request);
+
+        /** Completes when a follower may say that it has taken these in. */
+        CompletableFuture<?> confirmed(AppendEntriesRequestProto request);
+
+        /** A snapshot that goes up to this index is about to take the place of the log of a follower. May wait a moment. */
+        void replacing(long lastIndex);
+
+        /** A follower has taken these in. */
+        void appended(AppendEntriesRequestProto request);
+
+        /** The log of a follower is known to match that of the leader further than before. */
+        void matched();
+
+        /** Whether writes may wait for this member, since it answers reads from its memory or has sent one itself. */
+        boolean isAwaited(String member);
+
+        /** A leader tells followers of nothing beyond this index that it is committed. */
+        long stable();
+    }
+
+    @Override
+    public String name() {
+        return getClass().getName();
+    }
+
+    @Override
+    public RpcFactory newFactory(Parameters parameters) {
+        return new Factory(parameters);
+    }
+
+    private static final class Factory extends GrpcFactory {
+        private final Hooks hooks;
+        private final LinkServer links;
+        private final ClusterGuard guard;
+        private final GrpcServices.Customizer customizer;
+
+        Factory(Parameters parameters) {
+            super(parameters);
+            hooks = parameters.getNonNull(HOOKS, Hooks.class);
+            links = parameters.getNonNull(LINKS, LinkServer.class);
+            guard = parameters.getNonNull(GUARD, ClusterGuard.class);
+            customizer = GrpcConfigKeys.Server.servicesCustomizer(parameters);
+        }
+
+        @Override
+        public GrpcServices newRaftServerRpc(RaftServer server) {
+            FollowerLog.RatisServer ratis = new FollowerLog.RatisServer(server);
+            FollowerLog log = new FollowerLog(ratis);
+            links.serve(new LinkServer.Raft() {
+                @Override
+                public CompletableFuture<AppendEntriesReplyProto> append(AppendEntriesRequestProto request)
+                        throws IOException {
+                    requireAddressee(server, request.getServerRequest());
+                    return Factory.this.append(log, request);
+                }
+
+                @Override
+                public void apply(AppendEntriesRequestProto request) throws IOException {
+                    ratis.apply(request);
+                }
+
+                @Override
+                public InstallSnapshotReplyProto installSnapshot(InstallSnapshotRequestProto request)
+                        throws IOException {
+                    requireAddressee(server, request.getServerRequest());
+                    return install(log, request);
+                }
+
+                @Override
+                public boolean isEnding() {
+                    return server.getLifeCycleState().isClosingOrClosed();
+                }
+            });
+            RaftServer hooked = (RaftServer) Proxy.newProxyInstance(
+                    getClass().getClassLoader(),
+                    new Class<?>[] {RaftServer.class},
+                    (proxy, method, arguments) -> receive(server, log, method, arguments));
+            Tls tls = links.tls();
+            GrpcServices services = tls == null
+                    ? super.newRaftServerRpc(hooked)
+                    : GrpcServicesImpl.newBuilder()
+                            .setServer(hooked)
+                            .setCustomizer(customizer)
+                            .setServerSslContextForClient(GrpcTls.client(tls))
+                            .build();
+            GuardedRpc rpc = new GuardedRpc(services, guard);
+            links.onClose(rpc::releaseIfUnstarted);
+            return rpc;
+        }
+
+        /** Told by what they bring, not by the names of methods, that nothing gets into the log past {@link FollowerLog}. */
+        private Object receive(RaftServer server, FollowerLog log, Method method, Object[] arguments) throws Throwable {
+            Object request = arguments == null || arguments.length == 0 ? null : arguments[0];
+            Caller caller = RpcService.CALLER.get();
+            RaftRpcRequestProto ofMember = MemberCheck.ofMember(request);
+            if (ofMember != null) {
+                links.members()
+                        .require(caller == null ? Peer.NOBODY : caller.who().peer(), ofMember.getRequestorId());
+                requireAddressee(server, ofMember);
+            }
+            if (request instanceof RequestVoteRequestProto) {
+                guard.awaitVoting();
+            }
+            if (request instanceof AppendEntriesRequestProto entries) {
+                CompletableFuture<AppendEntriesReplyProto> reply = append(log, entries);
+                return method.getReturnType().isInstance(reply) ? reply : reply.join();
+            }
+            if (request instanceof InstallSnapshotRequestProto piece) {
+                return install(log, piece);
+            }
+            return invoke(server, method, arguments);
+        }
+
+        /**
+         * Refuses what is meant for another member or another cluster at this address: this member's vote or log would count as
+         * that of the other.
+         */
+        private void requireAddressee(RaftServer server, RaftRpcRequestProto request) throws IOException {
+            String refusal = ExchangePolicy.raftRefusal(guard.clusterId(), ClusterIdField.of(request));
+            if (refusal != null) {
+                throw new IOException(refusal);
+            }
+            if (!request.getReplyId().equals(server.getId().toByteString())) {
+                throw new IOException("here is the member " + server.getId() + ", not "
+                        + request.getReplyId().toStringUtf8());
+            }
+        }
+
+        private CompletableFuture<AppendEntriesReplyProto> append(FollowerLog log, AppendEntriesRequestProto request)
+                throws IOException {
+            hooks.appending(request);
+            return log.append(request)
+                    .thenCompose(reply -> reply.getResult() == AppendResult.SUCCESS
+                            ? hooks.confirmed(request).thenApply(confirmed -> reply)
+                            : CompletableFuture.completedFuture(reply))
+                    .thenApply(reply -> {
+                        if (reply.getResult() == AppendResult.SUCCESS) {
+                            adoptClusterId(request);
+                            hooks.appended(request);
+                        }
+                        return reply;
+                    });
+        }
+
+        /** Only when the log has reached the leader's term: it then includes every recovery that the epoch counts. */
+        private void adoptClusterId(AppendEntriesRequestProto request) {
+            int count = request.getEntriesCount();
+            long lastTerm = count == 0
+                    ? request.getPreviousLog().getTerm()
+                    : request.getEntries(count - 1).getTerm();
+            ClusterId leader = ClusterIdField.of(request.getServerRequest());
+            if (leader != null && lastTerm == request.getLeaderTerm()) {
+                try {
+                    guard.following(leader);
+                } catch (IOException e) {
+                    throw new UncheckedIOException(e);
+                }
+            }
+        }
+
+        private InstallSnapshotReplyProto install(FollowerLog log, InstallSnapshotRequestProto piece)
+                throws IOException {
+            if (piece.getSnapshotChunk().getDone()) {
+                hooks.replacing(piece.getSnapshotChunk().getTermIndex().getIndex());
+            }
+            return log.installSnapshot(piece);
+        }
+
+        private static Object invoke(Object target, Method method, Object[] arguments) throws Throwable {
+            try {
+                return method.invoke(target, arguments);
+            } catch (InvocationTargetException e) {
+                throw e.getCause();
+            }
+        }
+
+        @Override
+        public LogAppender newLogAppender(RaftServer.Division division, LeaderState state, FollowerInfo follower) {
+            RatisStateMachine machine = (RatisStateMachine) division.getStateMachine();
+            LogAppender appender = new LinkAppender(
+                    division,
+                    new Told(
+                            state,
+                            hooks,
+                            guard,
+                            machine,
+                            division,
+                            division.getInfo().getCurrentTerm()),
+                    follower,
+                    links.timer(),
+                    links.compression(),
+                    links.tls(),
+                    () -> machine.followers().urgency(follower, hooks::isAwaited),
+                    guard::clusterId);
+            machine.followers().add(division, state, appender);
+            return appender;
+        }
+    }
+
+    private static boolean isReplica(RaftServer.Division division, FollowerInfo follower) {
+        return division.getRaftConf().getPeer(follower.getId(), RaftPeerRole.LISTENER) != null;
+    }
+
+    /** The commit index for a request: no higher than the index up to which its acceptance proves that the logs match. */
+    static long leaderCommit(long committed, List<LogEntryProto> entries, @Nullable TermIndex previous) {
+        // A heartbeat without a previous entry proves no match, not even of the first entry.
+        long matched = !entries.isEmpty()
+                ? entries.get(entries.size() - 1).getIndex()
+                : previous == null ? RaftLog.INVALID_LOG_INDEX : previous.getIndex();
+        return Math.min(committed, matched);
+    }
+
+    /** A leader's state, of one term, that says what followers may be told. */
+    private record Told(
+            LeaderState state,
+            Hooks hooks,
+            ClusterGuard guard,
+            RatisStateMachine machine,
+            RaftServer.Division division,
+            long term)
+            implements LeaderState {
+
+        /**
+         * As that of Ratis ({@code ServerProtoUtils}), but that it tells of nothing that is not stable. It leaves out how far the
+         * others have committed, which is of no use to a follower, and larger than most entries.
+         */
+        @Override
+        public AppendEntriesRequestProto newAppendEntriesRequestProto(
+                FollowerInfo follower, List<LogEntryProto> entries, @Nullable TermIndex previous, long callId) {
+            if (division.getInfo().getCurrentTerm() != term) {
+                throw new IllegalStateException("this member does not lead any more");
+            }
+            long committed = Math.min(division.getRaftLog().getLastCommittedIndex(), hooks.stable());
+            AppendEntriesRequestProto.Builder request = AppendEntriesRequestProto.newBuilder()
+                    .setServerRequest(ClusterIdField.stamp(
+                            ClientProtoUtils.toRaftRpcRequestProtoBuilder(division.getMemberId(), follower.getId())
+                                    .setCallId(callId),
+                            guard.clusterId()))
+                    .setLeaderTerm(term)
+                    .setLeaderCommit(leaderCommit(committed, entries, previous))
+                    .setInitializing(state.isFollowerBootstrapping(follower))
+                    .addAllEntries(entries);
+            if (previous != null) {
+                request.setPreviousLog(previous.toProto());
+            }
+            return request.build();
+        }
+
+        @Override
+        public void onFollowerSuccessAppendEntries(FollowerInfo follower) {
+            if (state.isFollowerBootstrapping(follower) && isReplica(division, follower)) {
+                RatisInternals.caughtUp(follower);
+            }
+            if (!machine.matched() || state.isFollowerBootstrapping(follower)) {
+                state.onFollowerSuccessAppendEntries(follower);
+            }
+            hooks.matched();
+        }
+
+        @Override
+        public void restart(LogAppender appender) {
+            state.restart(appender);
+        }
+
+        @Override
+        public void checkHealth(FollowerInfo follower) {
+            state.checkHealth(follower);
+        }
+
+        @Override
+        public boolean onFollowerTerm(FollowerInfo follower, long followerTerm) {
+            return state.onFollowerTerm(follower, followerTerm);
+        }
+
+        /** Ratis would tell all appenders, and who watches for it, which nobody does. */
+        @Override
+        public void onFollowerCommitIndex(FollowerInfo follower, long commitIndex) {
+            var unused = follower.updateCommitIndex(commitIndex);
+        }
+
+        @Override
+        public boolean isFollowerBootstrapping(FollowerInfo follower) {
+            return state.isFollowerBootstrapping(follower);
+        }
+
+        @Override
+        public void onAppendEntriesReply(LogAppender appender, AppendEntriesReplyProto reply) {
+            state.onAppendEntriesReply(appender, reply);
+        }
+    }
+}

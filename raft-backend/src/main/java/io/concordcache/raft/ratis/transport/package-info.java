@@ -1,0 +1,5 @@
+/** Plugs Concord's links into Ratis' RPC layer, and checks a follower's incoming entries. Internal. */
+@NullMarked
+package io.concordcache.raft.ratis.transport;
+
+import org.jspecify.annotations.NullMarked;

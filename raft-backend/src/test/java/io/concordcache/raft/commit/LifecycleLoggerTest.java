@@ -1,0 +1,67 @@
+package io.concordcache.raft.commit;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.concordcache.raft.log.LogLines;
+import io.concordcache.raft.store.Member;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Test;
+
+class LifecycleLoggerTest {
+    private static final Member A = new Member("a", "127.0.0.1", 7801);
+    private static final Member B = new Member("b", "127.0.0.1", 7802);
+
+    private final AtomicLong nanos = new AtomicLong(Long.MAX_VALUE - 10); // the clock may overflow
+    private final LifecycleLogger log = new LifecycleLogger(nanos::get);
+
+    private void pass(long seconds) {
+        nanos.addAndGet(TimeUnit.SECONDS.toNanos(seconds));
+    }
+
+    @Test
+    void tellsWhoLeadsAndNotHowLongAnElectionTook() {
+        try (LogLines lines = new LogLines("io.concordcache")) {
+            pass(1);
+            log.serves("member b", A, "all is well");
+            log.leads(A);
+            log.leads(null);
+            pass(4);
+            log.leads(null);
+            log.leads(B);
+            log.leads(B);
+            pass(90);
+            log.ended();
+            assertThat(lines.all())
+                    .containsExactly(
+                            "Concord serves after 1.0 s: member b; all is well",
+                            "b=127.0.0.1:7802 leads now",
+                            "Concord ended after 1 min: member b");
+        }
+    }
+
+    @Test
+    void warnsOnceWhenNobodyLeadsForLong() {
+        try (LogLines lines = new LogLines("io.concordcache")) {
+            log.serves("member b", A, "all is well");
+            log.leads(null);
+            pass(5);
+            log.leads(null);
+            pass(5);
+            log.leads(null);
+            log.leads(A);
+            assertThat(lines.all())
+                    .hasSize(3)
+                    .anyMatch(line -> line.startsWith("No member has led for 5.0 s, as far as member b knows"))
+                    .contains("a=127.0.0.1:7801 leads, after 10.0 s without a leader");
+        }
+    }
+
+    @Test
+    void saysNothingOfAStoreThatNeverServed() {
+        try (LogLines lines = new LogLines("io.concordcache")) {
+            log.ended();
+            assertThat(lines.all()).isEmpty();
+        }
+    }
+}

@@ -1,0 +1,216 @@
+package io.concordcache.raft.member.replica;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.concordcache.raft.commit.LeaderClock;
+import io.concordcache.raft.core.Applied;
+import io.concordcache.raft.core.CacheState;
+import io.concordcache.raft.core.Change;
+import io.concordcache.raft.core.LogEntry;
+import io.concordcache.raft.member.admin.QuorumRecovery;
+import io.concordcache.raft.membership.Membership;
+import io.concordcache.raft.ratis.RatisMember;
+import io.concordcache.raft.ratis.link.MemberNames;
+import io.concordcache.raft.ratis.statemachine.RatisStateMachine;
+import io.concordcache.raft.settings.Durability;
+import io.concordcache.raft.settings.MemberSettings;
+import io.concordcache.raft.store.Member;
+import io.concordcache.raft.store.MemoryBudget;
+import io.concordcache.raft.store.StartException;
+import io.concordcache.raft.store.StoreUnavailableException;
+import java.lang.reflect.Field;
+import java.lang.reflect.Method;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.util.LifeCycle;
+import org.assertj.core.api.ThrowingConsumer;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+@Timeout(60)
+class ReplicaTest {
+    /** A recovery writes its configuration in a term that is this much higher. */
+    private static final long RECOVERY_TERMS = 100;
+
+    @TempDir
+    private Path directory;
+
+    private final List<RatisStateMachine> started = new CopyOnWriteArrayList<>();
+    private final CountDownLatch applying = new CountDownLatch(1);
+    private final CountDownLatch applied = new CountDownLatch(1);
+    private final AtomicBoolean isDamaged = new AtomicBoolean();
+    private final AtomicBoolean isRecorded = new AtomicBoolean();
+
+    private final class Starter implements Replica.Starter {
+        private final MemberSettings settings;
+
+        Starter(MemberSettings settings) {
+            this.settings = settings;
+        }
+
+        @Override
+        public RatisMember start(RatisStateMachine machine) {
+            if (isDamaged.get()) {
+                throw new StartException("the snapshot is damaged");
+            }
+            started.add(machine);
+            return RatisMember.startAlone(settings, directory, machine);
+        }
+
+        @Override
+        public boolean mend() {
+            return isDamaged.getAndSet(false);
+        }
+
+        @Override
+        public void recovering(long configurationIndex) {
+            isRecorded.set(true);
+        }
+    }
+
+    /** Holds up the thread that applies the log, and with it a server that closes. */
+    private final class Slow implements Replica.Listener {
+        @Override
+        public void changed(List<Change> changes) {}
+
+        @Override
+        public void missed() {}
+
+        @Override
+        public void applied(Applied outcome, CacheState state, long index) {
+            applying.countDown();
+            try {
+                applied.await();
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+            }
+        }
+
+        @Override
+        public void advanced(long index) {}
+
+        @Override
+        public void leading(CacheState state) {}
+
+        @Override
+        public void notLeading() {}
+
+        @Override
+        public void leaderChanged() {}
+
+        @Override
+        public void ended() {}
+
+        @Override
+        public void failed(StoreUnavailableException why) {}
+    }
+
+    private Replica replica(MemberSettings settings) {
+        return new Replica(
+                settings,
+                MemoryBudget.unshared(),
+                directory,
+                new LeaderClock(System::currentTimeMillis, System::nanoTime),
+                new RatisStateMachine.LogWatch() {},
+                Runnable::run,
+                new Starter(settings),
+                new Slow());
+    }
+
+    /** Starts a replica, asks it to recover, and returns the term in which it serves after the restart. */
+    private long termAfterRecovery(ThrowingConsumer<Replica> beforeRestart) {
+        applied.countDown();
+        Replica replica = replica(MemberSettings.durable(Durability.DISK, directory));
+        replica.start();
+        try {
+            replica.awaitLead();
+            replica.recover(
+                    new Membership(List.of(new Member(MemberNames.ALONE.toString(), "127.0.0.1", 1)), List.of()));
+            beforeRestart.accept(replica);
+            await().until(() -> {
+                replica.superviseStart();
+                return replica.problem() == null;
+            });
+            return replica.member().term();
+        } finally {
+            replica.close();
+            replica.awaitStart().close();
+            replica.awaitEnd();
+        }
+    }
+
+    @Test
+    void aRecoveryWritesItsConfigurationAndIsCounted() {
+        assertThat(termAfterRecovery(replica -> {})).isGreaterThan(RECOVERY_TERMS);
+        assertThat(isRecorded).isTrue();
+    }
+
+    /** The operator has been told that there is no leader, and may have started the lost members since. */
+    @Test
+    void aRecoveryThatCannotStartInTimeIsAbandoned() {
+        long term = termAfterRecovery(replica -> {
+            Field deadline = Replica.class.getDeclaredField("recoveryDeadline");
+            deadline.setAccessible(true);
+            deadline.setLong(replica, deadline.getLong(replica) - QuorumRecovery.TIMEOUT.toNanos());
+        });
+        assertThat(term).isLessThan(RECOVERY_TERMS);
+        assertThat(isRecorded).isFalse();
+    }
+
+    @Test
+    void aRecoveryContinuesAfterASnapshotRepair() {
+        assertThat(termAfterRecovery(replica -> isDamaged.set(true))).isGreaterThan(RECOVERY_TERMS);
+        assertThat(isRecorded).isTrue();
+    }
+
+    @Test
+    void nothingIsReadFromTheMomentADivergenceIsDetected() throws Exception {
+        MemberSettings settings = MemberSettings.durable(Durability.DISK, directory);
+        Replica replica = replica(settings);
+        Method diverged = RatisStateMachine.class.getDeclaredMethod("diverged", String.class);
+        diverged.setAccessible(true);
+        diverged.invoke(replica.stateMachine(), "its log has diverged");
+        assertThatThrownBy(replica::checkReadable)
+                .isInstanceOf(StoreUnavailableException.class)
+                .hasMessageContaining("diverged");
+    }
+
+    /** Ratis closes servers by itself too; who closes one that is closing does not wait for it. */
+    @Test
+    void nothingIsStartedWhileTheServerBeforeMayStillWrite() throws Exception {
+        MemberSettings settings = MemberSettings.durable(Durability.DISK, directory);
+        Replica replica = replica(settings);
+        replica.start();
+        replica.awaitLead();
+        RaftServer.Division server =
+                replica.stateMachine().getServer().get().getDivision(RatisMember.groupId(settings.clusterName()));
+        Thread appending = new Thread(() -> {
+            var unused = replica.member().append(LogEntry.registration(0)); // who appends applies
+        });
+        appending.start();
+        applying.await();
+        Thread closing = new Thread(server::close);
+        closing.start();
+        await().until(() -> server.getInfo().getLifeCycleState() == LifeCycle.State.CLOSING);
+
+        replica.superviseStart();
+        assertThat(started).hasSize(1);
+
+        applied.countDown();
+        closing.join();
+        await().until(() -> {
+            replica.superviseStart();
+            return replica.problem() == null;
+        });
+        assertThat(started).hasSize(2);
+        replica.close();
+        replica.awaitStart().close();
+    }
+}

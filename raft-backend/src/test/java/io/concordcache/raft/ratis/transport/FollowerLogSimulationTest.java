@@ -1,0 +1,187 @@
+package io.concordcache.raft.ratis.transport;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.concordcache.raft.ratis.Turns;
+import io.concordcache.raft.ratis.Turns.Turn;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.LongStream;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.TermIndexProto;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/**
+ * Two members take turns at leading, and a third follows: {@link ModelFollower} behind {@link FollowerLog}. What the leader and
+ * the follower have is committed, and must be on the follower's disk from then on.
+ */
+@Timeout(120)
+class FollowerLogSimulationTest {
+    private static final int SEEDS = Integer.getInteger("concord.follower.seeds", 400);
+    private static final int STEPS = 120;
+    private static final int TERMS = 4;
+    private static final int REQUESTS = 5;
+
+    private enum Disk {
+        /** What is in memory is written at once. */
+        QUICK,
+        SLOW,
+        FAILS
+    }
+
+    /** What takes requests in: the guard, or what is there without it. */
+    private interface Log {
+        CompletableFuture<AppendEntriesReplyProto> append(AppendEntriesRequestProto request) throws IOException;
+    }
+
+    private interface Guard {
+        Log before(ModelFollower follower);
+    }
+
+    /** One that leads now and then. */
+    private static final class Peer {
+        private long term;
+        private List<Long> log = new ArrayList<>();
+    }
+
+    /** A run of one seed. */
+    private static final class Simulation {
+        private final Random random;
+        private final Disk disk;
+        private final Turns turns = new Turns();
+        private final ModelFollower follower = new ModelFollower(turns::pause);
+        private final Log log;
+        private final List<Peer> peers = List.of(new Peer(), new Peer());
+        private Peer leader = peers.get(0);
+        private long term;
+        private List<Long> committed = List.of();
+
+        Simulation(long seed, Guard guard, Disk disk) {
+            this.random = new Random(seed);
+            this.disk = disk;
+            this.log = guard.before(follower);
+        }
+
+        /** Whether all that was committed stayed on the disk of the follower. */
+        boolean holds() {
+            try {
+                elect();
+                for (int step = 0; step < STEPS; step++) {
+                    step();
+                    while (disk == Disk.QUICK && follower.hasToWrite()) {
+                        follower.write(false);
+                    }
+                    if (!follower.keeps(committed)) {
+                        return false;
+                    }
+                }
+                return true;
+            } finally {
+                turns.end();
+            }
+        }
+
+        private void step() {
+            List<Turn> waiting = turns.waiting();
+            int what = random.nextInt(20);
+            if (what == 0 && term < TERMS) {
+                elect();
+            } else if (what == 1) {
+                leader.log.add(term);
+            } else if (what == 2) {
+                Peer other = peers.get(leader == peers.get(0) ? 1 : 0);
+                other.term = term;
+                other.log = new ArrayList<>(leader.log);
+            } else if (what < 8 || waiting.isEmpty()) {
+                follower.write(disk == Disk.FAILS && random.nextInt(10) == 0);
+            } else {
+                turns.next(waiting.get(random.nextInt(waiting.size())));
+            }
+        }
+
+        private void elect() {
+            Peer candidate = peers.get(random.nextInt(peers.size()));
+            if (follower.vote(term + 1, candidate.log)) {
+                term++;
+                leader = candidate;
+                leader.term = term;
+                leader.log = new ArrayList<>(leader.log);
+                leader.log.add(term);
+                long seed = random.nextLong();
+                long led = term;
+                turns.begin(() -> send(candidate, led, new Random(seed)));
+            }
+        }
+
+        /** What a leader sends, some of it again. */
+        private void send(Peer peer, long led, Random chance) {
+            int[] matches = {0};
+            for (int i = 0; i < REQUESTS; i++) {
+                turns.pause();
+                if (peer.term != led) {
+                    return;
+                }
+                List<Long> sent = List.copyOf(peer.log);
+                int first = 1 + chance.nextInt(Math.min(matches[0] + 1, sent.size()));
+                try {
+                    var unused = log.append(request(led, first, sent))
+                            .thenAccept(reply -> replied(peer, led, sent, reply, matches));
+                } catch (IOException e) {
+                    // as if it had not arrived
+                }
+            }
+        }
+
+        private void replied(Peer peer, long led, List<Long> sent, AppendEntriesReplyProto reply, int[] matches) {
+            if (reply.getResult() != AppendResult.SUCCESS || peer.term != led) {
+                return;
+            }
+            matches[0] = Math.max(matches[0], sent.size());
+            if (sent.get(sent.size() - 1) == led && sent.size() > committed.size()) {
+                committed = sent;
+            }
+        }
+    }
+
+    private static AppendEntriesRequestProto request(long term, int first, List<Long> log) {
+        return AppendEntriesRequestProto.newBuilder()
+                .setLeaderTerm(term)
+                .setPreviousLog(
+                        TermIndexProto.newBuilder().setIndex(first - 1).setTerm(first == 1 ? 0 : log.get(first - 2)))
+                .addAllEntries(LongStream.rangeClosed(first, log.size())
+                        .mapToObj(index -> LogEntryProto.newBuilder()
+                                .setIndex(index)
+                                .setTerm(log.get((int) index - 1))
+                                .build())
+                        .toList())
+                .build();
+    }
+
+    private static List<Long> broken(Guard guard, Disk disk) {
+        return LongStream.range(0, SEEDS)
+                .filter(seed -> !new Simulation(seed, guard, disk).holds())
+                .boxed()
+                .toList();
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void whatIsCommittedStaysOnTheDiskOfTheFollower(Disk disk) {
+        assertThat(broken(follower -> new FollowerLog(follower)::append, disk)).isEmpty();
+    }
+
+    /** Canaries: with a quick disk because requests of two leaders get between each other, else because of early answers too. */
+    @ParameterizedTest
+    @EnumSource
+    void withoutTheGuardItIsLost(Disk disk) {
+        assertThat(broken(follower -> follower::append, disk)).isNotEmpty();
+    }
+}
