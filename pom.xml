@@ -813,7 +813,8 @@
             <showWarnings>true</showWarnings>
             <parameters>true</parameters>
             <compilerArgs>
-              <arg>-Xlint:all,-processing,-serial,-classfile,-try</arg>
+              <!-- Internal types in API packages are deprecated for applications, and Concord itself uses them. -->
+              <arg>-Xlint:all,-deprecation,-processing,-serial,-classfile,-try</arg>
             </compilerArgs>
           </configuration>
           <executions>
