@@ -58,7 +58,7 @@ public final class Quickstart {
         visits.put("anna", 1);
         out.println("anna has " + visits.get("anna") + " visit");
 
-        // Exact, whoever else counts at the same time on whichever member
+        // Atomic, also with concurrent updates on other nodes
         int now = visits.invoke("anna", (entry, arguments) -> {
             entry.setValue(entry.getValue() + 1);
             return entry.getValue();

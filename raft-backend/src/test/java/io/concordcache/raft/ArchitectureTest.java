@@ -1,5 +1,9 @@
 package io.concordcache.raft;
 
+import com.tngtech.archunit.lang.CompositeArchRule;
+import java.util.stream.Stream;
+import java.util.stream.IntStream;
+import java.util.List;
 import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongToAnyOf;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
@@ -28,12 +32,12 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongArray;
 
-/** The rooms of this module and what each may use. */
+/** The packages of this module and the dependencies that each may have. */
 @AnalyzeClasses(packages = "io.concordcache.raft", importOptions = ImportOption.DoNotIncludeTests.class)
 class ArchitectureTest {
     private static final String R = "io.concordcache.raft.";
 
-    /** Values and collections; of what java.lang and java.util offer, nothing that differs from replica to replica. */
+    /** Values and collections of java.lang and java.util, without anything that could differ between replicas. */
     private static final DescribedPredicate<JavaClass> VALUES = resideInAnyPackage(
                     R + "core", "java.lang", "java.util", "java.util.function", "java.util.stream", "org.jspecify..")
             .and(not(belongToAnyOf(
@@ -92,34 +96,34 @@ class ArchitectureTest {
             .callMethod(Object.class, "hashCode");
 
     @ArchTest
-    static final ArchRule LOG_STANDS_ALONE = uses("log");
+    static final ArchRule LOG_HAS_NO_DEPENDENCIES = uses("log");
 
     @ArchTest
-    static final ArchRule BYTES_STAND_ALONE = uses("bytes");
+    static final ArchRule BYTES_HAS_NO_DEPENDENCIES = uses("bytes");
 
     @ArchTest
-    static final ArchRule WIRE_USES_THE_PORT = uses("wire", "store", "core", "bytes");
+    static final ArchRule WIRE_USES_THE_STORE_SPI = uses("wire", "store", "core", "bytes");
 
     @ArchTest
-    static final ArchRule THE_PORT_USES_THE_CORE = uses("store", "core");
+    static final ArchRule THE_STORE_SPI_USES_THE_CORE = uses("store", "core");
 
     @ArchTest
     static final ArchRule EVICT_USES_THE_CORE = uses("evict", "core");
 
     @ArchTest
-    static final ArchRule MARSHAL_USES_THE_PORT = uses("marshal", "store", "core", "bytes");
+    static final ArchRule MARSHAL_USES_THE_STORE_SPI = uses("marshal", "store", "core", "bytes");
 
     @ArchTest
-    static final ArchRule NEAR_USES_THE_PORT = uses("near", "store", "core");
+    static final ArchRule NEAR_USES_THE_STORE_SPI = uses("near", "store", "core");
 
     @ArchTest
     static final ArchRule LEASE_USES_THE_CORE = uses("lease", "core");
 
     @ArchTest
-    static final ArchRule TLS_USES_THE_PORT = uses("tls", "store");
+    static final ArchRule TLS_USES_THE_STORE_SPI = uses("tls", "store");
 
     @ArchTest
-    static final ArchRule ACCESS_USES_WHAT_IT_JUDGES = uses("access", "store", "core", "wire", "tls");
+    static final ArchRule ACCESS_USES_REQUESTS_AND_TLS = uses("access", "store", "core", "wire", "tls");
 
     @ArchTest
     static final ArchRule SETTINGS_OPEN_NOTHING = uses("settings", "store", "core", "marshal", "tls");
@@ -169,11 +173,11 @@ class ArchitectureTest {
             "evict");
 
     @ArchTest
-    static final ArchRule A_CLIENT_KNOWS_LINKS_ALONE = uses(
+    static final ArchRule A_CLIENT_USES_ONLY_THE_LINKS_OF_THE_ADAPTER = uses(
             "client", "settings", "commit", "ratis.link", "store", "core", "wire", "tls", "near", "lease", "evict");
 
     @ArchTest
-    static final ArchRule CONFIG_USES_THE_PORT_AND_WHAT_IT_SETS =
+    static final ArchRule CONFIG_USES_THE_STORE_SPI_AND_WHAT_IT_SETS =
             uses("config", "store", "core", "marshal", "settings", "tls", "access");
 
     @ArchTest
@@ -181,34 +185,33 @@ class ArchitectureTest {
             uses("node", "store", "settings", "member", "client", "management");
 
     @ArchTest
-    static final ArchRule BEANS_USE_THE_PORT = uses("management", "store");
+    static final ArchRule BEANS_USE_THE_STORE_SPI = uses("management", "store");
 
     @ArchTest
-    static final ArchRule ONLY_THE_FILE_KNOWS_YAML = noClasses()
+    static final ArchRule ONLY_THE_FILE_READER_IMPORTS_YAML = noClasses()
             .that()
             .doNotHaveFullyQualifiedName(R + "config.ConfigFile")
             .should()
             .dependOnClassesThat()
             .resideInAPackage("org.snakeyaml..");
 
-    /** Of the rooms of this module; a room that is not built yet keeps its rule. */
-    private static ArchRule uses(String room, String... others) {
+    /** Restricts a package and its subpackages to these other packages of Concord. */
+    private static ArchRule uses(String name, String... others) {
         String[] allowed = new String[others.length + 2];
-        allowed[0] = R + room + "..";
-        allowed[1] = R + "log"; // everybody writes to the log
+        allowed[0] = R + name + "..";
+        allowed[1] = R + "log"; // every package may log
         for (int i = 0; i < others.length; i++) {
             allowed[i + 2] = R + others[i] + "..";
         }
         return noClasses()
                 .that()
-                .resideInAPackage(R + room + "..")
+                .resideInAPackage(R + name + "..")
                 .should()
-                .dependOnClassesThat(resideInAPackage("io.concordcache..").and(not(resideInAnyPackage(allowed))))
-                .allowEmptyShould(true);
+                .dependOnClassesThat(resideInAPackage("io.concordcache..").and(not(resideInAnyPackage(allowed))));
     }
 
     @ArchTest
-    static final ArchRule ONLY_ONE_ROOM_SEES_RATIS = noClasses()
+    static final ArchRule ONLY_THE_ADAPTER_IMPORTS_RATIS = noClasses()
             .that()
             .resideOutsideOfPackage(R + "ratis..")
             .should()
@@ -216,16 +219,47 @@ class ArchitectureTest {
             .resideInAPackage("org.apache.ratis..");
 
     @ArchTest
+    static final ArchRule MEMBER_IS_LAYERED = layered(
+            "member.memory", "member.replica", "member.identity", "member.read", "member.admin", "member.rpc", "member");
+
+    @ArchTest
+    static final ArchRule THE_ADAPTER_IS_LAYERED = layered(
+            "ratis.link",
+            "ratis.log",
+            "ratis.storage",
+            "ratis.replication",
+            "ratis.statemachine",
+            "ratis.transport",
+            "ratis",
+            "ratis.lease");
+
+    @ArchTest
+    static final ArchRule MARSHAL_IS_LAYERED =
+            layered("marshal.inspect", "marshal", "marshal.copy", "marshal.key", "marshal.json", "marshal.compress");
+
+    /** No package depends on one that is listed after it. */
+    private static ArchRule layered(String... bottomFirst) {
+        List<String> layers = Stream.of(bottomFirst).map(name -> R + name).toList();
+        return CompositeArchRule.of(IntStream.range(1, layers.size())
+                .mapToObj(above -> noClasses()
+                        .that()
+                        .resideInAPackage(layers.get(above - 1))
+                        .should()
+                        .dependOnClassesThat()
+                        .resideInAnyPackage(layers.subList(above, layers.size()).toArray(String[]::new)))
+                .toList());
+    }
+
+    @ArchTest
     static final ArchRule NO_CYCLES_OF_PACKAGES =
             slices().matching("io.concordcache.raft.(**)").should().beFreeOfCycles();
 
-    /** Classes with those inside them, in the rooms where members and clients are put together. */
+    /** One slice per top-level class, in the packages that make up members and clients. */
     private static final SliceAssignment CLASSES = new SliceAssignment() {
-        private static final Set<String> ROOMS = Set.of(
+        private static final Set<String> PACKAGES = Set.of(
                 "settings",
                 "commit",
                 "ratis",
-                "ratis.link",
                 "member",
                 "membership",
                 "client",
@@ -237,7 +271,8 @@ class ArchitectureTest {
         @Override
         public SliceIdentifier getIdentifierOf(JavaClass type) {
             if (!type.getPackageName().startsWith(R)
-                    || !ROOMS.contains(type.getPackageName().substring(R.length()))) {
+                    || !PACKAGES.contains(type.getPackageName().substring(R.length()).replaceFirst("\\..*", ""))
+ || type.getPackageName().equals(R + "ratis.log")) {
                 return SliceIdentifier.ignore();
             }
             JavaClass outermost = type;
@@ -249,7 +284,7 @@ class ArchitectureTest {
 
         @Override
         public String getDescription() {
-            return "classes of the rooms around Ratis";
+            return "classes of members and clients";
         }
     };
 
