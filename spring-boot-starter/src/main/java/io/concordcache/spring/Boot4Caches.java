@@ -13,7 +13,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.core.env.ConfigurableEnvironment;
 
-/** How Spring Boot 4 customizes caches. */
+/** Adapts the cache customizers of Spring Boot 4. */
 @Configuration(proxyBeanMethods = false)
 @ConditionalOnClass(JCacheManagerCustomizer.class)
 class Boot4Caches {

@@ -16,7 +16,7 @@ record CacheProperty(String cache, KnownSetting setting) {
     private static final Pattern SEPARATOR = Pattern.compile("[.\\[]");
     private static final Pattern PREFIX = Pattern.compile("(?i)concord\\.caches(?:\\.?\\[(.+)]|\\.([^\\[].*))");
 
-    /** Null if it is no setting of a cache. */
+    /** Returns null if the name is not a cache setting. */
     static @Nullable CacheProperty parse(String name) {
         Matcher separator = SEPARATOR.matcher(name);
         while (separator.find()) {
@@ -32,12 +32,12 @@ record CacheProperty(String cache, KnownSetting setting) {
         return null;
     }
 
-    /** The form in which all spellings of a name are the same. */
+    /** Normalizes a name, so that all its spellings are equal. */
     static String uniform(String name) {
         return name.toLowerCase(Locale.ROOT).replaceAll("[^\\p{L}\\p{N}*]", "");
     }
 
-    /** Without the prefix {@code concord.}. */
+    /** Returns the key without the prefix {@code concord.}. */
     String key() {
         return "caches." + cache + "." + setting.key();
     }

@@ -18,11 +18,12 @@ import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.Environment;
 
 /**
- * The store of an application and its JCache manager, of which Spring Boot makes the manager of Spring's caches. Does nothing if
- * the application has a JCache manager of its own, if {@code spring.cache.jcache.provider} names another provider, or with
- * {@code concord.enabled=false}.
+ * Auto-configures the application's store and its JCache manager, from which Spring Boot creates Spring's cache
+ * manager. Backs off if the application has its own JCache manager, if {@code spring.cache.jcache.provider} names
+ * another provider, or with {@code concord.enabled=false}.
  *
- * <p>The store opens while Spring makes the beans, and closes with the context. Who needs it earlier waits until it serves.
+ * <p>The store starts while Spring creates the beans, and closes with the context. A bean that needs it earlier blocks
+ * until it is ready.
  */
 @AutoConfiguration(
         beforeName = {
@@ -57,12 +58,12 @@ public class ConcordAutoConfiguration {
             }
             return manager;
         } catch (RuntimeException | Error e) {
-            manager.close(); // Spring does not know it yet
+            manager.close(); // not a bean yet, so Spring would not close it
             throw e;
         }
     }
 
-    /** The application serves when its store has started, or fails to start. */
+    /** Delays the application's startup until the store is ready, and fails it if the store cannot start. */
     @Bean
     SmartInitializingSingleton concordServes(ConcordCacheManager manager) {
         return manager::store;

@@ -19,8 +19,8 @@ import org.springframework.context.annotation.Role;
 import org.springframework.core.env.Environment;
 
 /**
- * Guarded loads, asynchronous results, transactions and outages for Spring's caches on a JCache manager of Concord, also on one that
- * the application has made itself. Caches of other providers behave as before.
+ * Adds guarded loads, asynchronous results, transactions and outage handling to Spring's caches on a Concord cache
+ * manager, including one that the application creates itself. Caches of other providers are not affected.
  */
 @AutoConfiguration(after = ConcordAutoConfiguration.class)
 @ConditionalOnBooleanProperty(name = "concord.enabled", matchIfMissing = true)
@@ -35,10 +35,10 @@ public class ConcordCachingAutoConfiguration {
         return new CachingPostProcessor(beans, environment);
     }
 
-    /** Actuator's binder of cache meters, in either line of Spring Boot. */
+    /** Actuator's binder of cache meters, in Spring Boot 3 or 4. */
     interface CacheMeterBinder extends BiConsumer<Cache, Tag> {}
 
-    /** Where Micrometer is. */
+    /** Applies if Micrometer is on the class path. */
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnClass(MeterRegistry.class)
     static class Meters {

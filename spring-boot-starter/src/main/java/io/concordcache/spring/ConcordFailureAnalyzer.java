@@ -7,15 +7,15 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.boot.diagnostics.FailureAnalysis;
 import org.springframework.boot.diagnostics.FailureAnalyzer;
 
-/** Says why Concord keeps an application from starting, and what to do, in place of a stack trace. */
+/** Reports why Concord prevents an application from starting, and the remedy, instead of a stack trace. */
 public final class ConcordFailureAnalyzer implements FailureAnalyzer {
-    /** Messages of Concord have what to do behind it. */
+    /** Separates the problem from the remedy in Concord's messages. */
     private static final String REMEDY = "; ";
 
     /** For Spring. */
     public ConcordFailureAnalyzer() {}
 
-    /** Null if it was not Concord. */
+    /** Returns null if Concord did not cause the failure. */
     @Override
     public @Nullable FailureAnalysis analyze(Throwable failure) {
         for (Throwable each = failure; each != null; each = each.getCause()) {

@@ -20,8 +20,8 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.util.function.SingletonSupplier;
 
 /**
- * The component {@code concord} of Actuator's health: up while the store can serve a linearizable read. {@code
- * management.health.concord.enabled=false} takes it away.
+ * Auto-configures Actuator's health component {@code concord}, which is up while the store can serve a linearizable
+ * read. {@code management.health.concord.enabled=false} disables it.
  */
 @AutoConfiguration(after = ConcordAutoConfiguration.class)
 @ConditionalOnBean(ConcordCacheManager.class)
@@ -50,7 +50,7 @@ public class ConcordHealthAutoConfiguration {
                     .map(member -> member.member().name())
                     .toList();
         } catch (StoreException e) {
-            return List.of(); // nobody answers, which the health says
+            return List.of(); // no member responds, which the health status already reports
         }
     }
 
@@ -65,7 +65,7 @@ public class ConcordHealthAutoConfiguration {
         @org.springframework.boot.actuate.autoconfigure.health.ConditionalOnEnabledHealthIndicator(NAME)
         @ConditionalOnMissingBean(name = {NAME, "concordHealthIndicator", "concordHealthContributor"})
         org.springframework.boot.actuate.health.HealthIndicator concordHealthIndicator(ConcordCacheManager manager) {
-            Supplier<CacheStore> opened = SingletonSupplier.of(manager::store); // which may not serve yet
+            Supplier<CacheStore> opened = SingletonSupplier.of(manager::store); // the store may still be starting
             return () -> {
                 CacheStore store = opened.get();
                 Health is = Health.of(store);
@@ -87,7 +87,7 @@ public class ConcordHealthAutoConfiguration {
         @ConditionalOnMissingBean(name = {NAME, "concordHealthIndicator", "concordHealthContributor"})
         org.springframework.boot.health.contributor.HealthIndicator concordHealthIndicator(
                 ConcordCacheManager manager) {
-            Supplier<CacheStore> opened = SingletonSupplier.of(manager::store); // which may not serve yet
+            Supplier<CacheStore> opened = SingletonSupplier.of(manager::store); // the store may still be starting
             return () -> {
                 CacheStore store = opened.get();
                 Health is = Health.of(store);

@@ -14,9 +14,10 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.core.env.Environment;
 
 /**
- * Hibernate's second-level cache on the store of the application, with {@code concord.hibernate.enabled=true}. Properties
- * {@code spring.jpa.properties.hibernate.cache.*} of the application take precedence. Without the property Hibernate keeps the cache
- * that it has without the starter; the resource {@code META-INF/concord/hibernate-opt-in} tells the Hibernate module so.
+ * Puts Hibernate's second-level cache on the application's store if {@code concord.hibernate.enabled=true}. The
+ * application's {@code spring.jpa.properties.hibernate.cache.*} take precedence. Without that property Hibernate keeps
+ * the cache that it would have without the starter; the resource {@code META-INF/concord/hibernate-opt-in} signals this
+ * to the Hibernate module.
  */
 @AutoConfiguration(after = ConcordAutoConfiguration.class)
 @ConditionalOnBean(ConcordCacheManager.class)
@@ -27,7 +28,7 @@ public class ConcordHibernateAutoConfiguration {
     /** For Spring. */
     public ConcordHibernateAutoConfiguration() {}
 
-    /** What session factories are told; each line of Spring Boot has its own way to tell them. */
+    /** Customizes Hibernate's properties. Spring Boot 3 and 4 have this interface in different packages. */
     @FunctionalInterface
     interface Cache {
         void customize(Map<String, Object> properties);
@@ -44,7 +45,7 @@ public class ConcordHibernateAutoConfiguration {
             if (manager == null
                     || properties.containsKey(SETTINGS + "uri")
                     || properties.containsKey(SETTINGS + "store")) {
-                return; // not wanted, or on a store that the application names itself
+                return; // disabled, or the application names its own store
             }
             properties.putIfAbsent(FACTORY, ConcordRegionFactory.class.getName());
             properties.put(SETTINGS + "store", manager);

@@ -10,7 +10,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Lazy;
 
-/** The meters of the store, where Micrometer is there. Spring Boot binds them to its registries. */
+/** Auto-configures the store's meters if Micrometer is on the class path. Spring Boot binds them to its registries. */
 @AutoConfiguration(after = ConcordAutoConfiguration.class)
 @ConditionalOnClass(MeterBinder.class)
 @ConditionalOnBean(ConcordCacheManager.class)
@@ -18,7 +18,7 @@ public class ConcordMetricsAutoConfiguration {
     /** For Spring. */
     public ConcordMetricsAutoConfiguration() {}
 
-    /** Made when Spring Boot binds it, and not before: it needs the store. */
+    /** Lazy, because it blocks until the store is ready. */
     @Bean
     @Lazy
     @ConditionalOnMissingBean

@@ -39,18 +39,18 @@ import org.springframework.core.env.SystemEnvironmentPropertySource;
 import org.springframework.core.io.Resource;
 
 /**
- * The properties {@code concord.*} of an application as settings. The table of settings says which there are; Spring says where they
- * come from, and in which forms a name may be written.
+ * Translates an application's {@code concord.*} properties into settings. The setting table defines the keys; Spring
+ * defines their sources and relaxed spellings.
  */
 final class ConcordProperties {
     private static final String PREFIX = "concord.";
     private static final ConfigurationPropertyName ROOT = ConfigurationPropertyName.of("concord");
 
-    /** What is for this starter, and no setting. */
-    static final List<String> OF_STARTER =
+    /** Properties of the starter itself, which are not in the setting table. */
+    static final List<String> STARTER_KEYS =
             List.of("enabled", "hibernate.enabled", "annotations.on-unavailable", "session.namespace");
 
-    private static final Map<ConfigurationPropertyName, KnownSetting> OF_NODE =
+    private static final Map<ConfigurationPropertyName, KnownSetting> NODE_SETTINGS =
             KnownSetting.ofNode().stream().collect(Collectors.toMap(each -> ROOT.append(each.key()), each -> each));
 
     private final ConfigurableEnvironment environment;
@@ -69,13 +69,13 @@ final class ConcordProperties {
     }
 
     /**
-     * Reads them all, and the file that {@code spring.cache.jcache.config} names, below them.
+     * Reads all properties. They override the file that {@code spring.cache.jcache.config} names.
      *
-     * @param customizer may change them before they are checked together
-     * @throws ConfigurationException if one is unknown or wrong, or if they contradict each other; the message says what to do
+     * @param customizer may change the properties before they are validated together
+     * @throws ConfigurationException if a property is unknown or invalid, or if properties contradict each other
      */
     ConcordSettings settings(ClassLoader loader, Consumer<Properties> customizer) {
-        OF_NODE.forEach(this::takeOfNode);
+        NODE_SETTINGS.forEach(this::takeOfNode);
         for (ConfigurationPropertySource source : sources) {
             if (source.getUnderlyingSource() instanceof SystemEnvironmentPropertySource) {
                 variableNames(source).forEach(name -> takeVariable(source, name));
@@ -121,7 +121,7 @@ final class ConcordProperties {
         }
     }
 
-    /** The names under {@code concord.}, as the source has them. */
+    /** Returns the names under {@code concord.}, as they are written in the source. */
     private static Stream<String> writtenNames(ConfigurationPropertySource source) {
         return source instanceof IterableConfigurationPropertySource
                         && source.getUnderlyingSource() instanceof EnumerablePropertySource<?> listed
@@ -139,11 +139,14 @@ final class ConcordProperties {
         } else if (isKnown(parsed)) {
             checkList(parsed);
         } else {
-            found.setProperty(parsed.toString(), ""); // the loader names the nearest setting
+            found.setProperty(parsed.toString(), ""); // the loader rejects it, and suggests the closest key
         }
     }
 
-    /** A variable has no case and no punctuation, so it counts for each spelling of its cache that a property has. */
+    /**
+     * A variable has neither case nor punctuation, so it applies to every spelling of its cache's name that a property
+     * uses.
+     */
     private void takeVariable(ConfigurationPropertySource source, ConfigurationPropertyName name) {
         ConfigurationProperty variable = source.getConfigurationProperty(name);
         if (variable == null) {
@@ -181,7 +184,7 @@ final class ConcordProperties {
                         .map(CacheProperty::cache));
     }
 
-    /** The first source that has it counts. */
+    /** The first source that has the property wins. */
     private void takeOfCache(
             CacheProperty property, @Nullable Object value, @Nullable Origin origin, boolean isNewlyEffective) {
         if (value != null && !found.containsKey(PREFIX + property.key())) {
@@ -194,7 +197,7 @@ final class ConcordProperties {
 
     /** The binder reports a list that has no first element. */
     private void checkList(ConfigurationPropertyName name) {
-        if (name.isLastElementIndexed() && OF_NODE.containsKey(name.getParent())) {
+        if (name.isLastElementIndexed() && NODE_SETTINGS.containsKey(name.getParent())) {
             var unused = list(name.getParent());
         }
     }
@@ -208,18 +211,19 @@ final class ConcordProperties {
     /** Spring also reads an underscore for a dash. */
     private static boolean isKnownVariable(ConfigurationPropertyName name) {
         String whole = joined(name.isLastElementIndexed() ? name.getParent() : name, ".");
-        return Stream.concat(OF_NODE.values().stream().map(KnownSetting::key), OF_STARTER.stream())
+        return Stream.concat(NODE_SETTINGS.values().stream().map(KnownSetting::key), STARTER_KEYS.stream())
                 .anyMatch(key -> whole.equals(PREFIX + key.replace('-', '.')));
     }
 
     private static boolean isKnown(ConfigurationPropertyName name) {
         ConfigurationPropertyName whole = name.isLastElementIndexed() ? name.getParent() : name;
-        return OF_NODE.containsKey(whole)
-                || OF_STARTER.stream().anyMatch(each -> ROOT.append(each).equals(whole));
+        return NODE_SETTINGS.containsKey(whole)
+                || STARTER_KEYS.stream().anyMatch(each -> ROOT.append(each).equals(whole));
     }
 
     private void takeOfNode(ConfigurationPropertyName name, KnownSetting setting) {
-        // Most are not set, and the binder takes long to find that out. The first source decides between text and list.
+        // Most keys are unset, and the binder is slow to find that out. The first source decides between a string and a
+        // list.
         ConfigurationProperty first = properties(name).findFirst().orElse(null);
         if (first == null) {
             return;
@@ -232,7 +236,7 @@ final class ConcordProperties {
         }
     }
 
-    /** @param origin a file and a line, if Spring knows */
+    /** @param origin the file and line, if Spring knows them */
     private void put(String key, KnownSetting setting, String text, @Nullable Origin origin) {
         String problem = setting.problem(text);
         String word = problem == null ? null : word(text);
@@ -250,7 +254,7 @@ final class ConcordProperties {
                 .orElse(null);
     }
 
-    /** What YAML has made a switch of; null if it has not. */
+    /** Restores {@code on} or {@code off} from the boolean that YAML parsed; null for any other text. */
     private static @Nullable String word(String text) {
         return switch (text.toLowerCase(Locale.ROOT)) {
             case "true" -> "on";
@@ -259,7 +263,7 @@ final class ConcordProperties {
         };
     }
 
-    /** What the sources have under a name, be it the first of a list. */
+    /** Returns the properties with this name in all sources, including the first element of a list. */
     private Stream<ConfigurationProperty> properties(ConfigurationPropertyName name) {
         ConfigurationPropertyName first = name.append("[0]");
         return sources.stream()

@@ -35,7 +35,7 @@ final class DisabledProviderInitializer implements ApplicationContextInitializer
         context.addApplicationListener(mask);
     }
 
-    /** In force from just before Spring Boot evaluates its conditions until just after. */
+    /** Hides the provider while Spring Boot evaluates its conditions. */
     private static final class ProviderMask
             implements BeanDefinitionRegistryPostProcessor, ApplicationListener<ApplicationFailedEvent> {
         private final ConfigurableEnvironment environment;
@@ -85,7 +85,7 @@ final class DisabledProviderInitializer implements ApplicationContextInitializer
         }
     }
 
-    /** Its parent, without JCache providers. */
+    /** Delegates to its parent, but finds no JCache providers. */
     private static final class NoProvidersLoader extends ClassLoader {
         NoProvidersLoader(@Nullable ClassLoader parent) {
             super(parent);

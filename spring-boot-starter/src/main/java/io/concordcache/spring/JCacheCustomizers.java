@@ -3,11 +3,11 @@ package io.concordcache.spring;
 import java.util.Properties;
 import javax.cache.CacheManager;
 
-/** The beans by which an application customizes JCache in its line of Spring Boot. */
+/** The application's JCache customizer beans, in Spring Boot 3 or 4. */
 interface JCacheCustomizers {
-    /** Has {@code JCachePropertiesCustomizer}s look at the settings before the store opens. */
+    /** Applies the {@code JCachePropertiesCustomizer}s before the store opens. */
     void customize(Properties settings);
 
-    /** Has {@code JCacheManagerCustomizer}s look at the manager before anybody uses it. */
+    /** Applies the {@code JCacheManagerCustomizer}s before the manager is used. */
     void customize(CacheManager manager);
 }

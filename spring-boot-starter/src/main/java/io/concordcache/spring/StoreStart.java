@@ -16,8 +16,8 @@ import org.springframework.core.SpringProperties;
 import org.springframework.core.env.ConfigurableEnvironment;
 
 /**
- * Has the store open while Spring makes the beans, since both take long. Begins as soon as Spring knows which beans there will be;
- * only if one of them customizes the settings it waits for that.
+ * Starts the store while Spring creates the beans, because both are slow. It starts as soon as the bean definitions are
+ * known, unless a bean customizes the settings.
  */
 final class StoreStart implements BeanFactoryPostProcessor, DisposableBean {
     private final ConfigurableEnvironment environment;
@@ -35,8 +35,7 @@ final class StoreStart implements BeanFactoryPostProcessor, DisposableBean {
     @Override
     public void postProcessBeanFactory(ConfigurableListableBeanFactory factory) {
         loader = Objects.requireNonNullElse(factory.getBeanClassLoader(), loader);
-        // A build that prepares the application ahead of time makes no beans, and must not become a member of its
-        // cluster.
+        // Ahead-of-time processing creates no beans, and must not join the application's cluster.
         boolean isBuild = SpringProperties.getFlag(AbstractAotProcessor.AOT_PROCESSING);
         if (!isBuild && factory.getBeanNamesForType(customizer, true, false).length == 0) {
             ConcordSettings settings = read(unchanged -> {});
@@ -49,19 +48,19 @@ final class StoreStart implements BeanFactoryPostProcessor, DisposableBean {
         return new ConcordProperties(environment).settings(loader, change);
     }
 
-    /** The settings of the application, changed by its customizers. */
+    /** Returns the application's settings, after its customizers have run. */
     ConcordSettings settings(Consumer<Properties> customizers) {
         ConcordSettings known = early;
         return known == null ? read(customizers) : known;
     }
 
-    /** The manager, which the caller closes; its store may still be opening. */
+    /** Returns the manager, which the caller must close. Its store may still be starting. */
     ConcordCacheManager manager(ConcordSettings settings) {
         ConcordCacheManager known = begun.getAndSet(null);
         return known == null ? ConcordCachingProvider.opening(settings, loader) : known;
     }
 
-    /** Closes what nobody has asked for, as when another bean has failed. */
+    /** Closes a manager that was never handed out, as after the failure of another bean. */
     @Override
     public void destroy() {
         ConcordCacheManager left = begun.getAndSet(null);

@@ -1,9 +1,9 @@
 /**
- * Concord in Spring Boot: one store for Spring's caches, Hibernate's second-level cache and whoever injects the JCache manager,
- * with health and metrics. Its settings are the properties {@code concord.*}.
+ * The Spring Boot starter: one store for Spring's caches, Hibernate's second-level cache and the injectable JCache
+ * manager, with health and metrics. It is configured by the properties {@code concord.*}.
  *
- * <p>One jar serves Spring Boot 3.5 and 4. What 4.0 has moved to other packages is used by classes whose names begin with
- * {@code Boot3} and {@code Boot4}, of which Spring loads those that fit.
+ * <p>One jar supports Spring Boot 3.5 and 4. Types that moved in 4.0 are used only by classes named {@code Boot3…} and
+ * {@code Boot4…}, of which Spring loads the matching ones.
  */
 @NullMarked
 package io.concordcache.spring;

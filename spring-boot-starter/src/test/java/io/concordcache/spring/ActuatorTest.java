@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Timeout;
 import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 
-/** Health and metrics appear where Actuator is, and are no burden where it is not. */
+/** Health and metrics appear with Actuator, and the starter works without it. */
 @Timeout(120)
 class ActuatorTest {
     private final ApplicationContextRunner application = Boot.with(

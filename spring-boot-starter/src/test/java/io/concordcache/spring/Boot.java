@@ -8,7 +8,7 @@ import org.springframework.boot.context.annotation.ImportCandidates;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.util.ClassUtils;
 
-/** Contexts as Spring Boot makes them, with the auto-configurations that a test names. */
+/** Creates application contexts with the auto-configurations that a test names. */
 public final class Boot {
     private static final ClassLoader LOADER = Boot.class.getClassLoader();
 
@@ -19,7 +19,7 @@ public final class Boot {
         return ClassUtils.isPresent("org.springframework.boot.health.contributor.Health", LOADER);
     }
 
-    /** With the starter, Spring Boot's own support of caches, and what else is named by simple names. */
+    /** Includes the starter, Spring Boot's cache support, and the given simple class names. */
     static ApplicationContextRunner with(String... names) {
         return new ApplicationContextRunner().withConfiguration(autoConfigurations(names));
     }

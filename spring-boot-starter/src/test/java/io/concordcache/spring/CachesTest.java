@@ -49,7 +49,7 @@ class CachesTest {
             Cache<Object, Object> cache = concord(context).getCache("quotes");
             assertThat(cache.get("tea")).isEqualTo(quotes.quote("tea"));
             assertThat(context.getBean(CacheManager.class).getCacheNames()).containsExactly("quotes");
-            // Only Spring's manager makes caches when it is asked.
+            // Only Spring's manager creates caches on demand.
             assertThat(concord(context).<Object, Object>getCache("others")).isNull();
         });
     }
@@ -128,7 +128,7 @@ class CachesTest {
         });
     }
 
-    /** Fails as soon as it has what needs the store. */
+    /** Fails as soon as a bean that needs the store is injected. */
     @Configuration(proxyBeanMethods = false)
     static class Broken {
         @Bean
@@ -207,7 +207,7 @@ class CachesTest {
                         assertThat(concord(context).describeSettings()).contains("caches.quotes.max-entries = 123  ("));
     }
 
-    /** One bean serves both lines of Spring Boot. */
+    /** One bean for Spring Boot 3 and 4. */
     @Configuration(proxyBeanMethods = false)
     static class Customized {
         static void customize(Properties settings) {

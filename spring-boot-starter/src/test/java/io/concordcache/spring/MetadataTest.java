@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** What editors know of the properties is written from the table of settings. */
+/** The configuration metadata for IDEs is generated from the setting table. */
 class MetadataTest {
     private static final Path FILE = Path.of("src/main/resources/META-INF/spring-configuration-metadata.json");
     private static final String COMMAND = "mvn -pl spring-boot-starter -am test -Dtest=MetadataTest"
@@ -51,7 +51,7 @@ class MetadataTest {
         }
     }
 
-    /** One that an editor can check; text where a word is legal, too. */
+    /** A type that an IDE can validate; String if a keyword is valid too. */
     private static String type(KnownSetting setting) {
         if (setting.isList()) {
             return "java.util.List<java.lang.String>";
@@ -117,7 +117,7 @@ class MetadataTest {
         assertThat(Files.readString(FILE))
                 .as("it is generated; write it anew by: " + COMMAND)
                 .isEqualTo(expected);
-        assertThat(ConcordProperties.OF_STARTER)
+        assertThat(ConcordProperties.STARTER_KEYS)
                 .allSatisfy(own -> assertThat(expected).contains("\"name\": \"concord." + own + "\""));
     }
 }

@@ -20,7 +20,7 @@ final class AsyncLoads {
     /** A loader may depend on a call that waits for it. */
     private static final long MAX_WAIT_SECONDS = 60;
 
-    /** After so many loads whose outcomes it could not use, a call loads for itself. */
+    /** After this many loads whose results it could not use, a call runs its own loader. */
     private static final int MAX_WAITS = 2;
 
     private final SpringCache cache;
@@ -30,8 +30,8 @@ final class AsyncLoads {
     /**
      * One call.
      *
-     * @param executor for its steps that block
-     * @param onStoreFailure hears of the value and the failure if a loaded value could not be stored; may throw
+     * @param executor runs its blocking steps
+     * @param onStoreFailure receives the value and the failure if a loaded value could not be stored; may throw
      */
     record Call(
             Object key,
@@ -43,10 +43,10 @@ final class AsyncLoads {
     private static final class Flight {
         final GuardedLoad load;
 
-        /** With the loader's failure, or null. */
+        /** Completes with the loader's failure, or with null. */
         final CompletableFuture<@Nullable Throwable> ended = new CompletableFuture<>();
 
-        /** While the loader has not returned its future. */
+        /** The loading thread, until the loader has returned its future. */
         volatile @Nullable Thread owner = Thread.currentThread();
 
         Flight(GuardedLoad load) {

@@ -9,7 +9,7 @@ import java.util.function.BiConsumer;
 import org.springframework.cache.Cache;
 import org.springframework.util.StringUtils;
 
-/** The meters of Spring's caches, also of those that are created after the start, which Actuator does not bind. */
+/** Binds meters for Spring's caches, including those created after startup, which Actuator does not bind. */
 public final class CacheMeters {
     private static final String MANAGER_TAG = "cache.manager";
     private static final String SUFFIX = "cacheManager";
@@ -30,7 +30,7 @@ public final class CacheMeters {
                     actuator.accept(cache, managerTag);
                 }
                 FunctionCounter.builder("concord.cache.fallbacks", cache.fallbacks(), LongAdder::doubleValue)
-                        .description("Calls of cached methods that went on without the cache in an outage")
+                        .description("Calls of cached methods that bypassed the cache during an outage")
                         .tags(tags)
                         .register(registry);
             });

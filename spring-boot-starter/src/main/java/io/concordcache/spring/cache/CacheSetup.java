@@ -28,14 +28,14 @@ import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.cache.jcache.JCacheCacheManager;
 import org.springframework.core.env.Environment;
 
-/** Which caches an application gets without creating them itself, how they are configured, and when. Thread-safe. */
+/** Creates and configures the caches that an application does not create itself. Thread-safe. */
 public final class CacheSetup {
     private static final Logger LOG = Log.of(CacheSetup.class);
 
     /** Causes may form a cycle. */
     private static final int MAX_CAUSES = 32;
 
-    /** Between attempts in a full store. */
+    /** The retry interval while the store is full. */
     private static final long FULL_RETRY_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     /** The last attempt failed because the store was full. */
@@ -47,18 +47,18 @@ public final class CacheSetup {
     private final Set<JCacheCacheManager> ofBoot =
             Collections.synchronizedSet(Collections.newSetFromMap(new IdentityHashMap<>()));
 
-    /** The caches that the set-up has created through {@link #reopening}. */
+    /** The caches that the setup has created through {@link #reopening}. */
     private final Set<String> configured = ConcurrentHashMap.newKeySet();
 
-    /** The set-up that is still to be done; null for none. */
+    /** The pending setup; null for none. */
     private volatile @Nullable Runnable pending;
 
     /** Guarded by this. */
     private @Nullable Refusal refusal;
 
     /**
-     * @param configuration a bean of the application for new caches, as Spring Boot's own support of JCache takes it
-     * @param nameCheck gets the name of each of Spring's caches; must not block
+     * @param configuration the application's bean that configures new caches, as in Spring Boot's JCache support
+     * @param nameCheck receives the name of each Spring cache; must not block
      */
     public CacheSetup(
             Environment environment, ObjectProvider<Configuration<?, ?>> configuration, Consumer<String> nameCheck) {
@@ -73,19 +73,19 @@ public final class CacheSetup {
         nameCheck.accept(cache);
     }
 
-    /** Those that {@code spring.cache.cache-names} lists. */
+    /** Returns the names in {@code spring.cache.cache-names}. */
     List<String> names() {
         return names;
     }
 
-    /** Statistics are on, or metrics could not tell hits from misses. */
+    /** Enables statistics by default, because metrics need them to tell hits from misses. */
     @SuppressWarnings("unchecked") // Spring's caches take any keys and values
     Configuration<Object, Object> configuration() {
         return (Configuration<Object, Object>)
                 configuration.getIfAvailable(() -> new MutableConfiguration<>().setStatisticsEnabled(true));
     }
 
-    /** Notes a manager that Spring Boot has made; one of the application creates no caches. */
+    /** Registers a manager that Spring Boot has created. The application's own managers create no caches. */
     public void madeByBoot(JCacheCacheManager spring) {
         ofBoot.add(spring);
     }
@@ -95,7 +95,7 @@ public final class CacheSetup {
         return names.isEmpty() && ofBoot.contains(spring);
     }
 
-    /** Creates the listed caches, and runs the customizers. Blocks, and throws what they do. */
+    /** Creates the listed caches, and runs the customizers. Blocks, and propagates their exceptions. */
     public void run(CacheManager manager, Consumer<CacheManager> customizers) {
         names.forEach(name -> createUnlessFull(manager, name));
         customizers.accept(manager);
@@ -112,8 +112,8 @@ public final class CacheSetup {
     }
 
     /**
-     * As {@link #run}; in an outage it returns, and the set-up is done when the store is available. If the store is too full for a
-     * customizer, a later use of a cache tries again.
+     * As {@link #run}, but during an outage it returns, and the setup runs when the store is available. If the store is
+     * too full for a customizer, a later use of a cache retries.
      */
     public void runWhenAvailable(ConcordCacheManager manager, Consumer<CacheManager> customizers) {
         try {
@@ -147,7 +147,7 @@ public final class CacheSetup {
             var unused = CompletableFuture.runAsync(this::complete, task -> new Thread(task, "concord-setup").start())
                     .exceptionally(failure -> {
                         LOG.warn(
-                                "The caches of the application could not be set up; their next use tries again",
+                                "The application's caches could not be set up; their next use retries",
                                 failure);
                         return null;
                     });
@@ -174,7 +174,7 @@ public final class CacheSetup {
         return false;
     }
 
-    /** Does the set-up if it is still pending, so that no cache is opened with another configuration first. */
+    /** Runs the setup if it is still pending, so that no cache is opened with another configuration first. */
     void complete() {
         if (pending != null && !Thread.holdsLock(this)) { // a customizer may use Spring's caches
             synchronized (this) {
@@ -226,8 +226,9 @@ public final class CacheSetup {
     }
 
     /**
-     * The manager, except for {@code createCache} of an open cache. It returns one that an earlier attempt has configured, which may be in
-     * use. Any other it closes first, and a {@code CacheHandle} follows.
+     * Returns a proxy of the manager whose {@code createCache} accepts an open cache. If an earlier attempt configured
+     * that cache, it may be in use and is returned. Otherwise it is closed and recreated, and a {@code CacheHandle}
+     * reopens it.
      */
     private CacheManager reopening(ConcordCacheManager manager) {
         ProxyFactory factory = new ProxyFactory(CacheManager.class, (MethodInterceptor) call -> {

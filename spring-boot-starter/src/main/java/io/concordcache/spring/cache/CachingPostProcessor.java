@@ -20,8 +20,8 @@ import org.springframework.core.PriorityOrdered;
 import org.springframework.core.env.Environment;
 
 /**
- * Replaces Spring's JCache manager and its readers of cache annotations with subclasses, after Spring Boot and the application have
- * configured them. A subclass of the application stays. Thread-safe.
+ * Replaces Spring's JCache manager and its cache interceptors with subclasses, after Spring Boot and the application
+ * have configured them. The application's own subclasses are not replaced. Thread-safe.
  */
 public final class CachingPostProcessor implements BeanPostProcessor, PriorityOrdered {
     /** Threads that wait for the store on behalf of event loops; further calls queue. */
@@ -33,7 +33,7 @@ public final class CachingPostProcessor implements BeanPostProcessor, PriorityOr
     private final ErrorPolicy errors;
     private final Map<String, SpringCacheManager> managers = new ConcurrentHashMap<>();
 
-    /** Never shut down: calls after the end fail for the closed manager, and idle threads end by themselves. */
+    /** Never shut down: calls after shutdown fail on the closed manager, and idle threads exit. */
     private final Executor pool;
 
     private volatile Supplier<CacheErrorHandler> springHandler = SimpleCacheErrorHandler::new;

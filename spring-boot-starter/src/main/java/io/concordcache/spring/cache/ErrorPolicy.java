@@ -12,7 +12,10 @@ import org.springframework.cache.interceptor.CacheErrorHandler;
 import org.springframework.cache.interceptor.SimpleCacheErrorHandler;
 import org.springframework.core.env.Environment;
 
-/** Decides whether a cached method goes on after its cache has failed. An error handler of the application decides instead. Thread-safe. */
+/**
+ * Decides whether a cached method proceeds after its cache has failed, unless the application has its own error
+ * handler. Thread-safe.
+ */
 final class ErrorPolicy {
     private static final String PROPERTY = "concord.annotations.on-unavailable";
     private static final Logger LOG = Log.of(ErrorPolicy.class);
@@ -35,12 +38,12 @@ final class ErrorPolicy {
             case "fail" -> false;
             default ->
                 throw new ConfigurationException(
-                        PROPERTY + " = '" + choice + "' is not known; write run-method or fail");
+                        PROPERTY + " = '" + choice + "' is not valid; use run-method or fail");
         };
         return new ErrorPolicy(runsMethod, SimpleCacheErrorHandler::new, new AtomicBoolean());
     }
 
-    /** The same for an interceptor with this handler; they share their warning. */
+    /** Returns this policy for an interceptor with this handler. Both log one warning per outage. */
     ErrorPolicy with(Supplier<CacheErrorHandler> ofInterceptor) {
         return new ErrorPolicy(runsMethod, ofInterceptor, warned);
     }
@@ -49,10 +52,13 @@ final class ErrorPolicy {
         return handler.get();
     }
 
-    /** Whether the lookup or the store of a load is skipped after this failure. If not, the failure is for the {@link #handler}. */
+    /**
+     * Returns whether the lookup or the store of a load is skipped after this failure. Otherwise the failure goes to
+     * the {@link #handler}.
+     */
     boolean tolerates(Throwable failure, SpringCache cache) {
         if (CacheRejectedException.isStoreFull(
-                failure)) { // no room to create the cache: no outage, and the provider has logged it
+                failure)) { // the store is too full to create the cache: not an outage, and the provider has logged it
             cache.fallbacks().increment();
             return true;
         }
@@ -71,7 +77,10 @@ final class ErrorPolicy {
         return true;
     }
 
-    /** The next outage gets a warning of its own. A hit alone does not end this one: weaker read levels still have hits. */
+    /**
+     * Re-arms the warning for the next outage. A hit alone does not show recovery, because weaker read levels have hits
+     * during an outage.
+     */
     void lookupSucceeded(SpringCache cache) {
         if (warned.get() && !cache.isInOutage()) {
             warned.set(false);

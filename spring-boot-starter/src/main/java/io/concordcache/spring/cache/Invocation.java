@@ -9,9 +9,10 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.cache.interceptor.CacheOperationInvoker;
 
 /**
- * The cache writes of one call of an annotated method. Spring stops at the first that throws, which would leave the other caches stale,
- * and loses that exception for a {@code Flux}. So a failure is kept here and reported with the result. On an event loop the writes of an
- * asynchronous method are queued, in order, and its result waits for them. Thread-safe.
+ * Tracks the cache writes of one call of an annotated method. Spring stops at the first write that throws, which would
+ * leave the other caches stale, and loses that exception for a {@code Flux}. So a failure is kept here and reported
+ * with the result. On an event loop the writes of an asynchronous method are queued in order, and its result waits for
+ * them. Thread-safe.
  */
 final class Invocation {
     private static final CompletableFuture<Void> DONE = CompletableFuture.completedFuture(null);

@@ -23,7 +23,7 @@ import org.springframework.cache.transaction.TransactionAwareCacheDecorator;
  * view connects the two, on whichever threads they run, and so guards the load.
  */
 final class OperationCache implements Cache {
-    /** What the {@code put} of an annotation means. */
+    /** The meaning of an annotation's {@code put}. */
     enum Kind {
         /** It stores the result of a miss. */
         LOAD,
@@ -122,7 +122,9 @@ final class OperationCache implements Cache {
         return cache.get(key, type);
     }
 
-    /** Asks the error handler itself: Spring would run the method again after a failure to store its result. */
+    /**
+     * Calls the error handler itself, because Spring would run the method again after a failure to store its result.
+     */
     @Override
     @SuppressWarnings("unchecked") // the caller says which type
     public <T> @Nullable T get(Object key, Callable<T> valueLoader) {
@@ -228,7 +230,7 @@ final class OperationCache implements Cache {
         write(() -> cache.evict(key), e -> errors.handler().handleCacheEvictError(e, cache, key));
     }
 
-    /** Spring calls this before the method, and does not use the answer. */
+    /** Spring calls this before the method, and ignores the result. */
     @Override
     public boolean evictIfPresent(Object key) {
         writeEarly(() -> cache.evict(key), e -> errors.handler().handleCacheEvictError(e, cache, key));
@@ -247,7 +249,7 @@ final class OperationCache implements Cache {
         return false;
     }
 
-    /** @param handler is asked in place of Spring, which does not see the failure */
+    /** @param handler called here, because Spring does not see the failure */
     private void write(Runnable write, Consumer<RuntimeException> handler) {
         if (invocation == null) {
             write.run();
@@ -256,7 +258,7 @@ final class OperationCache implements Cache {
         }
     }
 
-    /** Where it blocks, Spring sees the failure and asks the handler itself. */
+    /** If the write blocks, Spring sees the failure and calls the handler itself. */
     private void writeEarly(Runnable write, Consumer<RuntimeException> handler) {
         if (invocation != null && invocation.mustQueue()) {
             invocation.queueEarly(handled(write, handler), cache.pool());

@@ -7,7 +7,7 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
 
-/** All that needs Reactor; loaded only if {@link EventLoops#HAS_REACTOR}. */
+/** The code that needs Reactor; loaded only if {@link EventLoops#HAS_REACTOR}. */
 final class ReactorSupport {
     private ReactorSupport() {}
 
@@ -20,7 +20,7 @@ final class ReactorSupport {
         return type == Mono.class || type == Flux.class || type == Publisher.class;
     }
 
-    /** A publisher of this type that continues with the one that a future brings; empty if that is null. */
+    /** Returns a publisher of this type that continues with the future's publisher; empty if that is null. */
     static Object flatten(CompletableFuture<?> publisher, Class<?> type) {
         Mono<?> outer = Mono.fromFuture(publisher, true);
         return type == Mono.class

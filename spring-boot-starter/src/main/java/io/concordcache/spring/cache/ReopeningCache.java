@@ -23,7 +23,9 @@ import javax.cache.processor.EntryProcessor;
 import javax.cache.processor.EntryProcessorResult;
 import org.jspecify.annotations.Nullable;
 
-/** A {@link CacheHandle} as the native cache of a {@link SpringCache}, which Spring fixes for life. Thread-safe. */
+/**
+ * Adapts a {@link CacheHandle} as the native cache of a {@link SpringCache}, which Spring never replaces. Thread-safe.
+ */
 final class ReopeningCache implements Cache<Object, Object> {
     private final CacheManager manager;
     private final CacheHandle<Object, Object> handle;
@@ -181,7 +183,10 @@ final class ReopeningCache implements Cache<Object, Object> {
         run(cache -> cache.clear());
     }
 
-    /** The planned one if the cache cannot be opened now. Micrometer asks when it binds a new cache, also on an event loop or in an outage. */
+    /**
+     * Returns the planned configuration if the cache cannot be opened now. Micrometer calls this when it binds a new
+     * cache, even on an event loop or during an outage.
+     */
     @Override
     public <C extends Configuration<Object, Object>> C getConfiguration(Class<C> type) {
         if (!wasOpened && EventLoops.isCurrent() && type.isInstance(planned())) {

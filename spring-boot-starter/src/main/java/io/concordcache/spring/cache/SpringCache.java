@@ -51,7 +51,7 @@ final class SpringCache extends JCacheCache {
         this.asyncLoads = new AsyncLoads(this, pool);
     }
 
-    /** Calls that went on without this cache: in an outage, or because a full store had no room to create it. */
+    /** Counts the calls that bypassed this cache: during an outage, or because the store was too full to create it. */
     LongAdder fallbacks() {
         return fallbacks;
     }
@@ -313,7 +313,7 @@ final class SpringCache extends JCacheCache {
     }
 
     /**
-     * Returns what the change does; false if the cache does not exist and the store is full.
+     * Returns the change's result; false if the cache does not exist and the store is full.
      *
      * @param key null for a change of all entries
      */

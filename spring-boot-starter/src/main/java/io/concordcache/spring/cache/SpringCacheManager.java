@@ -18,13 +18,16 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.cache.Cache;
 import org.springframework.cache.jcache.JCacheCacheManager;
 
-/** Spring's manager of JCache caches, with {@link SpringCache}s. Asking for a cache never fails for the store; using it does. Thread-safe. */
+/**
+ * Spring's JCache manager, with {@link SpringCache}s. A store failure never fails {@code getCache}, only the use of the
+ * cache. Thread-safe.
+ */
 final class SpringCacheManager extends JCacheCacheManager {
     private final ConcordCacheManager manager;
     private final Transactions transactions;
     private final Executor pool;
 
-    /** Null if the application has made the JCache manager itself. */
+    /** Null if the application created the JCache manager itself. */
     private final @Nullable CacheSetup setup;
 
     private final boolean createsAnyCache;
@@ -77,7 +80,7 @@ final class SpringCacheManager extends JCacheCacheManager {
         return cache;
     }
 
-    /** Another manager may have the name, so in an outage only a set-up that is still to come counts. */
+    /** Another manager may have this cache, so during an outage it returns true only if the setup is still pending. */
     private boolean mayExist(String name) {
         if (CacheSetup.isOpen(manager, name)) {
             return true;

@@ -27,7 +27,10 @@ final class SpringTransactions implements Transactions {
         return new SpringTransactions(manager, errorHandler);
     }
 
-    /** If the bean is a transaction manager, has it run an action at the start of each transaction, before any query. */
+    /**
+     * If the bean is a transaction manager, registers an action that runs at the start of each transaction, before any
+     * query.
+     */
     static void onBegin(Object bean, Runnable action) {
         if (bean instanceof AbstractPlatformTransactionManager transactions) {
             // The application may have set an immutable collection.

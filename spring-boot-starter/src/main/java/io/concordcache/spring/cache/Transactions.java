@@ -8,11 +8,11 @@ import org.springframework.util.ClassUtils;
 
 /** The transaction of the calling thread, as the caches of one manager see it. */
 interface Transactions {
-    /** Whether the application has Spring's transactions. */
+    /** Whether Spring's transaction support is on the class path. */
     boolean ARE_PRESENT = ClassUtils.isPresent(
             "org.springframework.transaction.TransactionExecutionListener", Transactions.class.getClassLoader());
 
-    /** Those of the application; the error handler hears of failures after a commit. */
+    /** Returns the application's transactions. The error handler receives failures after a commit. */
     static Transactions of(ConcordCacheManager manager, Supplier<CacheErrorHandler> errorHandler) {
         return ARE_PRESENT ? SpringTransactions.create(manager, errorHandler) : () -> null;
     }

@@ -8,10 +8,11 @@ import java.util.Set;
 import org.slf4j.Logger;
 
 /**
- * Records in the session cache which applications use it, and warns once of each other one. For one thread at a time.
+ * Records in the session cache which applications use it, and warns once about each other application. Not thread-safe.
  *
- * <p>The entry is a {@link Stored.Ids}, which 0.2.0 can read and ignores. Each element is an hour since the epoch, a space, and the
- * name of an application that ran in that hour. A name is dropped after a day, so that a renamed application is not reported forever.
+ * <p>The entry is a {@link Stored.Ids}, which 0.2.0 can read and ignores. Each element is an hour since the epoch, a
+ * space, and the name of an application that ran in that hour. A name is dropped after a day, so that a renamed
+ * application is not reported forever.
  */
 final class ApplicationRegistry {
     static final String KEY = "concord:applications";
@@ -45,7 +46,7 @@ final class ApplicationRegistry {
                 elements.add(hour + " " + own);
             });
         } catch (RequestRejectedException e) {
-            // An application that only reads sessions needs no role to write.
+            // An application that only reads sessions may lack the write role.
             LOG.debug("The application is not recorded in cache '{}': {}", settings.cache(), e.getMessage());
         }
         registeredCacheId = cacheId;

@@ -19,7 +19,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
-/** Attributes of sessions as bytes, behind the class filter of the application. Thread-safe. */
+/** Serializes session attributes, behind the application's class filter. Thread-safe. */
 final class AttributeBytes {
     private static final Logger LOG = Log.of(AttributeBytes.class);
     private static final int MAX_WARNINGS = 1_000;
@@ -31,7 +31,7 @@ final class AttributeBytes {
 
     private final Marshaller marshaller;
 
-    /** By the bytes of an attribute, so never stale; null until {@link #keepTemplatesIn}. */
+    /** Keyed by an attribute's bytes, so never stale; null until {@link #keepTemplatesIn}. */
     private volatile @Nullable NearMap<Bytes, Decoded> templates;
 
     private final Set<String> warned = ConcurrentHashMap.newKeySet();
@@ -48,7 +48,7 @@ final class AttributeBytes {
         marshaller = new StandardMarshaller(ClassFilter.of(mode, all), loader, maxDepth);
     }
 
-    /** From now on, attributes that were read before are copied instead of decoded. Only the first call counts. */
+    /** Enables copying, instead of decoding, of attributes that were read before. Later calls have no effect. */
     void keepTemplatesIn(NearCachePool pool) {
         if (templates == null) {
             synchronized (this) {
@@ -67,9 +67,10 @@ final class AttributeBytes {
     }
 
     /**
-     * Null for an attribute of Spring's own that is left out.
+     * Returns null for one of Spring's own attributes that can be omitted.
      *
-     * @throws IllegalArgumentException if it cannot be stored; the message names the attribute, the class and what to do
+     * @throws IllegalArgumentException if the attribute cannot be stored; the message names it, the class and the
+     *     remedy
      */
     @Nullable
     Bytes write(String name, Object value) {
@@ -77,7 +78,7 @@ final class AttributeBytes {
             return Bytes.wrap(marshaller.marshal(value));
         } catch (MarshalException e) {
             if (SpringAttributes.isDispensable(name)) {
-                LOG.debug("The session attribute '{}' is left out: {}", name, e.getMessage());
+                LOG.debug("The session attribute '{}' is not stored: {}", name, e.getMessage());
                 return null;
             }
             throw new IllegalArgumentException(
@@ -85,14 +86,16 @@ final class AttributeBytes {
         }
     }
 
-    /** Null if it cannot be read here, as after its class has changed: the session goes on without it. */
+    /**
+     * Returns null if the attribute cannot be read, as after its class has changed. The session continues without it.
+     */
     @Nullable
     Object read(String name, Bytes bytes) {
         try {
             return copyOrDecode(bytes);
         } catch (MarshalException e) {
             if (warned.size() < MAX_WARNINGS && warned.add(name + e.getMessage())) {
-                LOG.warn("The session attribute '{}' cannot be read and is taken as absent: {}", name, e.getMessage());
+                LOG.warn("The session attribute '{}' cannot be read and is treated as absent: {}", name, e.getMessage());
             }
             return null;
         }
@@ -118,7 +121,10 @@ final class AttributeBytes {
         return value;
     }
 
-    /** Null also if a copy would be written differently from a decoded value: a request that only reads it would then save it. */
+    /**
+     * Also returns null if a copy would serialize differently from a decoded value, because a request that only reads
+     * it would then save it.
+     */
     private @Nullable ValueTemplate templateOf(Object value, Bytes bytes) {
         ValueTemplate template = ValueTemplate.of(marshaller, value);
         Object copy = template == null ? null : template.instance();

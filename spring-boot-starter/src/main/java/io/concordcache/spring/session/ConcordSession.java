@@ -16,13 +16,13 @@ import org.springframework.session.Session;
 import org.springframework.session.SessionIdGenerator;
 
 /**
- * A session as one request has it. What the request changes is seen by others after {@link ConcordSessionRepository#save}, and
- * what others have changed by then stays. For one thread at a time.
+ * One request's view of a session. Its changes become visible to other requests at
+ * {@link ConcordSessionRepository#save}, which merges them with theirs. Not thread-safe.
  *
- * <p>An attribute becomes an object when it is first asked for, and is the same object until the end of the request.
+ * <p>An attribute is deserialized on first access, and stays the same instance until the request ends.
  */
 public final class ConcordSession implements Session {
-    /** How a repository makes its sessions. */
+    /** The collaborators that a repository gives its sessions. */
     record Making(
             AttributeBytes bytes,
             SessionIdGenerator ids,
@@ -30,7 +30,7 @@ public final class ConcordSession implements Session {
             SaveMode mode,
             Listener listener) {}
 
-    /** Hears of what cannot wait until a session is saved. Must not block. */
+    /** Receives the events that cannot wait until a session is saved. Must not block. */
     interface Listener {
         /** A request has begun to use a stored session. */
         void accessed(ConcordSession session, Found found);
@@ -39,19 +39,19 @@ public final class ConcordSession implements Session {
         void idChanged(String newId, Found found);
     }
 
-    /** What has happened to the last access time since the session was read or saved. */
+    /** How the last access time has changed since the session was read or saved. */
     enum Access {
         NONE,
-        /** It was set to the present, as Spring's filter does. The timeout counts from the save. */
+        /** Set to the current time, as Spring's filter does. The timeout runs from the save. */
         CURRENT,
-        /** It was set to another time, from which the timeout counts. */
+        /** Set to another time, from which the timeout runs. */
         EXPLICIT
     }
 
     /**
      * A session as it was read from the store.
      *
-     * @param version of the entry
+     * @param version the entry's version
      */
     record Found(String id, long version, long usedMillis, Stored.State state) {
         static Found of(String id, Entry entry, Stored.State state) {
@@ -59,7 +59,7 @@ public final class ConcordSession implements Session {
         }
     }
 
-    private final Making making;
+    private final Making context;
     private String id;
     private @Nullable Found found;
     private Stored.State state;
@@ -70,17 +70,17 @@ public final class ConcordSession implements Session {
     private final Map<String, Object> objects = new HashMap<>();
     private final Set<String> changed = new HashSet<>();
 
-    /** A new one. */
-    ConcordSession(Making making, String id, Duration interval) {
-        this.making = making;
+    /** Creates a new session. */
+    ConcordSession(Making context, String id, Duration interval) {
+        this.context = context;
         this.id = id;
         this.interval = interval;
         this.used = Instant.now();
         this.state = new Stored.State(used.toEpochMilli(), millis(interval), false, Map.of(), Map.of());
     }
 
-    ConcordSession(Making making, Found found) {
-        this.making = making;
+    ConcordSession(Making context, Found found) {
+        this.context = context;
         this.id = found.id();
         this.found = found;
         this.state = found.state();
@@ -112,7 +112,7 @@ public final class ConcordSession implements Session {
         return isIdChanged;
     }
 
-    /** The state of a new session, without what {@link #change} tells. */
+    /** Returns the base state, without the pending {@link #change}. */
     Stored.State state() {
         return state;
     }
@@ -120,27 +120,27 @@ public final class ConcordSession implements Session {
     /** @throws IllegalArgumentException if an attribute cannot be stored */
     SessionChange change() {
         Set<String> names = new HashSet<>(changed);
-        if (making.mode() != SaveMode.ON_SET_ATTRIBUTE) {
-            names.addAll(objects.keySet()); // what nobody has asked for cannot have changed in itself
+        if (context.mode() != SaveMode.ON_SET_ATTRIBUTE) {
+            names.addAll(objects.keySet()); // an attribute that was never read cannot have been mutated
         }
         Map<String, @Nullable Bytes> attributes = new HashMap<>();
         for (String name : names) {
             Object value = objects.get(name);
             Bytes before = state.attributes().get(name);
-            Bytes after = value == null ? null : making.bytes().write(name, value);
-            // Spring sets again what it has only read, which must not undo what another request has changed.
+            Bytes after = value == null ? null : context.bytes().write(name, value);
+            // Spring also sets attributes that it has only read, which must not undo another request's change.
             if (!Objects.equals(after, before)) {
                 attributes.put(name, after);
             }
         }
         Map<String, @Nullable String> indexes = attributes.isEmpty() && found != null
                 ? Map.of()
-                : SessionChange.between(state.indexes(), making.indexes().resolveIndexesFor(this));
+                : SessionChange.between(state.indexes(), context.indexes().resolveIndexesFor(this));
         long now = millis(interval);
         return new SessionChange(now == state.intervalMillis() ? null : now, attributes, indexes);
     }
 
-    /** Goes on from what is stored, with the changes of others. */
+    /** Rebases this view on the stored state, which includes the changes of other requests. */
     void saved(Found now) {
         objects.keySet()
                 .removeIf(name -> !changed.contains(name)
@@ -164,7 +164,7 @@ public final class ConcordSession implements Session {
         state = new Stored.State(System.currentTimeMillis(), millis(interval), false, Map.of(), Map.of());
     }
 
-    /** Notes a renewal, and keeps the unsaved changes. */
+    /** Records a renewal, and keeps the unsaved changes. */
     void renewed(Found before, long nowMillis) {
         found = new Found(before.id(), before.version(), nowMillis, before.state());
     }
@@ -176,21 +176,21 @@ public final class ConcordSession implements Session {
 
     @Override
     public String changeSessionId() {
-        id = making.ids().generate();
+        id = context.ids().generate();
         if (found != null) {
             isIdChanged = !id.equals(found.id());
-            making.listener().idChanged(id, found);
+            context.listener().idChanged(id, found);
         }
         return id;
     }
 
     @Override
-    @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals"}) // the caller says which type
+    @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals"}) // the caller chooses the type
     public <T> @Nullable T getAttribute(String attributeName) {
         Object known = objects.get(attributeName);
         if (known == null && !changed.contains(attributeName)) {
             Bytes bytes = state.attributes().get(attributeName);
-            known = bytes == null ? null : making.bytes().read(attributeName, bytes);
+            known = bytes == null ? null : context.bytes().read(attributeName, bytes);
             if (known != null) {
                 objects.put(attributeName, known);
             }
@@ -206,7 +206,7 @@ public final class ConcordSession implements Session {
         return names;
     }
 
-    /** The value is one of a class that Concord stores: a record, or {@code Serializable}. Null removes the attribute. */
+    /** Sets an attribute to a record or a {@code Serializable} value. Null removes the attribute. */
     @Override
     public void setAttribute(String attributeName, @Nullable Object attributeValue) {
         changed.add(attributeName);
@@ -228,8 +228,9 @@ public final class ConcordSession implements Session {
     }
 
     /**
-     * Sets the time from which the timeout counts once the session is saved; a time further back than the timeout ends the session. The
-     * present time marks the session as in use: it is renewed now, without blocking, and again when it is saved.
+     * Sets the time from which the timeout runs once the session is saved; a time that is older than the timeout
+     * expires the session. The current time marks the session as in use: it is renewed now, without blocking, and again
+     * when it is saved.
      */
     @Override
     public void setLastAccessedTime(Instant lastAccessedTime) {
@@ -237,11 +238,11 @@ public final class ConcordSession implements Session {
         used = lastAccessedTime;
         access = distance.compareTo(Duration.ofMillis(state.precisionMillis())) <= 0 ? Access.CURRENT : Access.EXPLICIT;
         if (access == Access.CURRENT && found != null) {
-            making.listener().accessed(this, found);
+            context.listener().accessed(this, found);
         }
     }
 
-    /** Exact to a second. */
+    /** Returns the last access time, accurate to a second. */
     @Override
     public Instant getLastAccessedTime() {
         return used;
@@ -274,6 +275,6 @@ public final class ConcordSession implements Session {
 
     @Override
     public String toString() {
-        return "a session with the attributes " + getAttributeNames(); // who knows the id has the session
+        return "a session with the attributes " + getAttributeNames(); // the id is a credential
     }
 }

@@ -31,8 +31,8 @@ import org.springframework.session.config.SessionRepositoryCustomizer;
 import org.springframework.session.config.annotation.web.http.SpringHttpSessionConfiguration;
 
 /**
- * The sessions of a servlet application in its store, where Spring Session is there. Does nothing if the application has a repository
- * of its own, or Spring Session's module for another store.
+ * Stores a servlet application's sessions in Concord if Spring Session is on the class path. Backs off if the
+ * application has its own repository, or Spring Session's module for another store.
  */
 @AutoConfiguration(
         after = ConcordAutoConfiguration.class,
@@ -66,7 +66,7 @@ public class ConcordSessionAutoConfiguration {
             ObjectProvider<SessionIdGenerator> idGenerator,
             ObjectProvider<IndexResolver<Session>> indexResolver,
             ObjectProvider<SessionRepositoryCustomizer<ConcordSessionRepository>> customizers) {
-        ConcordSettings known = settings.getIfAvailable(); // not there for a manager of the application's own
+        ConcordSettings known = settings.getIfAvailable(); // absent if the application has its own manager
         FilterMode mode = known == null ? FilterMode.DEFAULT : known.filterMode();
         List<String> allowed = known == null ? List.of() : known.serializationAllow();
         int maxDepth = known == null ? StandardMarshaller.DEFAULT_MAX_DEPTH : known.maxDepth();
@@ -83,13 +83,13 @@ public class ConcordSessionAutoConfiguration {
         return repository;
     }
 
-    /** Events of sessions come as soon as the application has started and the store is available. */
+    /** Starts publishing session events once the application has started and the store is available. */
     @Bean
     SmartInitializingSingleton concordSessionsOpen(ConcordSessionRepository repository) {
         return repository::open;
     }
 
-    /** As Spring Boot takes it: a number is of seconds. */
+    /** As in Spring Boot, a plain number means seconds. */
     private static Duration timeout(Environment environment) {
         return Stream.of("spring.session.timeout", "server.servlet.session.timeout")
                 .map(environment::getProperty)

@@ -24,14 +24,14 @@ import org.springframework.session.events.SessionDeletedEvent;
 import org.springframework.session.events.SessionExpiredEvent;
 
 /**
- * The sessions of an application in its store. Thread-safe; calls wait for the store up to its operation timeout, and fail with a
- * {@link io.concordcache.raft.store.StoreException}, at once during an outage.
+ * Spring Session's repository on the application's store. Thread-safe. Calls block for at most the operation timeout,
+ * and fail with a {@link io.concordcache.raft.store.StoreException}, immediately during an outage.
  *
- * <p>Requests of one session that run at the same time, on one instance or on several, each save what they have changed, and lose
- * nothing of the others. An id that was changed or deleted never becomes valid again. Every instance publishes the events of all
- * sessions.
+ * <p>Concurrent requests of one session, on any instances, each save only their own changes, so no update is lost. An
+ * id that was changed or deleted never becomes valid again. Every instance publishes the events of all sessions.
  *
- * <p>The starter makes it. Beans of type {@code SessionRepositoryCustomizer<ConcordSessionRepository>} may change it.
+ * <p>The starter creates it. Beans of type {@code SessionRepositoryCustomizer<ConcordSessionRepository>} can configure
+ * it.
  */
 public final class ConcordSessionRepository implements FindByIndexNameSessionRepository<ConcordSession>, AutoCloseable {
     private final ApplicationEventPublisher publisher;
@@ -43,13 +43,13 @@ public final class ConcordSessionRepository implements FindByIndexNameSessionRep
     private final SessionCacheMonitor monitor;
 
     private volatile Duration defaultMaxInactiveInterval = MapSession.DEFAULT_MAX_INACTIVE_INTERVAL;
-    private volatile ConcordSession.Making making;
+    private volatile ConcordSession.Making context;
 
     /**
-     * Needs the store with the first call, or with {@link #open}.
+     * The store is first needed by the first call, or by {@link #open}.
      *
-     * @param store waits until it serves; it stays open when this is closed
-     * @param loader of the application, for listeners of events
+     * @param store blocks until the store is ready; closing the repository leaves it open
+     * @param loader the application's class loader, for event listeners
      */
     ConcordSessionRepository(
             Supplier<CacheStore> store,
@@ -72,7 +72,7 @@ public final class ConcordSessionRepository implements FindByIndexNameSessionRep
         this.indexes = new SessionIndexes(entries);
         this.writer = new SessionWriter(entries, indexes);
         this.monitor = new SessionCacheMonitor(entries, new ApplicationRegistry(entries, settings), checks);
-        this.making = new ConcordSession.Making(
+        this.context = new ConcordSession.Making(
                 bytes,
                 UuidSessionIdGenerator.getInstance(),
                 new PrincipalNameIndexResolver<>(),
@@ -85,65 +85,69 @@ public final class ConcordSessionRepository implements FindByIndexNameSessionRep
         monitor.start();
     }
 
-    // How it is set up
+    // Configuration
 
-    /** How long new sessions live after they were used last; negative for ever. 30 minutes by default. */
+    /** Sets the idle timeout of new sessions; not null. A negative one means no timeout. The default is 30 minutes. */
     public void setDefaultMaxInactiveInterval(Duration interval) {
         defaultMaxInactiveInterval = Objects.requireNonNull(interval, "the interval is null");
     }
 
-    /** By what sessions can be found; not null. Replaces the default, which indexes the name of the principal. */
+    /**
+     * Sets the indexes by which sessions can be found; not null. Replaces the default, which indexes the principal's
+     * name.
+     */
     public void setIndexResolver(IndexResolver<Session> resolver) {
-        ConcordSession.Making now = making;
-        making = new ConcordSession.Making(
+        ConcordSession.Making now = context;
+        context = new ConcordSession.Making(
                 bytes, now.ids(), Objects.requireNonNull(resolver, "the resolver is null"), now.mode(), writer);
     }
 
-    /** How new sessions are named; random UUIDs by default. */
+    /** Sets the generator of session ids; not null. The default generates random UUIDs. */
     public void setSessionIdGenerator(SessionIdGenerator generator) {
-        ConcordSession.Making now = making;
-        making = new ConcordSession.Making(
+        ConcordSession.Making now = context;
+        context = new ConcordSession.Making(
                 bytes, Objects.requireNonNull(generator, "the generator is null"), now.indexes(), now.mode(), writer);
     }
 
     /**
-     * Which attributes are looked at when a session is saved; by default those that were set. With another mode also those that were
-     * read, so that changes inside of an object count without a call of {@code setAttribute}. Only what has changed is written.
+     * Sets which attributes are checked for changes on save. The default checks those that were set. The other modes
+     * also check those that were read, so that a mutation is saved without {@code setAttribute}. Only changed
+     * attributes are written.
      */
     public void setSaveMode(SaveMode mode) {
-        ConcordSession.Making now = making;
-        making = new ConcordSession.Making(bytes, now.ids(), now.indexes(), mode, writer);
+        ConcordSession.Making now = context;
+        context = new ConcordSession.Making(bytes, now.ids(), now.indexes(), mode, writer);
     }
 
     // Reading
 
     @Override
     public ConcordSession createSession() {
-        ConcordSession.Making now = making;
+        ConcordSession.Making now = context;
         return new ConcordSession(now, now.ids().generate(), defaultMaxInactiveInterval);
     }
 
-    /** Null if there is none, or no more. Linearizable. */
+    /** Returns the session, or null if it does not exist or has expired. Linearizable. */
     @Override
     public @Nullable ConcordSession findById(String id) {
         Entry entry = entries.get(id);
         return entry != null && Stored.of(entry.value()) instanceof Stored.State state
-                ? new ConcordSession(making, ConcordSession.Found.of(id, entry, state))
+                ? new ConcordSession(context, ConcordSession.Found.of(id, entry, state))
                 : null;
     }
 
     @Override
     public Map<String, ConcordSession> findByIndexNameAndIndexValue(String indexName, String indexValue) {
         Map<String, ConcordSession> all = new HashMap<>();
-        indexes.find(indexName, indexValue).forEach(found -> all.put(found.id(), new ConcordSession(making, found)));
+        indexes.find(indexName, indexValue).forEach(found -> all.put(found.id(), new ConcordSession(context, found)));
         return all;
     }
 
     // Writing
 
     /**
-     * Writes what the request has changed. A session that was only used is renewed without waiting for the store. One that has ended
-     * meanwhile stays so.
+     * Writes the request's changes. A session that was only accessed is renewed without blocking. One that has expired
+     * or been deleted meanwhile is not restored.
      *
      * @throws IllegalArgumentException if an attribute cannot be stored; the message says which, and why
      */
@@ -152,7 +156,10 @@ public final class ConcordSessionRepository implements FindByIndexNameSessionRep
         writer.save(session);
     }
 
-    /** Also ends a session that has had this id within the last ten minutes, so that a logout beside a login takes effect. */
+    /**
+     * Also deletes a session that had this id within the last ten minutes, so that a logout that races with a login
+     * takes effect.
+     */
     @Override
     public void deleteById(String id) {
         writer.delete(id);
@@ -160,7 +167,7 @@ public final class ConcordSessionRepository implements FindByIndexNameSessionRep
 
     // Events
 
-    /** On the thread of the events. */
+    /** Runs on the event thread. */
     private void publish(Change change) {
         boolean isNew = change.kind() == Change.Kind.CREATED;
         Entry entry = isNew ? change.after() : change.before();
@@ -168,7 +175,7 @@ public final class ConcordSessionRepository implements FindByIndexNameSessionRep
             return;
         }
         String id = SessionEntries.text(change.key());
-        ConcordSession session = new ConcordSession(making, ConcordSession.Found.of(id, entry, state));
+        ConcordSession session = new ConcordSession(context, ConcordSession.Found.of(id, entry, state));
         if (isNew) {
             if (!state.isRenamed()) {
                 publisher.publishEvent(new SessionCreatedEvent(this, session));
@@ -182,7 +189,7 @@ public final class ConcordSessionRepository implements FindByIndexNameSessionRep
         state.indexes().forEach((name, value) -> indexes.remove(name, value, id));
     }
 
-    /** Publishes no more; the sessions stay in the store. */
+    /** Stops publishing events. The sessions stay in the store. */
     @Override
     public void close() {
         monitor.close();

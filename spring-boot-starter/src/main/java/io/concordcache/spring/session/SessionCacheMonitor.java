@@ -16,10 +16,10 @@ import org.slf4j.Logger;
 final class SessionCacheMonitor implements AutoCloseable {
     private static final Logger LOG = Log.of(SessionCacheMonitor.class);
 
-    /** Between checks while there is no cache or no store. */
+    /** The check interval while the cache is missing or the store is unavailable. */
     private static final long RETRY_MILLIS = 250;
 
-    /** Between other checks. A subscription can end without notice when the cluster is replaced. */
+    /** The normal check interval. A subscription can end silently when the cluster is replaced. */
     private static final long CHECK_MILLIS = 5_000;
 
     private final SessionEntries entries;
@@ -27,7 +27,7 @@ final class SessionCacheMonitor implements AutoCloseable {
     private final Semaphore requests;
     private volatile boolean isClosed;
 
-    /** @param requests a permit asks for a check at once */
+    /** @param requests each permit triggers an immediate check */
     SessionCacheMonitor(SessionEntries entries, ApplicationRegistry applications, Semaphore requests) {
         this.entries = entries;
         this.applications = applications;

@@ -10,11 +10,10 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one request has changed in a session, and nothing else. It can be applied to whatever others have made of the session
- * meanwhile.
+ * The changes that one request has made to a session. They can be applied on top of concurrent changes.
  *
- * @param intervalMillis as in {@link Stored.State}; null if it stays
- * @param attributes new values by name, null for one that was removed
+ * @param intervalMillis as in {@link Stored.State}; null if unchanged
+ * @param attributes new values by name; null for a removed attribute
  * @param indexes the same for the indexes
  */
 record SessionChange(
@@ -48,7 +47,7 @@ record SessionChange(
         return merged;
     }
 
-    /** The values that are not the same in both, as they are in the second; null for one that is not there. */
+    /** Returns the new values that differ from the old ones; null stands for a removed one. */
     static <V> Map<String, @Nullable V> between(Map<String, V> old, Map<String, V> now) {
         Set<String> names = new HashSet<>(old.keySet());
         names.addAll(now.keySet());

@@ -10,22 +10,22 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 
 /**
- * Hands on which sessions began and ended, in the order of the log, on a thread of its own: the store waits for nobody.
+ * Delivers session creations and deletions in log order, on its own thread, so that listeners never block the store.
  */
 final class SessionEvents implements ChangeListener, AutoCloseable {
     private static final Logger LOG = Log.of(SessionEvents.class);
 
-    private final Consumer<Change> hearer;
+    private final Consumer<Change> consumer;
     private final Runnable onPossibleLoss;
     private final ExecutorService thread;
 
     /**
-     * @param onPossibleLoss runs when the cache may be gone; must not block
-     * @param loader of the application, whose listeners may ask the thread for it
+     * @param onPossibleLoss runs when the cache may have been destroyed; must not block
+     * @param loader the context class loader for the application's listeners
      */
-    SessionEvents(Consumer<Change> hearer, Runnable onPossibleLoss, ClassLoader loader) {
+    SessionEvents(Consumer<Change> consumer, Runnable onPossibleLoss, ClassLoader loader) {
         this.onPossibleLoss = onPossibleLoss;
-        this.hearer = hearer;
+        this.consumer = consumer;
         this.thread = Executors.newSingleThreadExecutor(task -> {
             Thread made = new Thread(task, "concord-sessions");
             made.setDaemon(true);
@@ -52,16 +52,16 @@ final class SessionEvents implements ChangeListener, AutoCloseable {
         try {
             thread.execute(() -> tell(change));
         } catch (RejectedExecutionException e) {
-            // the application ends
+            // the application is shutting down
         }
     }
 
     private void tell(Change change) {
         try {
-            hearer.accept(change);
+            consumer.accept(change);
         } catch (RuntimeException e) {
             if (!thread.isShutdown()) {
-                LOG.warn("A listener of sessions failed", e);
+                LOG.warn("A session listener failed", e);
             }
         }
     }

@@ -20,8 +20,8 @@ import org.springframework.session.web.http.HttpSessionIdResolver;
 import org.springframework.session.web.http.SessionRepositoryFilter;
 
 /**
- * The filter and the cookie of sessions by the properties of Spring Boot. Spring Boot 4 has that in {@code spring-boot-session}, which
- * an application need not have; where it is there, and in Spring Boot 3, this does nothing.
+ * Configures the session filter and cookie from Spring Boot's properties. Spring Boot 4 does this in the optional
+ * module {@code spring-boot-session}; with that module, and in Spring Boot 3, this class backs off.
  */
 @Configuration(proxyBeanMethods = false)
 @ConditionalOnMissingClass({

@@ -21,7 +21,7 @@ final class SessionIndexes {
         return name + "=" + value;
     }
 
-    /** Removes the ids of ended sessions on the way. */
+    /** Also removes the ids of expired and deleted sessions. */
     List<Found> find(String name, String value) {
         List<String> ids = List.copyOf(SessionEntries.set(entries.get(key(name, value))));
         List<@Nullable Entry> sessions = ids.isEmpty() ? List.of() : entries.getAll(ids);
@@ -44,10 +44,12 @@ final class SessionIndexes {
     }
 
     /**
-     * Follows a write of a session. Adds before it removes, so that the write can be undone if an addition is refused.
+     * Updates the indexes after a session was written. Adds before it removes, so that the write can be undone if an
+     * addition is refused.
      *
-     * @param before what the write has replaced; null for a new session
-     * @param unconfirmed names of indexes to write even if their values are unchanged, since an earlier save may have failed halfway
+     * @param before the state that the write replaced; null for a new session
+     * @param unconfirmed names of indexes to write even if their values are unchanged, since an earlier save may have
+     *     failed halfway
      */
     void update(@Nullable Found before, Found now, Set<String> unconfirmed) {
         Map<String, String> old = before == null ? Map.of() : before.state().indexes();

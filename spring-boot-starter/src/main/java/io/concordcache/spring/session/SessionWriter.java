@@ -30,7 +30,10 @@ final class SessionWriter implements ConcordSession.Listener {
     private final SessionEntries entries;
     private final SessionIndexes indexes;
 
-    /** Stored ids by the unsaved ids that replace them. An entry ends with its session object, which holds the key. */
+    /**
+     * Maps each unsaved id to the stored id that it replaces. An entry is collected with its session object, which
+     * holds the key.
+     */
     private final Map<String, String> storedIds = Collections.synchronizedMap(new WeakHashMap<>());
 
     SessionWriter(SessionEntries entries, SessionIndexes indexes) {
@@ -62,7 +65,7 @@ final class SessionWriter implements ConcordSession.Listener {
         session.saved(now);
     }
 
-    /** Applies a change to the session as it is now, again if another request was quicker. */
+    /** Applies a change to the current state, and retries on a conflict. */
     private void merge(ConcordSession session, Found read, SessionChange change) {
         long deadline = entries.deadlineNanos();
         for (Found at = read; at != null; at = current(at.id())) {
@@ -84,7 +87,9 @@ final class SessionWriter implements ConcordSession.Listener {
         }
     }
 
-    /** A browser must not keep a session that its index lacks. If the write cannot be undone, the session ends. */
+    /**
+     * A browser must not keep a session that its index lacks. If the write cannot be undone, the session is deleted.
+     */
     private void undo(Found before, Found written) {
         Mutation put = put(before.state(), Math.max(0, entries.store().nowMillis() - written.usedMillis()));
         boolean undone = false;
@@ -113,7 +118,7 @@ final class SessionWriter implements ConcordSession.Listener {
         return outcome.held() ? written(at.id(), outcome, state, idle) : null;
     }
 
-    /** The session that a request has begun with, under whichever id it has; null if it has ended. */
+    /** Follows id changes to the session's current state; null if it has expired or been deleted. */
     private @Nullable Found current(String id) {
         long deadline = entries.deadlineNanos();
         String at = id;
@@ -226,7 +231,7 @@ final class SessionWriter implements ConcordSession.Listener {
 
     /** Conditional, because another request may have changed the timeout. Does not block. */
     private void renew(ConcordSession session, Found at, long minIdleMillis) {
-        // After a change of the leader the store may not know yet how late it is.
+        // After a failover the store's clock may lag.
         long now = Math.max(entries.store().nowMillis(), System.currentTimeMillis());
         if (Math.abs(now - at.usedMillis()) >= minIdleMillis) {
             Mutation touch = new Mutation.Touch(Expiry.after(at.state().lifeMillis()));

@@ -3,7 +3,9 @@ package io.concordcache.spring.session;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** What Spring itself puts into sessions. The application has not chosen these classes, and is not to be asked about them. */
+/**
+ * The classes that Spring itself stores in sessions. The application did not choose them, so it need not allow them.
+ */
 final class SpringAttributes {
     private static final List<String> SECURITY = List.of(
             "org.springframework.security.authentication.AbstractAuthenticationToken",
@@ -38,7 +40,7 @@ final class SpringAttributes {
             "org.springframework.security.web.savedrequest.DefaultSavedRequest",
             "org.springframework.security.web.savedrequest.SavedCookie");
 
-    /** What goes with a redirect, as the errors of a form. */
+    /** Flash attributes of a redirect, such as a form's errors. */
     private static final List<String> MVC = List.of(
             "org.springframework.context.support.DefaultMessageSourceResolvable",
             "org.springframework.util.LinkedMultiValueMap",
@@ -56,23 +58,26 @@ final class SpringAttributes {
             "org.springframework.validation.beanvalidation.SpringValidatorAdapter$ViolationObjectError",
             "org.springframework.web.servlet.FlashMap");
 
-    /** Data without code that runs while it is read. Admitted in sessions only, and in each mode of the filter. */
+    /** Plain data that runs no code on deserialization. Allowed only in sessions, in every filter mode. */
     static final List<String> CLASSES =
             Stream.concat(SECURITY.stream(), MVC.stream()).toList();
 
     /**
-     * Of a bean of the scope of the session. It calls a method that its bytes name, so the filter must not admit it. Spring Session does
-     * not call it when a session ends, in whichever store.
+     * The destruction callback of a session-scoped bean. It calls a method that its bytes name, so the filter must
+     * reject it. Spring Session never calls it, with any store.
      */
     private static final String DESTRUCTION_CALLBACK =
             "org.springframework.web.context.request.ServletRequestAttributes.DESTRUCTION_CALLBACK.";
 
-    /** Why a login failed, with causes of any library. The page for logins has a general message in its place. */
+    /**
+     * The exception of a failed login, whose causes may come from any library. Without it the login page shows a
+     * generic message.
+     */
     private static final String LOGIN_FAILURE = "SPRING_SECURITY_LAST_EXCEPTION";
 
     private SpringAttributes() {}
 
-    /** Whether a request is better served without this attribute than not at all. */
+    /** Returns whether the attribute may be omitted, instead of failing the request. */
     static boolean isDispensable(String name) {
         return name.startsWith(DESTRUCTION_CALLBACK) || name.equals(LOGIN_FAILURE);
     }

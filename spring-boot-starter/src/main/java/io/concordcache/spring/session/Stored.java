@@ -14,12 +14,15 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
 
-/** What the store has under a key. Immutable. */
+/** A value in the session cache. Immutable. */
 sealed interface Stored {
-    /** Later formats have other numbers. */
+    /** The format version. */
     byte FORMAT = 1;
 
-    /** How long a session lives that never ends: the end of its life tells when it was used last, as that of others does. */
+    /**
+     * The TTL of a session without a timeout. It is finite because the last access time is derived from the expiry
+     * time.
+     */
     long FOR_EVER_MILLIS = Duration.ofDays(365_000).toMillis();
 
     int EXPECTED_BYTES = 1_024;
@@ -31,9 +34,9 @@ sealed interface Stored {
     Bytes toBytes();
 
     /**
-     * Reads what {@link #toBytes} wrote.
+     * Decodes the result of {@link #toBytes}.
      *
-     * @throws MarshalException if the bytes are damaged, or of a later version
+     * @throws MarshalException if the bytes are corrupt, or of a later format
      */
     static Stored of(Bytes bytes) {
         EncodingReader in = new EncodingReader(bytes.unwrap());
@@ -47,7 +50,7 @@ sealed interface Stored {
             case STATE -> State.read(in);
             case MOVED -> new Moved(text(in));
             case IDS -> Ids.read(in);
-            default -> throw new MarshalException("the bytes are damaged: a session of kind " + kind);
+            default -> throw new MarshalException("corrupt session entry: unknown kind" + kind);
         };
     }
 
@@ -67,10 +70,10 @@ sealed interface Stored {
      * A session.
      *
      * @param createdMillis since the epoch
-     * @param intervalMillis how long it lives after it was used; negative for ever
-     * @param isRenamed whether it had another id before, so that its creation is no news
-     * @param attributes by name, each as bytes
-     * @param indexes by which values it can be found, by the name of the index
+     * @param intervalMillis the idle timeout; negative for none
+     * @param isRenamed whether it had another id before, in which case no creation event is published
+     * @param attributes the serialized attributes by name
+     * @param indexes the index values by index name
      */
     record State(
             long createdMillis,
@@ -80,12 +83,15 @@ sealed interface Stored {
             Map<String, String> indexes)
             implements Stored {
 
-        /** From the moment of a write, so that a request that took long does not take from the time after a later one. */
+        /**
+         * Returns the TTL. It runs from the write, so that a slow request does not shorten the time left after a later
+         * one.
+         */
         long lifeMillis() {
             return intervalMillis < 0 ? FOR_EVER_MILLIS : Math.min(FOR_EVER_MILLIS, Math.max(1, intervalMillis));
         }
 
-        /** How exact the last access time is: to a second, or a hundredth of the timeout if that is less. */
+        /** Returns the precision of the last access time: a second, or a hundredth of the timeout if that is less. */
         long precisionMillis() {
             return Math.min(1_000, lifeMillis() / 100);
         }
@@ -131,9 +137,9 @@ sealed interface Stored {
         }
     }
 
-    /** A session has another id, under which requests that began before find it to write to. */
+    /** Forwards an old id to the new one, for requests that began before the id changed. */
     record Moved(String to) implements Stored {
-        /** Longer than requests take. */
+        /** Longer than any request. */
         static final Expiry LIFE = Expiry.after(Duration.ofMinutes(10).toMillis());
 
         @Override
@@ -144,7 +150,10 @@ sealed interface Stored {
         }
     }
 
-    /** The sessions that have a value in an index, of which some may have ended; or the list of {@link ApplicationRegistry}. */
+    /**
+     * The ids of the sessions with one index value, some of which may have expired; or the list of
+     * {@link ApplicationRegistry}.
+     */
     record Ids(Set<String> all) implements Stored {
         @Override
         public Bytes toBytes() {

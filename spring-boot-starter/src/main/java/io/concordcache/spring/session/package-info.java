@@ -1,9 +1,9 @@
 /**
- * Spring Session on the store of the application. A session is one entry, in which each attribute is bytes of its own: requests that
- * end at the same time merge what they have changed, and nobody has to read what he does not need.
+ * Spring Session on the application's store. A session is one entry whose attributes are serialized separately, so
+ * concurrent requests can merge their changes, and only the attributes that are used are deserialized.
  *
- * <p>Uses the port of the store, because a write must be conditional and set the life of its entry at once, which JCache does not
- * have.
+ * <p>Uses the store SPI, because a write must be conditional and set its entry's TTL at once, which JCache cannot
+ * express.
  */
 @NullMarked
 package io.concordcache.spring.session;

@@ -19,7 +19,9 @@ import org.springframework.transaction.support.TransactionTemplate;
 
 /** Transactions that Spring joins and does not end, as those of a Jakarta EE container. */
 class JoinedTransactionTest {
-    /** Always in a transaction of somebody else, and defers the callbacks to its end as Spring's JTA manager does. */
+    /**
+     * Always joins an external transaction, and defers the callbacks to its completion as Spring's JTA manager does.
+     */
     @SuppressWarnings("serial")
     static final class Joining extends AbstractPlatformTransactionManager {
         private final List<TransactionSynchronization> callbacks = new ArrayList<>();

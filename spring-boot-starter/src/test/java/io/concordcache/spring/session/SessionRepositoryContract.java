@@ -50,7 +50,7 @@ import org.springframework.web.context.request.RequestContextHolder;
 import org.springframework.web.context.request.ServletRequestAttributes;
 import org.springframework.web.context.request.SessionScope;
 
-/** What Spring Session expects of every repository, and what users of others miss. */
+/** Spring Session's contract for a repository, and Concord's further guarantees. */
 @Timeout(60)
 abstract class SessionRepositoryContract {
     private static final String SECURITY = "SPRING_SECURITY_CONTEXT";
@@ -179,7 +179,7 @@ abstract class SessionRepositoryContract {
         assertThat(repository.findById(later.getId())).isNull();
     }
 
-    // Requests at the same time
+    // Concurrent requests
 
     @Test
     void requestsAtTheSameTimeLoseNothing() {
@@ -425,7 +425,7 @@ abstract class SessionRepositoryContract {
         public void close() {}
     }
 
-    /** What would close it can call any method, and so stays out. */
+    /** The destruction callback can call any method, so it is not stored. */
     @Test
     void aBeanOfTheSessionThatHasToBeClosedIsStored() {
         MockHttpServletRequest request = new MockHttpServletRequest();
