@@ -7,9 +7,9 @@ import org.springframework.cache.annotation.EnableCaching;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
-/** A service that is cached by Spring's annotation, and counts how often it is asked. */
+/** A service with Spring's cache annotation, which counts its calls. */
 public class Quotes {
-    /** What an application has. */
+    /** A minimal application. */
     @Configuration(proxyBeanMethods = false)
     @EnableCaching
     static class Application {

@@ -54,7 +54,7 @@ import org.springframework.util.ClassUtils;
 class SessionsTest {
     private static final ClassLoader LOADER = SessionsTest.class.getClassLoader();
 
-    /** What Spring Boot 4 has in a module that an application may lack. */
+    /** Classes of an optional Spring Boot 4 module. */
     private static final FilteredClassLoader WITHOUT_MODULE = new FilteredClassLoader(
             "org.springframework.boot.session", "org.springframework.boot.autoconfigure.session");
 
@@ -69,7 +69,7 @@ class SessionsTest {
 
     private final WebApplicationContextRunner application = with("SessionAutoConfiguration");
 
-    /** Sends a request with a cookie, null for none, to an application that does this; answers with the cookie that was set. */
+    /** Sends a request with a cookie, or null, to this handler, and returns the cookie that was set. */
     private static @Nullable Cookie request(
             AssertableWebApplicationContext context, @Nullable Cookie cookie, Consumer<HttpServletRequest> does)
             throws Exception {

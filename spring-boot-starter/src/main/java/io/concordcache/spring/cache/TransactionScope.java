@@ -16,8 +16,8 @@ import org.slf4j.Logger;
 import org.springframework.cache.interceptor.CacheErrorHandler;
 
 /**
- * What one transaction has done to caches, and what is left to do when it ends. Thread-safe: an asynchronous result may come on another
- * thread, and after the end.
+ * Records one transaction's cache changes, and repeats them when it completes. Thread-safe: an asynchronous result may
+ * arrive on another thread, and after completion.
  */
 final class TransactionScope {
     private static final Logger LOG = Log.of(TransactionScope.class);
@@ -63,7 +63,7 @@ final class TransactionScope {
         return !changes.isEmpty();
     }
 
-    /** What the transaction has done to a key; null for nothing. */
+    /** Returns the transaction's change of a key, or null. */
     synchronized @Nullable Change change(SpringCache cache, Object key) {
         return changes.isEmpty()
                 ? null

@@ -35,9 +35,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * The session cache, by name. It has no bounds, whatever the settings say, because an eviction would log a user out. Thread-safe.
+ * Reads and writes the entries of the session cache. The cache is unbounded whatever the settings say, because an
+ * eviction would log a user out. Thread-safe.
  *
- * <p>A cache that was destroyed or lost counts as empty. Only a new session creates it again, so that a backup can be restored first.
+ * <p>A cache that was destroyed or lost is treated as empty. Only a new session recreates it, so that a backup can be
+ * restored first.
  */
 final class SessionEntries implements AutoCloseable {
     private static final Logger LOG = Log.of(SessionEntries.class);
@@ -155,7 +157,7 @@ final class SessionEntries implements AutoCloseable {
         }
     }
 
-    /** Looks first, because only creating needs the role admin. */
+    /** Looks the cache up first, because only creating it needs the admin role. */
     private @Nullable Opened create() {
         Opened now = lookUp();
         if (now != null) {
@@ -165,7 +167,7 @@ final class SessionEntries implements AutoCloseable {
         return lookUp();
     }
 
-    /** @param finder gives the cache if none is open or the open one is gone */
+    /** @param finder supplies the cache if none is open or the open one was destroyed */
     private <T> T call(Supplier<@Nullable Opened> finder, Function<Opened, T> operation, T withoutCache) {
         try {
             Opened now = opened;
@@ -195,7 +197,7 @@ final class SessionEntries implements AutoCloseable {
         return Bytes.wrap(KEYS.marshal(key));
     }
 
-    /** The key that became these bytes. */
+    /** Decodes a key. */
     static String text(Bytes key) {
         return String.valueOf(KEYS.unmarshal(key.unwrap()));
     }
@@ -228,7 +230,7 @@ final class SessionEntries implements AutoCloseable {
 
     // Writing
 
-    /** Not held if there is no cache. */
+    /** The outcome is not held if the cache does not exist. */
     Outcome write(Write write) {
         return call(this::lookUp, now -> execute(now, write), NO_CACHE);
     }
@@ -242,7 +244,9 @@ final class SessionEntries implements AutoCloseable {
         return existing(now, store().execute(write.of(now.cacheId)));
     }
 
-    /** Several keys in one message, each by its own condition; readers see all or nothing of it. */
+    /**
+     * Writes several keys in one message, each with its own condition. Readers see all of the applied writes or none.
+     */
     List<Outcome> writeAll(Write... writes) {
         return call(
                 this::lookUp,

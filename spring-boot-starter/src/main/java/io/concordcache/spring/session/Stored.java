@@ -50,7 +50,7 @@ sealed interface Stored {
             case STATE -> State.read(in);
             case MOVED -> new Moved(text(in));
             case IDS -> Ids.read(in);
-            default -> throw new MarshalException("corrupt session entry: unknown kind" + kind);
+            default -> throw new MarshalException("corrupt session entry: unknown kind " + kind);
         };
     }
 
