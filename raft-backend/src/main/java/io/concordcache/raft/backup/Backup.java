@@ -37,8 +37,11 @@ import java.util.zip.GZIPOutputStream;
 import java.util.zip.ZipException;
 
 /**
- * All caches of a store as of one moment, in one file: a {@link SnapshotCodec snapshot}, which has a version and a SHA-256,
- * compressed by gzip (RFC 1952). It names caches and keys, never files.
+ * Takes, checks and restores backups. A backup is a point-in-time copy of all caches of a store in one file: a
+ * {@link SnapshotCodec snapshot} with a format version and a SHA-256 checksum, compressed with gzip (RFC 1952). It
+ * contains cache names and keys, never file paths.
+ *
+ * <p>All methods block. No argument may be null.
  */
 public final class Backup {
     private static final int BUFFER = 1 << 16;
@@ -47,11 +50,11 @@ public final class Backup {
     private Backup() {}
 
     /**
-     * What a backup holds.
+     * Summary of a backup file.
      *
-     * @param cluster the name of the cluster that it was taken of
-     * @param takenAtMillis by the replicated clock, in milliseconds since the epoch
-     * @param entries by cache, in the order of the names
+     * @param cluster the name of the source cluster
+     * @param takenAtMillis the replicated clock at the time of the backup, in milliseconds since the epoch
+     * @param entries the number of entries per cache, sorted by cache name
      */
     public record Contents(String cluster, long takenAtMillis, Map<String, Long> entries) {
         public Contents {
@@ -64,35 +67,35 @@ public final class Backup {
     }
 
     /**
-     * What was restored.
+     * The result of a restore.
      *
-     * @param expired entries whose time was over
-     * @param leftOut caches that were not restored, because they hold copies of what is in a database
-     * @param evicted those of the entries that bounded caches no longer held at the end, usually because they exceed {@code memory.max};
-     *     an estimate if applications write meanwhile
+     * @param expired the number of entries that were skipped because they had expired
+     * @param leftOut the caches that were skipped because they are Hibernate regions, whose data may be stale
+     * @param evicted the number of restored entries that bounded caches no longer held at the end, usually because they
+     *     exceed {@code memory.max}; an estimate if applications write concurrently
      */
     public record Restored(int caches, long entries, long expired, List<String> leftOut, long evicted) {
         public Restored {
             leftOut = List.copyOf(leftOut);
         }
 
-        /** A restore of which nothing was evicted. */
+        /** Creates a result without evictions. */
         public Restored(int caches, long entries, long expired, List<String> leftOut) {
             this(caches, entries, expired, leftOut, 0);
         }
     }
 
     /**
-     * Writes a backup and reads it again to see that it is whole. The file appears only then, with mode 0600, and is
-     * durable when this returns.
+     * Writes a backup and verifies it by reading it back. The file appears only after that, with mode 0600, and is
+     * durable when this method returns.
      *
-     * @param progress told how many bytes were written so far, before compression
+     * @param progress receives the number of bytes written so far, before compression
      * @throws BackupException if the file exists or cannot be written
      * @throws StoreException if the store cannot be read
      */
     public static Contents take(CacheStore store, Path file, LongConsumer progress) {
         if (Files.exists(file)) {
-            throw new BackupException(file + " exists already; choose another name or remove it", null);
+            throw new BackupException(file + " already exists; choose another name or remove it", null);
         }
         Path part = file.resolveSibling(file.getFileName() + ".part");
         try {
@@ -108,7 +111,7 @@ public final class Backup {
     }
 
     private static void write(CacheStore store, Path part, LongConsumer progress) throws IOException {
-        Files.deleteIfExists(part); // if it is a link, what it points at stays as it is
+        Files.deleteIfExists(part); // removes a symbolic link, not its target
         try (FileChannel channel = FileChannel.open(
                 part,
                 Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
@@ -135,7 +138,7 @@ public final class Backup {
         try {
             Files.deleteIfExists(part);
         } catch (IOException e) {
-            // it says by its name that it is not whole
+            // harmless: the .part suffix marks the file as incomplete
         }
     }
 
@@ -157,9 +160,10 @@ public final class Backup {
     }
 
     /**
-     * Reads a backup through, without trusting anything in it.
+     * Verifies a backup by reading all of it as untrusted input.
      *
-     * @throws BackupException if it is none, is damaged or cut off, or of another format version
+     * @throws BackupException if the file is not a backup, is corrupt or truncated, or has an unsupported format
+     *     version
      */
     public static Contents check(Path file) {
         return check(file, new ArrayList<>());
@@ -184,7 +188,7 @@ public final class Backup {
             public void entry(long cacheId, Bytes key, Entry entry) {
                 String name = names.get(cacheId);
                 if (name == null) {
-                    throw new CorruptDataException("an entry of no cache");
+                    throw new CorruptDataException("entry belongs to an unknown cache");
                 }
                 entries.merge(name, 1L, Long::sum);
             }
@@ -193,12 +197,13 @@ public final class Backup {
     }
 
     /**
-     * Makes the caches of a backup and fills them. Entries keep the moment at which they expire, but not their versions;
-     * what belongs to callers, as locks, is not restored. Others may use the store meanwhile, and see the caches fill.
+     * Creates the caches of a backup and writes their entries. Entries keep their expiry time but get new versions;
+     * client state, such as locks, is not restored. Applications may use the store concurrently and see partly restored
+     * caches.
      *
-     * @param progress told how many entries were restored so far
-     * @throws BackupException if the file is no whole backup, or one of its caches exists in the store: nothing was changed
-     *     then; or if the store fails while it is filled
+     * @param progress receives the number of entries restored so far
+     * @throws BackupException if the file is not a valid backup or one of its caches exists in the store, in which case
+     *     nothing was changed; or if the store fails during the restore
      */
     public static Restored restore(CacheStore store, Path file, LongConsumer progress) {
         List<CacheInfo> definitions = new ArrayList<>();
@@ -211,8 +216,7 @@ public final class Backup {
                 .toList();
         if (!existing.isEmpty()) {
             throw new BackupException(
-                    "nothing was restored from " + file + ": the cluster has a cache '" + existing.get(0) + "' already"
-                            + (existing.size() == 1 ? "" : " (and " + (existing.size() - 1) + " more of the backup)")
+                    "nothing was restored from " + file + ": the cluster already has a cache '" + existing.get(0) + "'" + (existing.size() == 1 ? "" : " (and " + (existing.size() - 1) + " more from the backup)")
                             + "; restore into a new cluster, or replace its caches with " + REPLACE,
                     null);
         }
@@ -220,16 +224,16 @@ public final class Backup {
     }
 
     /**
-     * As {@link #restore}, but replaces the caches of the backup that exist in the store, also while applications use them. Other
-     * caches stay as they are.
+     * Like {@link #restore}, but replaces existing caches of the same name, even while applications use them. Other
+     * caches are not affected.
      *
-     * <p>A cache with the types and the kind of expiry that it has in the backup is cleared and gets the backup's bounds, so open
-     * handles and listeners keep working. Any other is destroyed and created again. The replacement is not atomic: applications see
-     * misses until a cache is filled, and a restored entry overwrites what they wrote to its key meanwhile.
+     * <p>A cache with the same types and kind of expiry as in the backup is cleared and gets the backup's bounds, so
+     * open handles and listeners keep working. Any other is destroyed and recreated. The replacement is not atomic:
+     * applications see misses until a cache is filled, and a restored entry overwrites a concurrent write to its key.
      *
-     * @param progress told how many entries were restored so far
-     * @throws BackupException if the file is no whole backup: nothing was changed then; or if the store fails, or a key stays locked
-     *     for a minute, while the caches are filled: call again
+     * @param progress receives the number of entries restored so far
+     * @throws BackupException if the file is not a valid backup, in which case nothing was changed; or if the store
+     *     fails or a key stays locked for a minute during the restore, in which case the call can be retried
      */
     public static Restored replace(CacheStore store, Path file, LongConsumer progress) {
         List<CacheInfo> definitions = new ArrayList<>();
@@ -245,7 +249,7 @@ public final class Backup {
         } catch (StoreException | CacheRestorer.ConflictException e) {
             throw new BackupException(
                     "only " + restorer.entries() + " of " + contents.totalEntries()
-                            + " entries were restored from " + file + ": " + e.getMessage() + "; try again with "
+                            + " entries were restored from " + file + ": " + e.getMessage() + "; retry with "
                             + REPLACE,
                     e);
         }
@@ -256,11 +260,11 @@ public final class Backup {
                 new BufferedInputStream(new GZIPInputStream(Files.newInputStream(file), BUFFER), BUFFER)) {
             return SnapshotCodec.read(in, visitor);
         } catch (EOFException e) {
-            throw new BackupException(file + " is cut off; it cannot be restored", e);
+            throw new BackupException(file + " is truncated and cannot be restored", e);
         } catch (ZipException e) {
-            throw new BackupException(file + " is no backup, or damaged: " + e.getMessage(), e);
+            throw new BackupException(file + " is corrupt or not a backup: " + e.getMessage(), e);
         } catch (CorruptDataException | IllegalArgumentException e) {
-            throw new BackupException(file + " is no whole backup: " + e.getMessage(), e);
+            throw new BackupException(file + " is not a valid backup: " + e.getMessage(), e);
         } catch (IOException e) {
             throw new BackupException("the backup " + file + " cannot be read: " + reason(e), e);
         }

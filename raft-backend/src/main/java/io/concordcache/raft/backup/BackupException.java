@@ -2,7 +2,7 @@ package io.concordcache.raft.backup;
 
 import org.jspecify.annotations.Nullable;
 
-/** A backup was not written, or not restored; the message says which file, why, and what to do. */
+/** Thrown when a backup cannot be written, read or restored. The message names the file and the cause. */
 public final class BackupException extends RuntimeException {
     private static final long serialVersionUID = 1;
 

@@ -6,7 +6,7 @@ import io.concordcache.raft.core.Outcome;
 import io.concordcache.raft.core.StateView;
 import java.util.List;
 
-/** Visits the caches and entries of a backup, and skips the state of callers. */
+/** Visits the caches and entries of a backup, and skips sessions, leases, transfers and locks. */
 abstract class BackupVisitor implements StateView.Visitor<RuntimeException> {
     @Override
     public void session(ClientId client, long acknowledged, long usedAtMillis) {}

@@ -23,7 +23,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** Writes the caches of one backup to a store that applications may be using. For one thread. */
+/** Writes the caches of one backup to a store that applications may be using. Not thread-safe. */
 final class CacheRestorer extends BackupVisitor {
     private static final int BATCH_ENTRIES = 1_000;
     private static final int BATCH_BYTES = 1 << 20;
@@ -31,13 +31,13 @@ final class CacheRestorer extends BackupVisitor {
     private static final Duration LOCK_WAIT = Duration.ofMinutes(1);
     private static final long LOCK_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
-    /** What happens to a cache that has the name of one in the backup. */
+    /** How to treat an existing cache with the same name as one in the backup. */
     enum Existing {
         REFUSE,
         REPLACE
     }
 
-    /** Another user of the store prevents the restore. */
+    /** Thrown when a concurrent user of the store prevents the restore. */
     static final class ConflictException extends RuntimeException {
         private static final long serialVersionUID = 1;
 
@@ -51,7 +51,7 @@ final class CacheRestorer extends BackupVisitor {
     private final LongConsumer progress;
     private final long nowMillis;
 
-    /** By the id of their cache in the backup, as the next two. */
+    /** Keyed by the cache id in the backup, like the next two maps. */
     private final Map<Long, List<CacheDefinition>> amendments = new HashMap<>();
 
     private final Map<Long, CacheDefinition> inForce = new HashMap<>();
@@ -86,12 +86,12 @@ final class CacheRestorer extends BackupVisitor {
         return CacheDefinition.isRegion(cacheName);
     }
 
-    /** How many entries the store has acknowledged. */
+    /** Returns the number of entries that the store has acknowledged. */
     long entries() {
         return entries;
     }
 
-    /** After the last {@link #flush}; reads the store. */
+    /** Returns the result; call after the last {@link #flush}. Reads from the store. */
     Backup.Restored restored() {
         return new Backup.Restored(idsInStore.size(), entries, expired, leftOut, evictions.count(store));
     }
@@ -115,7 +115,10 @@ final class CacheRestorer extends BackupVisitor {
         }
     }
 
-    /** The id of an empty cache that is defined as in the backup. Applications may create one between any two steps. */
+    /**
+     * Creates or clears a cache so that it is defined as in the backup, and returns its id. Applications may create the
+     * cache between any two steps.
+     */
     private long emptyCache(CacheInfo saved) {
         String name = saved.definition().name();
         CacheDefinition wanted = Amendment.plain(inForce.getOrDefault(saved.id(), saved.definition()));
@@ -127,7 +130,7 @@ final class CacheRestorer extends BackupVisitor {
                 return created.afterVersion();
             }
             if (existing == Existing.REFUSE) {
-                throw new ConflictException("an application has created the cache '" + name + "' meanwhile");
+                throw new ConflictException("an application concurrently created the cache '" + name + "'");
             }
             CacheInfo found = store.cache(name);
             if (found == null
@@ -143,18 +146,18 @@ final class CacheRestorer extends BackupVisitor {
                 "applications keep creating the cache '" + name + "' with other types or expiry; stop them");
     }
 
-    /** Sends destroy and create without a wait in between, which would let applications create the cache first. */
+    /** Pipelines destroy and create; waiting in between would let applications create the cache first. */
     private Outcome create(CacheDefinition definition, @Nullable CacheInfo replaced) {
         if (replaced == null) {
             return store.execute(new Command.CreateCache(definition));
         }
         var unused = store.submit(new Command.DestroyCache(replaced.id()));
         Outcome created = store.execute(new Command.CreateCache(definition));
-        var unusedToo = Definitions.destroy(store, replaced); // drops its amendments, and reports a refusal
+        var unusedToo = Definitions.destroy(store, replaced); // removes its amendments, and throws if the destroy was rejected
         return created;
     }
 
-    /** Before the entries, which must not be evicted by bounds that were raised later. */
+    /** Restores amendments before the entries, so that the original, lower bounds do not evict them. */
     private void amend(CacheInfo saved, long id) {
         for (CacheDefinition amendment : amendments.getOrDefault(saved.id(), List.of())) {
             var unused = store.execute(new Command.CreateCache(Amendment.moved(amendment, id)));
@@ -192,14 +195,14 @@ final class CacheRestorer extends BackupVisitor {
         }
     }
 
-    /** One locked key rejects a whole batch, so it is halved until that key waits alone. */
+    /** One locked key fails a whole batch, so the batch is bisected until only that key is retried. */
     private void write(List<Command.Write> writes, long deadlineNanos) {
         long id = writes.get(0).cacheId();
         while (true) {
             Outcome.Status status =
                     store.executeAll(new Command.Batch(id, writes)).get(0).status();
             if (status == Outcome.Status.NO_CACHE) {
-                throw new ConflictException("the cache '" + namesInStore.get(id) + "' was destroyed meanwhile");
+                throw new ConflictException("the cache '" + namesInStore.get(id) + "' was destroyed during the restore");
             }
             if (status != Outcome.Status.LOCKED) {
                 entries += writes.size();

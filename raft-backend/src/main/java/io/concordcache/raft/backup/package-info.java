@@ -1,4 +1,4 @@
-/** Backups of all caches of a store, in files, and their restoration into another. */
+/** Backs up all caches of a store to a file, and restores them. */
 @NullMarked
 package io.concordcache.raft.backup;
 

@@ -10,13 +10,13 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A later definition of a cache, see docs/adr/0016-changed-definitions.md.
+ * Encodes and resolves amendments, which are updates of a cache's definition. See docs/adr/0016-changed-definitions.md.
  *
- * <p>In the log it is a cache of its own, which never has entries, and whose attributes say which cache it is about. So a
- * release that knows nothing of amendments carries it along as any other cache, and all replicas stay equal.
+ * <p>In the log an amendment is an empty cache whose attributes name the cache that it updates. A release that does not
+ * know amendments therefore replicates it like any other cache, and all replicas stay equal.
  *
- * <p>Replicas go on to evaluate {@link Expiry#BY_RULE} by the first definition of a cache, as older ones do. A writer to a cache
- * that {@link #isIn is amended} sends the TTL itself: {@link #life}. Hibernate's regions are the exception, see
+ * <p>Replicas keep evaluating {@link Expiry#BY_RULE} by the original definition, as older releases do. A writer to an
+ * {@link #isIn amended} cache sends the TTL explicitly, see {@link #life}. Hibernate regions are the exception, see
  * {@link FeatureLevel#REGION_TTL}.
  */
 public final class Amendment {
@@ -36,17 +36,17 @@ public final class Amendment {
 
     private Amendment() {}
 
-    /** The name of the cache that this is an amendment of; null if it is none, but a cache. */
+    /** Returns the name of the amended cache; null if the definition is not an amendment. */
     public static @Nullable String of(CacheDefinition definition) {
         return definition.attributes().get(CACHE);
     }
 
-    /** The id of the cache that this is an amendment of; 0 if it is none. */
+    /** Returns the id of the amended cache; 0 if the definition is not an amendment. */
     public static long cacheId(CacheDefinition amendment) {
         return number(amendment, CACHE_ID);
     }
 
-    /** 0 for none. */
+    /** Returns a numeric attribute, or 0 if it is missing or malformed. */
     private static long number(CacheDefinition definition, String attribute) {
         try {
             return Long.parseLong(definition.attributes().getOrDefault(attribute, "0"));
@@ -55,7 +55,7 @@ public final class Amendment {
         }
     }
 
-    /** The caches as they are defined now, in their order, of those and the amendments that are in the log. */
+    /** Applies the amendments in the list to the caches in it, and returns those caches in their original order. */
     public static List<CacheInfo> inForce(List<CacheInfo> all) {
         Map<Long, List<CacheInfo>> amendments = new HashMap<>();
         for (CacheInfo info : all) {
@@ -73,7 +73,7 @@ public final class Amendment {
                         .toList();
     }
 
-    /** A cache as it is defined now. */
+    /** Returns the cache with its effective definition. */
     static CacheInfo inForce(CacheInfo cache, List<CacheInfo> amendments) {
         String name = cache.definition().name();
         List<CacheInfo> own = amendments.stream()
@@ -93,7 +93,7 @@ public final class Amendment {
                 new CacheDefinition(name, newest.expiry(), newest.maxEntries(), newest.maxBytes(), attributes));
     }
 
-    /** An amendment of one cache as that of another, which has taken over its definition and its name. */
+    /** Returns a copy of an amendment for another cache id with the same name and definition. */
     public static CacheDefinition moved(CacheDefinition amendment, long toCacheId) {
         TreeMap<String, String> attributes = new TreeMap<>(amendment.attributes());
         attributes.put(CACHE_ID, String.valueOf(toCacheId));
@@ -109,17 +109,17 @@ public final class Amendment {
         return cache + " (amendment " + number + " of " + cacheId + ")";
     }
 
-    /** Whether this is not the first definition of its cache any more. */
+    /** Returns whether an effective definition has been amended. */
     public static boolean isIn(CacheDefinition inForce) {
         return inForce.attributes().containsKey(NUMBER);
     }
 
-    /** Who changed the cache last; null if nobody has. */
+    /** Returns the author of the last change; null if the cache was never amended. */
     public static @Nullable String by(CacheDefinition inForce) {
         return inForce.attributes().get(BY);
     }
 
-    /** The amendments that are in the log for a cache, newest first. */
+    /** Returns the ids of a cache's amendments, newest first. */
     public static List<Long> ids(CacheDefinition inForce) {
         List<Long> ids = new ArrayList<>();
         for (String id : inForce.attributes().getOrDefault(IDS, "").split(" ", -1)) {
@@ -130,7 +130,7 @@ public final class Amendment {
         return ids;
     }
 
-    /** The same without anything that tells of amendments. */
+    /** Returns a copy without the amendment attributes. */
     public static CacheDefinition plain(CacheDefinition inForce) {
         TreeMap<String, String> attributes = new TreeMap<>(inForce.attributes());
         attributes.keySet().removeIf(name -> name.startsWith(OWN));
@@ -139,8 +139,8 @@ public final class Amendment {
     }
 
     /**
-     * What the settings or the code of a node asked for last. It differs from what is in force while that was changed by
-     * hand.
+     * Returns the definition that a node's settings or code last requested. It differs from the effective one after a
+     * manual change.
      */
     public static CacheDefinition asked(CacheDefinition inForce) {
         CacheDefinition plain = plain(inForce);
@@ -168,12 +168,12 @@ public final class Amendment {
     }
 
     /**
-     * The definition of the next amendment of a cache, to be created like a cache: that fails if another was quicker.
+     * Returns the next amendment of a cache. Create it like a cache; that fails if a concurrent amendment came first.
      *
-     * @param now the cache as it is defined now
-     * @param next what is to be in force; its name and its attributes for amendments do not matter
+     * @param now the cache with its effective definition
+     * @param next the new effective definition; its name and amendment attributes are ignored
      * @param asked see {@link #asked}
-     * @param by who changes it, in words
+     * @param by describes the author of the change
      */
     public static CacheDefinition next(CacheInfo now, CacheDefinition next, CacheDefinition asked, String by) {
         long number = number(now.definition(), NUMBER) + 1;
@@ -200,9 +200,9 @@ public final class Amendment {
     }
 
     /**
-     * How long a value lives that is written now, if nobody says otherwise.
+     * Returns the default expiry to send with a put.
      *
-     * @param exists whether it takes the place of another
+     * @param exists whether the put replaces an entry
      */
     public static Expiry life(CacheDefinition inForce, boolean exists) {
         if (!isIn(inForce)) {

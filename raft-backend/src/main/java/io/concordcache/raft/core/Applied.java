@@ -3,23 +3,23 @@ package io.concordcache.raft.core;
 import java.util.List;
 
 /**
- * What came of a {@link LogEntry}.
+ * The result of applying a {@link LogEntry}.
  *
- * @param outcomes for each command its outcomes, in order; empty unless the result is {@link Result#APPLIED} or
+ * @param outcomes the outcomes of each command, in order; empty unless the result is {@link Result#APPLIED} or
  *     {@link Result#REPEATED}
- * @param changes in the order in which they happened; empty for a repeated entry
+ * @param changes in the order in which they happened; only expirations unless the result is {@link Result#APPLIED}
  */
 public record Applied(Result result, List<List<Outcome>> outcomes, List<Change> changes) {
 
-    /** How the client's sequence number was met. */
+    /** The result of deduplicating the entry by its client's sequence number. */
     public enum Result {
         /** Applied now. */
         APPLIED,
-        /** Applied before: the outcomes of then. */
+        /** A duplicate; the outcomes are those of the first application. */
         REPEATED,
-        /** The client has acknowledged these outcomes already; they are gone. */
+        /** A duplicate whose outcomes were discarded because the client has acknowledged them. */
         FORGOTTEN,
-        /** The client has no session (any more), and never will again. Not applied now; whoever it is registers anew. */
+        /** The session has expired or never existed. The entry was not applied now; the client must register again. */
         CLIENT_UNKNOWN
     }
 }

@@ -8,23 +8,23 @@ public final class Bytes implements Comparable<Bytes> {
     public static final Bytes EMPTY = new Bytes(new byte[0]);
 
     private static final int SHOWN = 32;
-    /** Odd, without a pattern: 2^64 divided by the golden ratio. */
+    /** An odd multiplier: 2^64 divided by the golden ratio. */
     private static final long FACTOR = 0x9E37_79B9_7F4A_7C15L;
 
     private final byte[] array;
-    /** 0 while it was not asked for, or is really 0; threads that meet compute the same. */
+    /** Computed lazily; 0 if not yet. The race is benign, because all threads compute the same value. */
     private int hash;
 
     private Bytes(byte[] array) {
         this.array = array;
     }
 
-    /** Takes the array over without a copy; the caller must not change it afterwards. */
+    /** Wraps the array without copying; the caller must not modify it afterwards. */
     public static Bytes wrap(byte[] array) {
         return new Bytes(array);
     }
 
-    /** The array itself, not a copy; the caller must not change it. */
+    /** Returns the backing array, not a copy; the caller must not modify it. */
     public byte[] unwrap() {
         return array;
     }
@@ -44,8 +44,8 @@ public final class Bytes implements Comparable<Bytes> {
     }
 
     /**
-     * Spreads better than {@link Arrays#hashCode(byte[])}, by which most short numbered keys share theirs with another: what
-     * a policy of eviction knows of keys by their hash codes would be blurred.
+     * Has fewer collisions than {@link Arrays#hashCode(byte[])}, under which most short numeric keys collide.
+     * Collisions would distort the eviction policy's frequency estimates.
      */
     @Override
     public int hashCode() {

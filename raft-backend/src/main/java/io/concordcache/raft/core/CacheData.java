@@ -9,9 +9,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The entries of one cache. One writer; {@link #get}, {@link #size} and the iterations may run beside it.
+ * The entries of one cache. Single writer; {@link #get}, {@link #size} and iteration may run concurrently with it.
  *
- * <p>While a {@link StateView} is open, the writer hands it the entries that it replaces.
+ * <p>While a {@link StateView} is open, the writer passes replaced entries to it.
  */
 final class CacheData {
     private record Due(long deadline, Bytes key) implements Comparable<Due> {
@@ -24,18 +24,18 @@ final class CacheData {
 
     record Lock(long token, long deadlineMillis) {}
 
-    /** What the state keeps for all its caches. */
+    /** Callbacks to the {@link CacheState} that contains this cache. */
     interface Owner {
-        /** The rule that {@link Expiry#BY_RULE} stands for now. */
+        /** Returns the rule that {@link Expiry#BY_RULE} currently refers to. */
         ExpiryRule expiryRule();
 
-        /** An entry expires then. */
+        /** Reports an entry's expiry time. */
         void deadline(long millis);
 
-        /** The key counts as written at this stamp, and no entry says so. */
+        /** Records the last write of a key that has no entry to carry the timestamp. */
         void absent(Bytes key, long written);
 
-        /** Whether a key without an entry has certainly not been written after this stamp. */
+        /** Returns whether a key without an entry has certainly not been written after this timestamp. */
         boolean isUnwrittenSince(Bytes key, long stamp);
     }
 
@@ -46,19 +46,21 @@ final class CacheData {
     private final CacheFootprint footprint;
     /** Replaced by a copy when most of its table is empty. */
     private volatile Map<Bytes, Entry> entries = new ConcurrentHashMap<>();
-    /** To the instance of the key that {@link #entries} holds, so that an update does not retain another. */
+    /**
+     * Expiry index. The value is the key instance in {@link #entries}, so that an update does not retain a second one.
+     */
     private final TreeMap<Due, Bytes> due = new TreeMap<>();
 
     private final SortedMap<Bytes, Lock> locks = new TreeMap<>();
 
-    /** No lock ends before this; too early after one was released, or restored. */
+    /** A lower bound on the lock deadlines; not exact after an unlock or a restore. */
     private long firstLockDeadline;
 
-    private volatile @Nullable RetainedEntries aside;
-    /** Null while nobody has loaded, locked or cleared anything. */
+    private volatile @Nullable RetainedEntries retained;
+    /** Null until the first load, soft lock or clear. */
     private @Nullable PutFromLoadValidator guard;
 
-    /** An empty cache that tells {@code revisions} of each change. */
+    /** Creates an empty cache that reports each change to {@code revisions}. */
     CacheData(CacheInfo info, Owner owner, Revisions revisions, Footprint total) {
         this.total = total;
         this.footprint = new CacheFootprint(total, info.definition());
@@ -71,7 +73,7 @@ final class CacheData {
         return info;
     }
 
-    /** The entry as stored; it may have expired. */
+    /** Returns the stored entry, which may have expired. */
     @Nullable
     Entry get(Bytes key) {
         return entries.get(key);
@@ -118,7 +120,7 @@ final class CacheData {
             tell(write.then(), key, before, after, stamp, changes);
         }
         if (after == null) {
-            // An eviction or a touch does not make the value older than it was.
+            // Eviction and touch are not writes, so they do not make a concurrent load stale.
             boolean isWrite = write.then() instanceof Mutation.Put || write.then() instanceof Mutation.Remove;
             owner.absent(key, isWrite ? stamp : beforeVersion);
         }
@@ -143,7 +145,7 @@ final class CacheData {
         return new Outcome(Outcome.Status.HELD, 0, null, stamp);
     }
 
-    /** A new value that ends at once has been there all the same: an update, then the end of the new value. */
+    /** Records the change. A put that expires immediately yields an update followed by an expiration. */
     private void tell(
             Mutation then, Bytes key, @Nullable Entry before, @Nullable Entry after, long stamp, List<Change> changes) {
         if (after == null && then instanceof Mutation.Put put) {
@@ -155,7 +157,7 @@ final class CacheData {
         }
     }
 
-    /** The entry if it has not expired; one that has is removed first, as a change of its own. */
+    /** Returns the unexpired entry, or null. An expired entry is removed first, as a separate change. */
     private @Nullable Entry live(Bytes key, long stamp, List<Change> changes) {
         Entry entry = entries.get(key);
         if (entry == null || !entry.isExpiredAt(Stamp.millis(stamp))) {
@@ -183,18 +185,18 @@ final class CacheData {
         return count;
     }
 
-    /** When the next entry expires, {@link Expiry#NEVER} if none does. */
+    /** Returns the earliest expiry time, or {@link Expiry#NEVER}. */
     long nextDeadline() {
         return due.isEmpty() ? Expiry.NEVER : due.firstKey().deadline();
     }
 
-    /** Puts an entry of a snapshot in place. */
+    /** Restores an entry from a snapshot. */
     void restore(Bytes key, Entry entry) {
         set(key, null, entry);
     }
 
     private void set(Bytes key, @Nullable Entry before, @Nullable Entry after) {
-        RetainedEntries kept = aside;
+        RetainedEntries kept = retained;
         if (kept != null && before != null) {
             kept.replacing(key, before);
         }
@@ -217,7 +219,7 @@ final class CacheData {
             entries.put(key, after);
         }
         revisions.changed(key);
-        if (after == null && aside == null && Footprint.isSparse(entries.size(), footprint.peakEntries())) {
+        if (after == null && retained == null && Footprint.isSparse(entries.size(), footprint.peakEntries())) {
             entries = new ConcurrentHashMap<>(entries);
             footprint.compacted();
         }
@@ -252,7 +254,7 @@ final class CacheData {
                 : new Outcome(Outcome.Status.HELD, entry.version(), entry.value(), stamp);
     }
 
-    /** Made when it is needed: what began before the cache did is old. */
+    /** Returns the validator, creating it lazily. Loads that started before the cache was created are stale. */
     PutFromLoadValidator guard() {
         if (guard == null) {
             guard = new PutFromLoadValidator(info.id(), total);
@@ -265,7 +267,7 @@ final class CacheData {
         return guard;
     }
 
-    /** Takes over who holds what in the cache that this one replaces. */
+    /** Takes over the validator of the cache that this one replaces. */
     CacheData guardedBy(PutFromLoadValidator from) {
         guard = from;
         return this;
@@ -294,7 +296,7 @@ final class CacheData {
         remove(key, stamp, changes);
     }
 
-    /** Ends one hold; {@code value} is null if the holder has none, or does not know. */
+    /** Releases one soft lock on the key; {@code value} is null if the holder has no value or does not know it. */
     void softUnlock(Bytes key, @Nullable Bytes value, long stamp, List<Change> changes) {
         boolean sure = guard().isHeldAlone(key) && guard().isNewer(key, stamp);
         guard().release(key, stamp);
@@ -303,7 +305,7 @@ final class CacheData {
         }
     }
 
-    /** Stores an empty value if nobody holds the key, so that its version tells when it was changed last. */
+    /** Stores an empty value unless the key is soft-locked, so that its version is the time of the last change. */
     void mark(Bytes key, long stamp, List<Change> changes) {
         if (!guard().isHeld(key) && guard().isNewer(key, stamp + 1)) {
             fill(key, Bytes.EMPTY, stamp, changes);
@@ -346,20 +348,20 @@ final class CacheData {
         return new Outcome(held ? Outcome.Status.HELD : Outcome.Status.FAILED, 0, null, 0);
     }
 
-    /** From now on the entries that leave this cache are handed to a view. */
+    /** Starts passing replaced and removed entries to a view. */
     void keepAside(RetainedEntries kept) {
-        aside = kept;
+        retained = kept;
     }
 
-    /** A clear or a destroy has taken this out of the state. */
+    /** Called when a clear or destroy has removed this object from the state. */
     void detached() {
-        RetainedEntries kept = aside;
+        RetainedEntries kept = retained;
         if (kept != null) {
             kept.detached(footprint.entryBytes());
         }
     }
 
     void keepNoMore() {
-        aside = null;
+        retained = null;
     }
 }

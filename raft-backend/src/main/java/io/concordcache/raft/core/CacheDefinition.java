@@ -5,13 +5,13 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * What all replicas know of a cache.
+ * The replicated configuration of a cache. Immutable; no component may be null.
  *
- * @param name unique among the caches that exist
- * @param expiry the standard expiry policy, {@link ExpiryRule#ETERNAL} when expiry is decided by the callers
- * @param maxEntries bound on the number of entries, {@link #UNBOUNDED} for none
- * @param maxBytes bound on the bytes of keys and values together, {@link #UNBOUNDED} for none
- * @param attributes what callers must agree on, opaque here (key type, value type, …)
+ * @param name unique among existing caches; not empty
+ * @param expiry the standard expiry policy; {@link ExpiryRule#ETERNAL} if callers choose the TTL
+ * @param maxEntries the maximum number of entries, or {@link #UNBOUNDED}; positive
+ * @param maxBytes the maximum total size of keys and values, or {@link #UNBOUNDED}; positive
+ * @param attributes metadata that callers must agree on, such as key and value types; opaque to the store
  */
 public record CacheDefinition(
         String name, ExpiryRule expiry, long maxEntries, long maxBytes, SortedMap<String, String> attributes) {
@@ -23,7 +23,7 @@ public record CacheDefinition(
 
     public CacheDefinition {
         if (name.isEmpty()) {
-            throw new IllegalArgumentException("a cache needs a name");
+            throw new IllegalArgumentException("cache name must not be empty");
         }
         if (maxEntries < 1 || maxBytes < 1) {
             throw new IllegalArgumentException(
@@ -32,7 +32,7 @@ public record CacheDefinition(
         attributes = Collections.unmodifiableSortedMap(new TreeMap<>(attributes));
     }
 
-    /** A cache without expiry, bounds or attributes. */
+    /** Returns a definition without expiry, bounds or attributes. */
     public static CacheDefinition named(String name) {
         return new CacheDefinition(name, ExpiryRule.ETERNAL, UNBOUNDED, UNBOUNDED, new TreeMap<>());
     }
@@ -49,22 +49,25 @@ public record CacheDefinition(
         return isBounded() && !isReserved(name);
     }
 
-    /** Whether this is the name of the default flag cache or of a session cache, whose entries are the only copy. Not null. */
+    /**
+     * Returns whether the name is that of the default flag cache or of a session cache, whose entries cannot be
+     * reloaded.
+     */
     public static boolean isReserved(String name) {
         return name.equals(FLAGS) || name.equals(SESSIONS) || name.startsWith(SESSIONS + "-");
     }
 
-    /** The name of the cache that holds a Hibernate region. Not null. */
+    /** Returns the name of the cache that holds a Hibernate region. */
     public static String nameOfRegion(String qualifiedRegionName) {
         return REGION_PREFIX + qualifiedRegionName;
     }
 
-    /** Whether this is the name of a cache that holds a Hibernate region. Not null. */
+    /** Returns whether the name is that of a cache that holds a Hibernate region. */
     public static boolean isRegion(String name) {
         return name.startsWith(REGION_PREFIX);
     }
 
-    /** Whether this is the name of a cache that holds Hibernate's update timestamps, which never expire. Not null. */
+    /** Returns whether the name is that of a cache that holds Hibernate's update timestamps, which never expire. */
     public static boolean isTimestampsRegion(String name) {
         return isRegion(name) && name.endsWith("default-update-timestamps-region");
     }

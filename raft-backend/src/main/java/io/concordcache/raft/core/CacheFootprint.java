@@ -2,19 +2,19 @@ package io.concordcache.raft.core;
 
 import io.concordcache.raft.core.Footprint.Counter;
 
-/** The share of one cache's entries in the {@link Footprint}. For the writer's thread. */
+/** Tracks one cache's share of the {@link Footprint}. Confined to the writer thread. */
 final class CacheFootprint {
     private final Footprint total;
     private boolean bounded;
     private Counter counter;
-    /** As if the cache were unbounded. */
+    /** Excludes the overhead of the eviction policy. */
     private long entryBytes;
 
     private long payloadBytes;
     private int entries;
     /** Hash tables do not shrink by themselves. */
     private int peakEntries;
-    /** What is in {@link #counter} now. */
+    /** The bytes currently charged to {@link #counter}. */
     private long charged;
 
     private long chargedSlots;
@@ -30,12 +30,12 @@ final class CacheFootprint {
         return definition.isEvictableForBudget() ? Counter.EVICTABLE : Counter.PINNED;
     }
 
-    /** Of keys and values. Another thread may see an older value. */
+    /** Returns the size of keys and values. Another thread may see a stale value. */
     long payloadBytes() {
         return payloadBytes;
     }
 
-    /** Of the entries, without an eviction policy and hash tables. */
+    /** Returns the heap use of the entries, excluding the eviction policy and hash tables. */
     long entryBytes() {
         return entryBytes;
     }
@@ -63,7 +63,7 @@ final class CacheFootprint {
         charge();
     }
 
-    /** The hash table was rebuilt for the entries that it has now. */
+    /** Called after the hash table was rebuilt for its current size. */
     void compacted() {
         peakEntries = entries;
         charge();
@@ -77,7 +77,7 @@ final class CacheFootprint {
         charge();
     }
 
-    /** The entries are dropped all at once. */
+    /** Subtracts all entries from the total, when the cache is cleared or destroyed. */
     void release() {
         total.add(counter, -charged);
         total.add(Counter.PINNED, -chargedSlots);

@@ -1,8 +1,8 @@
 package io.concordcache.raft.core;
 
 /**
- * A cache that exists.
+ * The id and definition of an existing cache.
  *
- * @param id the stamp of its creation: a cache destroyed and created again has another one
+ * @param id its creation timestamp, so a destroyed and recreated cache has a new id
  */
 public record CacheInfo(long id, CacheDefinition definition) {}

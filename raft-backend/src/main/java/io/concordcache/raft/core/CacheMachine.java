@@ -6,27 +6,27 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /**
- * The replicated state machine: applies log entries in order. Deterministic; for one thread, but for the reading methods
- * of its {@link #state()}.
+ * The replicated state machine: applies log entries in order. Deterministic. Confined to one thread, except for the
+ * read methods of its {@link #state()}.
  */
 public final class CacheMachine {
     /**
-     * A client that is idle for so long, by the replicated clock, is forgotten with its outcomes. However far that clock
-     * jumps, no entry is applied twice: those of a forgotten client are not applied at all.
+     * A session expires, with its outcomes, after this idle time on the replicated clock. Even if that clock jumps, no
+     * entry is applied twice: entries of an expired session are not applied at all.
      */
     static final long SESSION_IDLE_MILLIS = 3_600_000;
 
-    /** So many expired entries are removed with one log entry; to readers and writers all are gone at once. */
+    /** The most expired entries that one log entry removes. The rest are already invisible to readers and writers. */
     static final int EXPIRED_PER_LOG_ENTRY = 10_000;
 
     private final CacheState state;
 
-    /** An empty machine that reads commands which came in parts by {@code reader}. */
+    /** Creates an empty state machine that decodes chunked commands with {@code reader}. */
     public CacheMachine(CommandReader reader) {
         this(reader, HeapLayout.COMPRESSED);
     }
 
-    /** The same, whose {@link Footprint} is estimated for this layout. */
+    /** Creates an empty state machine whose {@link Footprint} is estimated for the given layout. */
     public CacheMachine(CommandReader reader, HeapLayout layout) {
         state = new CacheState(reader, new Footprint(layout));
     }
@@ -35,7 +35,7 @@ public final class CacheMachine {
         return state;
     }
 
-    /** Applies one entry; never throws for what a client asked. */
+    /** Applies one entry. A failed command is reported as an outcome, never thrown. */
     public Applied apply(LogEntry entry) {
         Applied applied = applyOnce(entry);
         state.countHistory();
@@ -99,37 +99,38 @@ public final class CacheMachine {
     }
 
     /**
-     * A view of this moment, to be written as a snapshot by another thread while this one goes on. One at a time; called
-     * between two entries.
+     * Returns a point-in-time view that another thread can write as a snapshot while entries are applied. Call it
+     * between two entries; only one view may be open at a time.
      */
     public StateView view() {
         return view(holder -> true);
     }
 
     /**
-     * As {@link #view()}, without the read leases that have ended.
+     * Like {@link #view()}, but omits expired read leases.
      *
-     * @param mayHoldLease whether the read lease that this member was last granted may last
+     * @param mayHoldLease tests whether a member's last read lease may still be valid
      */
     public StateView view(Predicate<String> mayHoldLease) {
         return new StateView(state, mayHoldLease);
     }
 
     /**
-     * Frees the entries, whoever still refers to this machine; called between two entries, after which none may be applied. An open
-     * view fails. Definitions, feature level and clock stay readable, and the footprint stays reserved for the state that follows.
+     * Frees the cache entries even if this object is still referenced. Call it between two log entries, and apply none
+     * afterwards. An open view fails. Definitions, feature level and clock stay readable, and the footprint stays
+     * reserved for the next state.
      */
     public void release() {
         state.release();
     }
 
-    /** Starts to fill an empty machine from a snapshot. */
+    /** Starts restoring a snapshot into an empty state machine. */
     public Restore restore(long lastStamp) {
         state.advance(lastStamp);
         return new Restore();
     }
 
-    /** Fills a machine in the order of {@link StateView}. */
+    /** Restores a snapshot, in the order defined by {@link StateView}. */
     public final class Restore implements StateView.Visitor<RuntimeException> {
         private Restore() {}
 
@@ -153,7 +154,7 @@ public final class CacheMachine {
         public void outcomes(ClientId client, long sequence, List<List<Outcome>> outcomes) {
             Session session = state.sessions().get(client);
             if (session == null) {
-                throw new IllegalStateException("the snapshot names a client before it introduces it: " + client);
+                throw new IllegalStateException("snapshot contains outcomes of an unknown session: " + client);
             }
             long before = session.heapBytes();
             session.remember(sequence, outcomes);
@@ -216,7 +217,7 @@ public final class CacheMachine {
         private CacheData existing(long cacheId) {
             CacheData data = state.data(cacheId);
             if (data == null) {
-                throw new IllegalStateException("the snapshot names a cache before it defines it: " + cacheId);
+                throw new IllegalStateException("snapshot refers to an undefined cache: " + cacheId);
             }
             return data;
         }

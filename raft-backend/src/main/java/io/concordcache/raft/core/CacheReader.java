@@ -3,8 +3,8 @@ package io.concordcache.raft.core;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads of one cache of a {@link CacheState} without a look-up of the cache: for callers that read it again and again.
- * Follows the cache when it is cleared; finds nothing once it is destroyed. For any thread.
+ * Reads one cache of a {@link CacheState} without looking it up each time. Stays valid when the cache is cleared, and
+ * returns no entries once it is destroyed. Thread-safe.
  */
 public final class CacheReader {
     private final CacheState state;
@@ -19,7 +19,7 @@ public final class CacheReader {
         this.bounded = data.info().definition().isBounded();
     }
 
-    /** Whether the policy of an eviction wants to know what is read. */
+    /** Returns whether the cache is bounded, so that reads must be reported to the eviction policy. */
     public boolean isBounded() {
         return bounded;
     }
@@ -28,38 +28,41 @@ public final class CacheReader {
         bounded = now;
     }
 
-    /** The entry of a key that has not expired by the replicated clock; null if there is none, or the cache is gone. */
+    /**
+     * Returns the entry of a key unless it has expired by the replicated clock; null if there is none, or the cache was
+     * destroyed.
+     */
     public @Nullable Entry get(Bytes key) {
         CacheData cache = data;
         if (cache == null) {
             return null;
         }
         Entry entry = cache.get(key);
-        // The clock is read after the entry: an entry seen expired by one reader is seen expired by all that follow.
+        // Read the clock after the entry, so that once one reader sees it as expired, all later readers do.
         while (entry != null && entry.isExpiredAt(Stamp.millis(state.lastStamp()))) {
             Entry again = cache.get(key);
             if (entry.equals(again)) {
                 return null;
             }
-            // It was touched or replaced in time, between our looks at the entry and at the clock.
+            // It was touched or replaced before it expired, between our reads of the entry and the clock.
             entry = again;
         }
         return entry;
     }
 
-    /** What {@link #isAt} is told of an entry: to be taken before it is read. */
+    /** Returns the key's revision for {@link #isAt}. Call it before reading the entry. */
     public long revision(Bytes key) {
         return revisions.of(key);
     }
 
     /**
-     * Whether {@link #get} would find the same entry as it did after {@code revision} was taken; false also if that is not
-     * known.
+     * Returns whether {@link #get} would return the same entry as it did after {@code revision} was taken; false if
+     * unknown.
      *
-     * @param expiresAtMillis of that entry
+     * @param expiresAtMillis the expiry time of that entry
      */
     public boolean isAt(Bytes key, long revision, long expiresAtMillis) {
-        // The clock after the entry, as above. What was read during a change must be read again.
+        // The clock is read last, as in get. An odd revision means that the entry was read during a change.
         return (revision & 1) == 0
                 && revisions.of(key) == revision
                 && (expiresAtMillis == Expiry.NEVER || expiresAtMillis > Stamp.millis(state.lastStamp()));
@@ -74,7 +77,7 @@ public final class CacheReader {
         return data;
     }
 
-    /** For the writer's thread: the cache was emptied, or destroyed. */
+    /** Replaces the data after a clear, or with null after a destroy. Writer thread only. */
     void replace(@Nullable CacheData now) {
         CacheData before = data;
         if (before != null) {

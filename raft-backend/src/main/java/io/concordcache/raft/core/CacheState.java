@@ -18,22 +18,22 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All caches of one group, the sessions of its clients and the replicated clock.
+ * The replicated state of one Raft group: caches, client sessions and the replicated clock.
  *
- * <p>One writer, {@link CacheMachine}; the reading methods may be called by other threads meanwhile. Each sees single
- * keys as of some moment during the call; whoever reads several keys guards against a {@link Command#isAtomicOverKeys()
- * command over several keys} for himself.
+ * <p>{@link CacheMachine} is the only writer; other threads may call the read methods concurrently. Each read of a
+ * single key is atomic. A caller that reads several keys must itself exclude {@link Command#isAtomicOverKeys()
+ * multi-key commands}.
  */
 public final class CacheState {
-    /** A command whose parts do not all come within this time, by the replicated clock, is dropped. */
+    /** A chunked command is discarded unless all chunks arrive within this time on the replicated clock. */
     static final long TRANSFER_MILLIS = 60_000;
 
     private final Map<Long, CacheReader> caches = new ConcurrentSkipListMap<>();
     private final Map<String, CacheInfo> names = new ConcurrentHashMap<>();
-    /** Later definitions, by the id of the cache that they are about; lists are replaced, never changed. */
+    /** Amendments by the id of the amended cache. The lists are immutable. */
     private final Map<Long, List<CacheInfo>> amendments = new ConcurrentHashMap<>();
 
-    /** Caches that are not defined as they were first, as they are now. */
+    /** The effective definitions of amended caches. */
     private final Map<Long, CacheInfo> amended = new ConcurrentHashMap<>();
 
     private volatile long timesAmended;
@@ -43,13 +43,13 @@ public final class CacheState {
     private final WriteHistory history = new WriteHistory();
     private long nextDeadline = Expiry.NEVER;
 
-    /** Commands that come in parts, by id. */
+    /** Incomplete chunked commands, by transfer id. */
     private final SortedMap<Long, Transfer> transfers = new ConcurrentSkipListMap<>();
 
-    /** By last use, so that the idle ones stand first. */
+    /** In access order, so that idle sessions come first. */
     private final Map<ClientId, Session> sessions = new LinkedHashMap<>(16, 0.75f, true);
 
-    /** For how long, in milliseconds, each holder of a read lease was last granted it. */
+    /** The duration of each holder's latest read lease, in milliseconds. */
     private final SortedMap<String, Long> leases = new TreeMap<>();
 
     private final SoftLocks softLocks = new SoftLocks();
@@ -63,7 +63,7 @@ public final class CacheState {
         this.footprint = footprint;
     }
 
-    /** The estimated heap use of this state. */
+    /** Returns the estimated heap use of this state. */
     public Footprint footprint() {
         return footprint;
     }
@@ -72,7 +72,10 @@ public final class CacheState {
         footprint.add(Footprint.Counter.HISTORY, history.heapBytes() - footprint.historyBytes());
     }
 
-    /** A cache's share of {@link Footprint#guardBytes}; 0 for an unknown cache. Another thread may see an older value. */
+    /**
+     * Returns a cache's share of {@link Footprint#guardBytes}; 0 for an unknown cache. Another thread may see a stale
+     * value.
+     */
     public long guardBytes(long cacheId) {
         CacheData cache = data(cacheId);
         PutFromLoadValidator guard = cache == null ? null : cache.guardIfAny();
@@ -80,8 +83,8 @@ public final class CacheState {
     }
 
     /**
-     * Whether the entries were dropped to make room for another state, see {@link CacheMachine#release}. Ask after a read: if it is
-     * true, a miss, a size or the end of an iteration means nothing.
+     * Returns whether the entries were freed for another state, see {@link CacheMachine#release}. Check it after a
+     * read: if true, a miss, a size or the end of an iteration is meaningless.
      */
     public boolean isReleased() {
         return released;
@@ -100,12 +103,12 @@ public final class CacheState {
         transfers.clear();
     }
 
-    /** The stamp of the last operation applied. */
+    /** Returns the timestamp of the last applied operation. */
     public long lastStamp() {
         return lastStamp;
     }
 
-    /** The {@link FeatureLevel} of this state. */
+    /** Returns the {@link FeatureLevel} of this state. */
     public int level() {
         return level;
     }
@@ -133,13 +136,16 @@ public final class CacheState {
         }
     }
 
-    /** The cache of this name as it is defined now, null if there is none. */
+    /** Returns the named cache with its effective definition, or null. */
     public @Nullable CacheInfo cache(String name) {
         CacheInfo info = names.get(name);
         return info == null || Amendment.of(info.definition()) != null ? null : inForce(info);
     }
 
-    /** The cache of this id as it is defined now, null if there is none, or no more; of an amendment, the cache's name. */
+    /**
+     * Returns the cache with its effective definition, or null. For an amendment's id, the result has the amended
+     * cache's name.
+     */
     public @Nullable CacheInfo cache(long cacheId) {
         CacheData data = data(cacheId);
         if (data == null) {
@@ -159,24 +165,24 @@ public final class CacheState {
         return amended.getOrDefault(info.id(), info);
     }
 
-    /** How many caches there are. */
+    /** Returns the number of caches, excluding amendments. */
     public int count() {
         return names.size() - amendments.values().stream().mapToInt(List::size).sum();
     }
 
-    /** The caches that exist as they are defined now, oldest first. */
+    /** Returns all caches with their effective definitions, oldest first. */
     public List<CacheInfo> caches() {
         return Amendment.inForce(definitions());
     }
 
-    /** The caches that exist as they were defined first, and the {@link Amendment}s, oldest first. */
+    /** Returns all caches with their original definitions, and the {@link Amendment}s, oldest first. */
     public List<CacheInfo> definitions() {
         List<CacheInfo> all = new ArrayList<>();
         all().forEach(data -> all.add(data.info()));
         return all;
     }
 
-    /** Another number whenever a cache may be defined otherwise than before. */
+    /** Returns a counter that changes whenever an effective definition may have changed. */
     public long timesAmended() {
         return timesAmended;
     }
@@ -195,7 +201,7 @@ public final class CacheState {
             cache.bounded(inForce.definition().isBounded());
             data.footprint().redefined(inForce.definition());
         }
-        long before = timesAmended; // there is one writer
+        long before = timesAmended; // single writer
         timesAmended = before + 1;
     }
 
@@ -203,38 +209,47 @@ public final class CacheState {
         return caches.containsKey(cacheId);
     }
 
-    /** The entry of a key that has not expired by the replicated clock; null if there is none, or no such cache. */
+    /**
+     * Returns the entry of a key unless it has expired by the replicated clock; null if there is none, or no such
+     * cache.
+     */
     public @Nullable Entry get(long cacheId, Bytes key) {
         CacheReader reader = caches.get(cacheId);
         return reader == null ? null : reader.get(key);
     }
 
-    /** The reads of one cache, null if there is no such cache. */
+    /** Returns the reader of a cache, or null if there is no such cache. */
     public @Nullable CacheReader reader(long cacheId) {
         return caches.get(cacheId);
     }
 
-    /** The keys of a cache, weakly consistent: a key there all the time is met once. Empty for an unknown cache. */
+    /**
+     * Returns a weakly consistent view of a cache's keys: a key that exists throughout is seen once. Empty for an
+     * unknown cache.
+     */
     public Collection<Bytes> keys(long cacheId) {
         CacheData cache = data(cacheId);
         return cache == null ? List.of() : cache.entries().keySet();
     }
 
-    /** Number of entries stored, those included that expired but wait for removal; 0 for an unknown cache. */
+    /** Returns the number of entries, including expired ones not yet removed; 0 for an unknown cache. */
     public int size(long cacheId) {
         CacheData cache = data(cacheId);
         return cache == null ? 0 : cache.size();
     }
 
-    /** Bytes of the keys and values of a cache; 0 for an unknown one. Beside the writer's thread it may be a moment old. */
+    /**
+     * Returns the size of a cache's keys and values in bytes; 0 for an unknown cache. Another thread may see a stale
+     * value.
+     */
     public long bytes(long cacheId) {
         CacheData cache = data(cacheId);
         return cache == null ? 0 : cache.bytes();
     }
 
     /**
-     * No entry expires before this; {@link Expiry#NEVER} if none expires at all. Too early if that entry has gone since;
-     * put right when it is reached. For the writer's thread.
+     * Returns a lower bound on the next expiry time, or {@link Expiry#NEVER}. It is too early if that entry has since
+     * been removed, and is recomputed when reached. Writer thread only.
      */
     public long nextDeadline() {
         return nextDeadline;
@@ -263,7 +278,7 @@ public final class CacheState {
         nextDeadline = next;
     }
 
-    /** Something has to be removed then. */
+    /** Schedules an expiry pass no later than this time. */
     void dueBy(long millis) {
         nextDeadline = Math.min(nextDeadline, millis);
     }
@@ -305,19 +320,19 @@ public final class CacheState {
         return cache == null ? null : cache.data();
     }
 
-    /** The caches that exist, oldest first. */
+    /** Returns all caches, oldest first. */
     List<CacheData> all() {
         List<CacheData> all = new ArrayList<>(caches.size());
         for (CacheReader cache : caches.values()) {
             CacheData data = cache.data();
-            if (data != null) { // else it is being destroyed
+            if (data != null) { // null while it is being destroyed
                 all.add(data);
             }
         }
         return all;
     }
 
-    /** Puts a cache of a snapshot in place. */
+    /** Adds an empty cache, on creation or from a snapshot. */
     CacheData restore(CacheInfo info) {
         Revisions revisions = new Revisions();
         CacheData data = empty(info, revisions);
@@ -422,7 +437,7 @@ public final class CacheState {
         dueBy(lock.deadlineMillis());
     }
 
-    /** Puts a lock of a snapshot in place. */
+    /** Restores a soft lock from a snapshot. */
     void restore(LockId id, SoftLocks.Lock lock) {
         forEachSlot(lock, (cache, key) -> cache.guard().hold(key));
         forEachCache(lock, cache -> cache.guard().holdAll());
@@ -453,7 +468,7 @@ public final class CacheState {
         return new Outcome(Outcome.Status.HELD, 0, null, stamp);
     }
 
-    /** Its owner may still change what it held, so for as long as it was to take nothing that is read counts. */
+    /** Expires a soft lock. Its owner may still commit, so loads are refused for another TTL. */
     private void endUnreleased(SoftLocks.Lock lock, long stamp) {
         long until = Stamp.next(stamp, Expiry.after(lock.ttlMillis()).deadline(Stamp.millis(stamp), Expiry.NEVER));
         forEachSlot(lock, (cache, key) -> cache.guard().release(key, until));
@@ -463,7 +478,7 @@ public final class CacheState {
     private void forEachSlot(SoftLocks.Lock lock, BiConsumer<CacheData, Bytes> then) {
         for (Slot slot : lock.slots()) {
             CacheData cache = data(slot.cacheId());
-            if (cache != null) { // else it was destroyed meanwhile
+            if (cache != null) { // null if it has since been destroyed
                 then.accept(cache, slot.key());
             }
         }
@@ -492,7 +507,10 @@ public final class CacheState {
         return new Outcome(Outcome.Status.HELD, 0, null, stamp);
     }
 
-    /** Who may hold a read lease, and for how many milliseconds after its last grant. For the writer's thread. */
+    /**
+     * Returns the possible holders of read leases, each with the duration of its last grant in milliseconds. Writer
+     * thread only.
+     */
     public SortedMap<String, Long> leases() {
         return leases;
     }
@@ -511,35 +529,35 @@ public final class CacheState {
     }
 
     /**
-     * The command that this last part will complete when it is applied, whatever comes before it; null if it will come to
-     * nothing. For any thread.
+     * Returns the command that this last chunk will complete when applied, regardless of the entries before it; null if
+     * the transfer will fail. Thread-safe.
      *
-     * @throws IllegalStateException if that cannot be told: parts before it may be on their way
-     * @throws RuntimeException of the {@link CommandReader} if the parts are no command
+     * @throws IllegalStateException if that is not known yet, because earlier chunks may be in flight
+     * @throws RuntimeException from the {@link CommandReader} if the chunks are not a valid command
      */
     public @Nullable Command completedBy(Command.Part last) {
         if (last.index() == 0) {
             return reader.read(last.content());
         }
-        // The clock first: a transfer that begins from here on has a later stamp as its id.
+        // Read the clock first: a transfer that starts after this has a later timestamp as its id.
         boolean begun = last.transfer() < lastStamp;
         Transfer transfer = transfers.get(last.transfer());
         if (transfer != null && transfer.isNext(last.index(), last.count())) {
             return transfer.completedWith(last.content(), reader);
         }
         if (transfer == null ? !begun : transfer.count() == last.count()) {
-            throw new IllegalStateException("parts are missing before the last of transfer " + last.transfer());
+            throw new IllegalStateException("chunks are missing before the last chunk of transfer " + last.transfer());
         }
         return null;
     }
 
-    /** How many bytes have come of the command that this is a part of, together with this. For any thread. */
+    /** Returns the bytes received so far of this chunk's command, including this chunk. Thread-safe. */
     public long bytesWith(Command.Part part) {
         Transfer before = part.index() == 0 ? null : transfers.get(part.transfer());
         return part.content().length() + (before == null ? 0 : before.bytes());
     }
 
-    /** How many bytes the commands that are arriving in parts will have, at most. For any thread. */
+    /** Returns an upper bound on the final size of all incomplete chunked commands, in bytes. Thread-safe. */
     public long transferBytes() {
         return transfers.isEmpty()
                 ? 0

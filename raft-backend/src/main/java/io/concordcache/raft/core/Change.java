@@ -3,12 +3,12 @@ package io.concordcache.raft.core;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One change of a cache, as it follows from the log. Events, near caches and eviction feed on these.
+ * One change of a cache, produced by applying the log. Changes drive events, near-cache invalidation and eviction.
  *
  * @param key {@link Bytes#EMPTY} when the whole cache changed ({@link Kind#CLEARED}, {@link Kind#DESTROYED})
- * @param before the live entry before, null for none or for the whole cache
- * @param after the entry after, null for none
- * @param stamp of the operation; several changes of one operation share it
+ * @param before the previous entry; null if there was none, or the whole cache changed
+ * @param after the new entry; null if there is none
+ * @param stamp the timestamp of the operation, shared by all its changes
  */
 public record Change(
         Kind kind,
@@ -18,14 +18,14 @@ public record Change(
         @Nullable Entry after,
         long stamp) {
 
-    /** Why an entry changed. */
+    /** The type of a change. */
     public enum Kind {
         CREATED,
         UPDATED,
         REMOVED,
         EXPIRED,
         EVICTED,
-        /** The deadline moved; value and version stay. */
+        /** The expiry time changed; value and version did not. */
         TOUCHED,
         CLEARED,
         DESTROYED

@@ -1,11 +1,11 @@
 package io.concordcache.raft.core;
 
-/** Who wrote: the id of a session, given by {@link Command.Register} and never again. */
+/** The id of a client session. {@link Command.Register} assigns it, and it is never reused. */
 public record ClientId(long high, long low) implements Comparable<ClientId> {
-    /** Whoever has no session yet; may register and nothing else. */
+    /** The id of a client without a session, which can only register. */
     public static final ClientId NONE = new ClientId(0, 0);
 
-    /** The client of the session that a {@link Command.Register} of this stamp opened. */
+    /** Returns the id of the session opened by the {@link Command.Register} with this timestamp. */
     public static ClientId of(long stamp) {
         return new ClientId(0, stamp);
     }

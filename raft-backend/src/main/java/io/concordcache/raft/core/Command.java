@@ -6,51 +6,57 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * One replicated command: data, never code.
+ * A replicated command. Commands are immutable and carry data, never code.
  *
- * <p>Cache operations are condition × mutation, so that the shapes in the log do not follow the many methods of an API.
- * A command never throws for a business case: what happened is its {@link Outcome}.
+ * <p>A cache operation is a condition plus a mutation, so the log format does not depend on the methods of any API. An
+ * expected failure is never thrown; it is reported in the {@link Outcome}.
  */
 public sealed interface Command {
 
-    /** Applies this command; one outcome for each key it names, one in all if it names none. */
+    /**
+     * Applies this command. Returns one outcome per key, or a single outcome for a command without keys. Called by the
+     * state machine.
+     */
     List<Outcome> applyTo(CacheState state, long stamp, List<Change> changes);
 
-    /** Whether readers must not see this command half applied. */
+    /** Returns whether this command changes several keys that readers must see change atomically. */
     default boolean isAtomicOverKeys() {
         return false;
     }
 
-    /** The lowest {@link FeatureLevel} at which the log may contain this command. */
+    /** Returns the lowest {@link FeatureLevel} at which the log may contain this command. */
     default int level() {
         return FeatureLevel.INITIAL;
     }
 
-    /** Tells what its sender must be allowed to do. */
+    /** Reports the permissions that the sender needs. */
     void needs(Needs needs);
 
-    /** Told which keys and caches a command may change when it is applied. */
+    /** Receives the keys and caches that a command may change. */
     interface Touched {
         void key(long cacheId, Bytes key);
 
         void cache(long cacheId);
     }
 
-    /** Tells what this command may change, each once or more often; of a {@link Part} nothing is known. */
+    /**
+     * Reports the keys and caches that this command may change, possibly more than once. A {@link Part} reports
+     * nothing.
+     */
     default void touches(Touched touched) {
-        // most of the rest change no entry
+        // most commands change no entry
     }
 
-    /** Which value of the past a write brings back. */
+    /** Whether a write returns the previous value. */
     enum Returning {
         NOTHING,
         VALUE_BEFORE
     }
 
     /**
-     * One key of one cache.
+     * A conditional write of one key.
      *
-     * @param lock the token of a held {@link LockKey}, which a write that is held gives back; 0 for none
+     * @param lock the token of a {@link LockKey}, which a successful write releases; 0 for none
      */
     record Write(long cacheId, Bytes key, Condition when, Mutation then, Returning returning, long lock)
             implements Command {
@@ -58,7 +64,7 @@ public sealed interface Command {
             this(cacheId, key, when, then, Returning.NOTHING, 0);
         }
 
-        /** The same write on another condition. */
+        /** Returns a copy with the given condition. */
         public Write when(Condition other) {
             return new Write(cacheId, key, other, then, returning, lock);
         }
@@ -74,7 +80,7 @@ public sealed interface Command {
         public void needs(Needs needs) {
             boolean extendsLife =
                     then instanceof Mutation.Touch touch && touch.expiry().equals(Expiry.BY_RULE);
-            needs.role(extendsLife ? Role.READ : Role.WRITE, cacheId); // whoever reads touches
+            needs.role(extendsLife ? Role.READ : Role.WRITE, cacheId); // readers extend the TTL on access
             if (returning == Returning.VALUE_BEFORE) {
                 needs.role(Role.READ, cacheId);
             }
@@ -93,8 +99,8 @@ public sealed interface Command {
     }
 
     /**
-     * Several keys of one cache, each named once and with its own condition, seen by readers all or none. Nothing if a key
-     * is locked. (Twice the same key would be two values of one version.)
+     * Writes several keys of one cache, each with its own condition. Readers see all of the writes or none. Nothing is
+     * written if any key is locked. Keys must be distinct, or two values of a key would have the same version.
      */
     record Batch(long cacheId, List<Write> writes) implements Command {
         public Batch {
@@ -102,10 +108,10 @@ public sealed interface Command {
             Set<Bytes> keys = new HashSet<>(writes.size() * 2);
             for (Write write : writes) {
                 if (!keys.add(write.key())) {
-                    throw new IllegalArgumentException("a batch names a key once: " + write.key());
+                    throw new IllegalArgumentException("duplicate key in batch: " + write.key());
                 }
                 if (write.cacheId() != cacheId) {
-                    throw new IllegalArgumentException("a batch writes to one cache only");
+                    throw new IllegalArgumentException("all writes of a batch must be to the same cache");
                 }
             }
         }
@@ -155,8 +161,8 @@ public sealed interface Command {
     }
 
     /**
-     * Drops all entries of a cache without a change for each (JSR-107 {@code Cache.clear}). What transactions that began
-     * before have loaded does not get in any more: see {@link PutFromLoad}.
+     * Removes all entries of a cache without a change per entry (JSR-107 {@code Cache.clear}). Loads by transactions
+     * that started earlier are refused afterwards, see {@link PutFromLoad}.
      */
     record Clear(long cacheId) implements Command {
         @Override
@@ -176,7 +182,8 @@ public sealed interface Command {
     }
 
     /**
-     * Refuses the loads that began before this command, and keeps the entries. Its stamp is the {@code afterVersion}.
+     * Refuses the loads that started before this command, and keeps the entries. The {@code afterVersion} is its
+     * timestamp.
      *
      * @param keys empty for all keys of the cache
      */
@@ -185,7 +192,7 @@ public sealed interface Command {
             keys = List.copyOf(keys);
         }
 
-        /** For all keys. */
+        /** Creates a fence for all keys. */
         public FenceLoads(long cacheId) {
             this(cacheId, List.of());
         }
@@ -206,7 +213,7 @@ public sealed interface Command {
             return List.of(cache == null ? Outcome.NO_CACHE : cache.fenceLoads(keys, stamp));
         }
 
-        /** So that a miss on any node comes with a stamp after this one. */
+        /** Reported as a change so that a later miss on any node has a later timestamp. */
         @Override
         public void touches(Touched touched) {
             if (keys.isEmpty()) {
@@ -217,7 +224,8 @@ public sealed interface Command {
     }
 
     /**
-     * Raises the {@link FeatureLevel}; failed if it is as high already. Only the leader appends it, after it has asked all members.
+     * Raises the {@link FeatureLevel}; fails if it is already that high. Only the leader appends it, after querying all
+     * members.
      *
      * @param target from 2 to {@link FeatureLevel#LATEST}
      */
@@ -240,7 +248,7 @@ public sealed interface Command {
         }
     }
 
-    /** Held if the name was free; else failed, and {@code beforeVersion} is the id of the cache that has it. */
+    /** Creates a cache. Fails if the name is in use; {@code beforeVersion} is then the id of the existing cache. */
     record CreateCache(CacheDefinition definition) implements Command {
         @Override
         public void needs(Needs needs) {
@@ -254,7 +262,7 @@ public sealed interface Command {
         }
     }
 
-    /** Ends a cache with all that is in it. */
+    /** Destroys a cache and its entries. */
     record DestroyCache(long cacheId) implements Command {
         @Override
         public void needs(Needs needs) {
@@ -272,7 +280,7 @@ public sealed interface Command {
         }
     }
 
-    /** Nothing but the passing of time: what is due expires. */
+    /** Only advances the replicated clock, which expires the entries that are due. */
     record Tick() implements Command {
         @Override
         public void needs(Needs needs) {
@@ -286,23 +294,23 @@ public sealed interface Command {
     }
 
     /**
-     * Takes the lock of a key for a bounded time, so that a caller who kept losing optimistic rounds makes progress. While
-     * it is held, other callers' writes of the key come to nothing with {@link Outcome.Status#LOCKED}; reads, expiry,
-     * eviction, clear and destroy go on. The outcome brings the value along.
+     * Locks a key for a bounded time, so that a caller that keeps losing optimistic updates makes progress. While the
+     * lock is held, other callers' writes of the key fail with {@link Outcome.Status#LOCKED}; reads, expiry, eviction,
+     * clear and destroy are not blocked. The outcome includes the current value.
      *
-     * @param ttlMillis time until the lock ends by itself, in milliseconds of the replicated clock
+     * @param ttlMillis the time until the lock expires, in milliseconds of the replicated clock
      */
     record LockKey(long cacheId, Bytes key, long ttlMillis) implements Command {
         public LockKey {
             if (ttlMillis < 0) {
-                throw new IllegalArgumentException("a lock cannot be held for " + ttlMillis + " ms");
+                throw new IllegalArgumentException("lock TTL must not be negative:" + ttlMillis + " ms");
             }
         }
 
         @Override
         public void needs(Needs needs) {
             needs.role(Role.WRITE, cacheId);
-            needs.role(Role.READ, cacheId); // the outcome brings the value
+            needs.role(Role.READ, cacheId); // the outcome includes the value
         }
 
         @Override
@@ -312,7 +320,7 @@ public sealed interface Command {
         }
     }
 
-    /** Gives a lock back; failed if it is not held with this token any more. */
+    /** Releases a lock; fails if it is no longer held with this token. */
     record UnlockKey(long cacheId, Bytes key, long lock) implements Command {
         @Override
         public void needs(Needs needs) {
@@ -327,8 +335,8 @@ public sealed interface Command {
     }
 
     /**
-     * Opens a session, whose id is its {@code afterVersion}: see {@link ClientId#of} (Raft dissertation, 6.3). Applied
-     * twice it opens two; the one that nobody uses is forgotten like any that is idle.
+     * Opens a session (Raft dissertation, 6.3), whose id is the {@code afterVersion}, see {@link ClientId#of}. A
+     * duplicate opens a second session, which expires like any idle one.
      */
     record Register() implements Command {
         @Override
@@ -343,16 +351,17 @@ public sealed interface Command {
     }
 
     /**
-     * A member may answer reads from its own replica for a while from when it sent this; others wait for it meanwhile.
+     * Grants or renews a member's read lease, counted from when the member sent this command. During the lease the
+     * member serves linearizable reads from its own replica, and writes wait for it.
      *
-     * @param holder id of the member
-     * @param nonce chosen by the holder, so that it knows its own command when it applies it
-     * @param millis how long, in elapsed time; 0 gives the lease back
+     * @param holder the member's id
+     * @param nonce chosen by the holder to recognize its own command when it applies it
+     * @param millis the duration in elapsed time; 0 releases the lease
      */
     record RenewLease(String holder, long nonce, long millis) implements Command {
         public RenewLease {
             if (millis < 0) {
-                throw new IllegalArgumentException("a lease cannot last " + millis + " ms");
+                throw new IllegalArgumentException("lease duration must not be negative:" + millis + " ms");
             }
         }
 
@@ -368,23 +377,24 @@ public sealed interface Command {
     }
 
     /**
-     * Hides what a transaction is about to change in a database, until its {@link SoftUnlock}: the entries of the slots go,
-     * those of the caches too, and nothing is loaded there meanwhile. Others may lock the same; none of them is kept out,
-     * for it is the database that decides between them. To be applied before the database commits.
+     * Soft-locks the keys and caches that a transaction is about to change in a database, until its {@link SoftUnlock}.
+     * Their entries are removed, and loads are refused. The lock is not exclusive, because the database orders
+     * conflicting transactions. It must be applied before the database commits.
      *
-     * <p>Locks of the same name add up, and each begins the time anew. Held with the stamp as {@code afterVersion}; failed
-     * if the lock of this name ended, and its owner must not commit; no cache, and nothing done, if one of them is none.
+     * <p>Commands with the same id extend one lock, and each restarts its TTL. On success {@code afterVersion} is the
+     * timestamp. Fails if the lock has expired or was cancelled, in which case its owner must not commit. If one of the
+     * caches does not exist, the status is {@link Outcome.Status#NO_CACHE} and nothing is locked.
      *
-     * @param ttlMillis time until the lock ends by itself, in milliseconds of the replicated clock
-     * @param slots what is to be changed, key by key
-     * @param caches ids of caches that are to be changed as a whole
+     * @param ttlMillis the time until the lock expires, in milliseconds of the replicated clock
+     * @param slots the individual keys to lock
+     * @param caches the ids of the caches to lock entirely
      */
     record SoftLock(LockId id, long ttlMillis, List<Slot> slots, List<Long> caches) implements Command {
         public SoftLock {
             slots = List.copyOf(slots);
             caches = List.copyOf(caches);
             if (ttlMillis < 0) {
-                throw new IllegalArgumentException("a lock cannot be held for " + ttlMillis + " ms");
+                throw new IllegalArgumentException("lock TTL must not be negative:" + ttlMillis + " ms");
             }
         }
 
@@ -413,14 +423,14 @@ public sealed interface Command {
     }
 
     /**
-     * Ends a {@link SoftLock} after the database has committed, or rolled back. Failed if there is no such lock, and then
-     * there will be none: applied twice it does nothing the second time.
+     * Releases a {@link SoftLock} after the database has committed or rolled back. Fails if there is no such lock, and
+     * then prevents a delayed one with this id. Idempotent.
      *
-     * @param fills new values; each is stored if the transaction is sure that nobody else changed the key since it was
-     *     locked, else the key stays empty
-     * @param marks slots that get an empty value whose version is the stamp of this, once nobody holds them: when a query
-     *     space was changed last. Like the fills, they must be locked. A slot is named once: twice would be two values of
-     *     one version
+     * @param fills new values; each is stored only if no other transaction can have changed the key since it was
+     *     locked, otherwise the key stays absent
+     * @param marks slots that, unless still locked by others, get an empty value whose version is this command's
+     *     timestamp: the last update of a query space. Like the fills, they must be locked. All slots must be distinct,
+     *     or two values would have the same version
      */
     record SoftUnlock(LockId id, List<Fill> fills, List<Slot> marks) implements Command {
         public SoftUnlock {
@@ -429,13 +439,13 @@ public sealed interface Command {
             Set<Slot> slots = new HashSet<>(marks);
             fills.forEach(fill -> slots.add(fill.slot()));
             if (slots.size() < fills.size() + marks.size()) {
-                throw new IllegalArgumentException("an unlock names a slot once: " + id);
+                throw new IllegalArgumentException("duplicate slot in unlock of " + id);
             }
         }
 
         @Override
         public void needs(Needs needs) {
-            needs.anyRole(); // else the name of the lock, which only its owner knows, is enough
+            needs.anyRole(); // otherwise the lock id, which only its owner knows, is sufficient
             fills.forEach(fill -> needs.role(Role.WRITE, fill.slot().cacheId()));
             marks.forEach(mark -> needs.role(Role.WRITE, mark.cacheId()));
         }
@@ -461,10 +471,11 @@ public sealed interface Command {
     record Fill(Slot slot, Bytes value) {}
 
     /**
-     * Stores what a transaction has read from a database, unless it may be old: locked if the key is, failed if the key was
-     * written, invalidated or cleared after the transaction began. Either way {@code afterVersion} is the stamp.
+     * Stores a value that a transaction has read from a database, unless it may be stale. The status is locked if the
+     * key is soft-locked, and failed if the key was written, invalidated or cleared after the transaction started. The
+     * {@code afterVersion} is this command's timestamp in these cases too.
      *
-     * @param began a stamp that was applied before the transaction began to read, plus one
+     * @param began one more than a timestamp that was applied before the transaction started reading
      */
     record PutFromLoad(Slot slot, long began, Bytes value) implements Command {
         @Override
@@ -485,7 +496,7 @@ public sealed interface Command {
         }
     }
 
-    /** Removes an entry because its truth changed elsewhere; what was loaded before does not get in any more. */
+    /** Removes an entry because its source data changed. Loads that started earlier are refused afterwards. */
     record Invalidate(Slot slot) implements Command {
         @Override
         public void needs(Needs needs) {
@@ -505,17 +516,17 @@ public sealed interface Command {
     }
 
     /**
-     * A piece of a command too large for one log entry. The first begins a transfer, whose id is its {@code
-     * afterVersion}; the last has the outcomes of the whole command, which is applied then and at once. Failed if a piece
-     * before is missing or the transfer took too long.
+     * A chunk of a command that is too large for one log entry. The first chunk starts a transfer, whose id is its
+     * {@code afterVersion}. The last applies the whole command atomically and has its outcomes. Fails if an earlier
+     * chunk is missing or the transfer has timed out.
      *
-     * @param transfer 0 for the first part
-     * @param index from 0
+     * @param transfer the transfer id; 0 for the first chunk
+     * @param index zero-based
      */
     record Part(long transfer, int index, int count, Bytes content) implements Command {
         public Part {
             if (index < 0 || index >= count) {
-                throw new IllegalArgumentException("part " + index + " of " + count);
+                throw new IllegalArgumentException("invalid chunk index " + index + " of " + count);
             }
         }
 
@@ -537,7 +548,7 @@ public sealed interface Command {
             return isLast();
         }
 
-        /** Whether the command is applied with this one. */
+        /** Returns whether this chunk completes the command. */
         public boolean isLast() {
             return index == count - 1;
         }

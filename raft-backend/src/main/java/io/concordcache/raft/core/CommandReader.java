@@ -1,8 +1,11 @@
 package io.concordcache.raft.core;
 
-/** Reads the bytes of one command: the wire format as the core needs it, for commands that came in parts. Pure. */
+/**
+ * Decodes a command that was reassembled from chunks, so that the core does not depend on the wire format. Must be a
+ * pure function.
+ */
 @FunctionalInterface
 public interface CommandReader {
-    /** Throws if these are not the bytes of a command that this program knows; then the replica stops. */
+    /** Decodes a command. Throws if the bytes are not a command known to this release, which stops the replica. */
     Command read(Bytes bytes);
 }

@@ -2,7 +2,7 @@ package io.concordcache.raft.core;
 
 import org.jspecify.annotations.Nullable;
 
-/** When a {@link Mutation} may happen, judged by the live entry of the key. */
+/** The precondition of a {@link Mutation}, evaluated against the key's unexpired entry. */
 public sealed interface Condition {
     Condition ANY = new Any();
     Condition ABSENT = new Absent();
@@ -32,11 +32,11 @@ public sealed interface Condition {
     }
 
     /**
-     * The key has no entry, and has not been written, removed or cleared after this stamp. It guards a value that was read from
-     * elsewhere, and needs {@link FeatureLevel#GUARDED_LOADS}. {@link #holds} judges the entry only; the cache judges the past.
-     * With a {@link Mutation.Touch} it is a mere check, which keeps the lock of the key.
+     * Holds if the key has no entry and has not been written, removed or cleared after this timestamp. It guards a
+     * loaded value, and needs {@link FeatureLevel#GUARDED_LOADS}. {@link #holds} checks only the entry; the cache
+     * checks the write history. With a {@link Mutation.Touch} it is only a check, and does not release the key's lock.
      *
-     * @param stamp one that had been applied before the value was read
+     * @param stamp a timestamp that had been applied before the value was loaded
      */
     record AbsentSince(long stamp) implements Condition {
         @Override
@@ -45,7 +45,7 @@ public sealed interface Condition {
         }
     }
 
-    /** As {@link AbsentSince} for a load that may replace an entry: one that was written by this stamp does not count. */
+    /** Like {@link AbsentSince}, for a load that may replace an entry written at or before this timestamp. */
     record UnwrittenSince(long stamp) implements Condition {
         @Override
         public boolean holds(@Nullable Entry current) {
@@ -54,19 +54,19 @@ public sealed interface Condition {
     }
 
     /**
-     * Nobody has changed the value since it was read with this version. In what a client sends it may be one that is not known
-     * yet: see {@link #ofCommandBefore}.
+     * Holds if the entry has this version. A client may send a placeholder for a version that is not known yet, see
+     * {@link #ofCommandBefore}.
      */
     record VersionIs(long version) implements Condition {
         /**
-         * The version of what the command stores that stands so many places before this one in the same log entry. The leader
-         * puts the version itself there ({@link Forecast}); one that does not lets the condition fail.
+         * Returns a placeholder for the version stored by the command {@code places} positions earlier in the same log
+         * entry. The leader substitutes the real version; if it does not, the condition fails.
          */
         public static VersionIs ofCommandBefore(int places) {
             return new VersionIs(-places);
         }
 
-        /** As in {@link #ofCommandBefore}; 0 if the version is known. */
+        /** Returns the argument of {@link #ofCommandBefore}; 0 if this is not a placeholder. */
         int placesBefore() {
             return version < 0 && version >= -Integer.MAX_VALUE ? (int) -version : 0;
         }

@@ -2,7 +2,9 @@ package io.concordcache.raft.core;
 
 import org.jspecify.annotations.Nullable;
 
-/** A cached value as the replicas hold it. Most never end, and are smaller for it. */
+/**
+ * An immutable cached value with its version and expiry time. Entries that never expire omit that field to save memory.
+ */
 public sealed class Entry {
     private final byte[] value;
     private final long version;
@@ -27,11 +29,12 @@ public sealed class Entry {
     }
 
     /**
-     * An entry.
+     * Creates an entry.
      *
      * @param value the marshalled value
      * @param version the {@link Stamp} of the last change of the value; a {@link Mutation.Touch} keeps it
-     * @param expiresAtMillis when the entry ends, in milliseconds of the replicated clock; {@link Expiry#NEVER} for never
+     * @param expiresAtMillis the expiry time, in milliseconds since the epoch on the replicated clock, or
+     *     {@link Expiry#NEVER}
      */
     public static Entry of(Bytes value, long version, long expiresAtMillis) {
         return of(value.unwrap(), version, expiresAtMillis);
@@ -59,7 +62,7 @@ public sealed class Entry {
         return Expiry.NEVER;
     }
 
-    /** Whether the entry has ended once the replicated clock shows {@code millis}. */
+    /** Returns whether the entry has expired at this time on the replicated clock. */
     public boolean isExpiredAt(long millis) {
         return expiresAtMillis() <= millis;
     }

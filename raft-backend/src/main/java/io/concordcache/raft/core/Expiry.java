@@ -1,18 +1,18 @@
 package io.concordcache.raft.core;
 
 /**
- * How a mutation sets the end of an entry's life.
+ * Specifies how a mutation sets an entry's expiry time.
  *
- * @param millis a time to live in milliseconds from the stamp of the operation (0 ends the entry at once), or one of the
- *     negative codes of {@link #BY_RULE} and {@link #UNCHANGED}, or {@link #NEVER}
+ * @param millis a TTL in milliseconds from the operation's timestamp (0 expires the entry immediately), {@link #NEVER},
+ *     or the negative code of {@link #BY_RULE} or {@link #UNCHANGED}
  */
 public record Expiry(long millis) {
-    /** A deadline that no clock reaches. */
+    /** The expiry time of an entry that never expires. */
     public static final long NEVER = Long.MAX_VALUE;
 
-    /** As the cache's {@link ExpiryRule} says for the case at hand. */
+    /** Uses the cache's {@link ExpiryRule} for this kind of operation. */
     public static final Expiry BY_RULE = new Expiry(-2);
-    /** The deadline stays as it is; a new entry lives for ever. */
+    /** Keeps the current expiry time; a new entry never expires. */
     public static final Expiry UNCHANGED = new Expiry(-1);
     /** The entry does not expire. */
     public static final Expiry ETERNAL = new Expiry(NEVER);
@@ -23,7 +23,11 @@ public record Expiry(long millis) {
         }
     }
 
-    /** A time to live of {@code millis}, 0 or more, from the stamp of the operation. */
+    /**
+     * Returns a TTL in milliseconds from the operation's timestamp.
+     *
+     * @throws IllegalArgumentException if {@code millis} is negative
+     */
     public static Expiry after(long millis) {
         if (millis < 0) {
             throw new IllegalArgumentException("a time to live must not be negative: " + millis + " ms");
@@ -31,7 +35,7 @@ public record Expiry(long millis) {
         return new Expiry(millis);
     }
 
-    /** The deadline that results, for an entry whose deadline was {@code current}. */
+    /** Returns the new expiry time of an entry whose current one is {@code current}. */
     long deadline(long nowMillis, long current) {
         if (equals(UNCHANGED)) {
             return current;

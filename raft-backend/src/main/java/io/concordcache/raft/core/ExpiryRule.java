@@ -2,11 +2,11 @@ package io.concordcache.raft.core;
 
 /**
  * A standard expiry policy as data (JSR-107 chapter 6: eternal, created, modified, accessed, touched), evaluated by the
- * replicas. None of the three may be {@link Expiry#BY_RULE}.
+ * replicas. No component may be {@link Expiry#BY_RULE}.
  *
- * @param onCreation time to live of a new entry
- * @param onAccess what a read does to the deadline
- * @param onUpdate what a new value does to the deadline
+ * @param onCreation the TTL of a new entry
+ * @param onAccess the TTL after a read
+ * @param onUpdate the TTL after an update
  */
 public record ExpiryRule(Expiry onCreation, Expiry onAccess, Expiry onUpdate) {
     public static final ExpiryRule ETERNAL = new ExpiryRule(Expiry.ETERNAL, Expiry.UNCHANGED, Expiry.UNCHANGED);

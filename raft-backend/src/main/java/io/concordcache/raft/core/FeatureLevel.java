@@ -7,7 +7,7 @@ import java.util.List;
  * format. It is part of the state, is raised by {@link Command.SetLevel}, and never falls.
  */
 public final class FeatureLevel {
-    /** What releases 0.1.0 and 0.2.0 read and write. */
+    /** The level of releases 0.1.0 and 0.2.0. */
     public static final int INITIAL = 1;
 
     /** Adds {@link Condition.AbsentSince}, {@link Condition.UnwrittenSince} and {@link Command.FenceLoads}; key locks survive a {@link Command.Clear}. */
@@ -21,7 +21,7 @@ public final class FeatureLevel {
 
     private FeatureLevel() {}
 
-    /** The features of this release that are off at a level, in words; empty at {@link #LATEST}. */
+    /** Returns the names of this release's features that are disabled at a level; empty at {@link #LATEST}. */
     public static List<String> disabledAt(int level) {
         return level < GUARDED_LOADS ? List.of("guarded loads", "TTL changes of Hibernate regions") : List.of();
     }

@@ -3,34 +3,35 @@ package io.concordcache.raft.core;
 import java.util.concurrent.atomic.AtomicLongArray;
 
 /**
- * The estimated heap use of a {@link CacheState}, in bytes. It is local to a replica and never affects how the log is applied. One
- * writer; any thread may read, and may see a command half counted.
+ * The estimated heap use of a {@link CacheState}, in bytes. It is local to a replica and never affects how the log is
+ * applied. Single writer; any thread may read, and may see a partly counted command.
  *
- * <p>The eviction policy of a bounded cache exists on the leader only. It is counted on every member, since any may become the leader.
+ * <p>The eviction policy of a bounded cache exists on the leader only. It is counted on every member, since any may
+ * become the leader.
  */
-@SuppressWarnings("EnumOrdinal") // an index of an array in memory only
+@SuppressWarnings("EnumOrdinal") // only indexes an in-memory array
 public final class Footprint {
-    /** The definition, reader and revisions of an empty cache. */
+    /** The overhead of an empty cache: its definition, reader and revisions. */
     public static final int CACHE_BYTES = 2048;
 
-    /** The sizing rule counts this for an entry, beside its key and value. */
+    /** The per-entry overhead that the sizing rule assumes, in addition to key and value. */
     static final int NOMINAL_ENTRY_BYTES = 140;
 
-    /** What the bytes are used for. */
+    /** The categories of heap use. */
     enum Counter {
         /** Entries that may not be evicted for the budget, and the hash tables of all caches. */
         PINNED,
-        /** Entries that may be. */
+        /** Entries that may be evicted for the budget. */
         EVICTABLE,
-        /** The keys that {@link PutFromLoadValidator}s remember or hold. */
+        /** The keys tracked by {@link PutFromLoadValidator}s. */
         GUARDS,
         HISTORY,
-        /** The sessions of clients, with the outcomes that they remember. */
+        /** Client sessions, with their retained outcomes. */
         SESSIONS,
         CACHES,
         /** See {@link #surplusBytes}. */
         SURPLUS,
-        /** Keys and values alone; part of the first two. */
+        /** Keys and values only; included in the first two. */
         PAYLOAD,
         /** Not bytes: the number of entries. */
         ENTRIES
@@ -50,7 +51,7 @@ public final class Footprint {
         policyBytes = hashNode + layout.object(4, 3 * Integer.BYTES) + layout.object(0, 2 * Long.BYTES + Integer.BYTES);
     }
 
-    /** Everything but commands in parts, for which see {@link CacheState#transferBytes}. */
+    /** Returns the total, excluding incomplete chunked commands, see {@link CacheState#transferBytes}. */
     public long totalBytes() {
         return get(Counter.PINNED)
                 + evictableBytes()
@@ -60,43 +61,46 @@ public final class Footprint {
                 + get(Counter.CACHES);
     }
 
-    /** What evicting all entries of the {@link CacheDefinition#isEvictableForBudget evictable} caches would free. */
+    /**
+     * Returns the bytes that evicting all entries of the {@link CacheDefinition#isEvictableForBudget evictable} caches
+     * would free.
+     */
     public long evictableBytes() {
         return get(Counter.EVICTABLE);
     }
 
-    /** Of the keys that caches remember or lock for the sake of Hibernate's loads. */
+    /** Returns the bytes of the keys that are tracked or soft-locked to validate Hibernate's loads. */
     public long guardBytes() {
         return get(Counter.GUARDS);
     }
 
-    /** Of the history of removed keys, which has a fixed upper bound. */
+    /** Returns the bytes of the history of removed keys, which has a fixed upper bound. */
     public long historyBytes() {
         return get(Counter.HISTORY);
     }
 
-    /** Of the sessions of clients; their outcomes stay until the client's next write. */
+    /** Returns the bytes of client sessions. Outcomes are retained until the client's next write. */
     public long sessionBytes() {
         return get(Counter.SESSIONS);
     }
 
-    /** By how much the entries that cannot be evicted cost more than the sizing rule assumes; negative if they cost less. */
+    /** Returns how much more the unevictable entries cost than the sizing rule assumes; negative if they cost less. */
     public long surplusBytes() {
         return get(Counter.SURPLUS);
     }
 
-    /** Of keys and values alone. */
+    /** Returns the bytes of keys and values only. */
     public long payloadBytes() {
         return get(Counter.PAYLOAD);
     }
 
-    /** The number of entries in all caches. */
+    /** Returns the number of entries in all caches. */
     public long entries() {
         return get(Counter.ENTRIES);
     }
 
     /**
-     * What an entry costs, without its slots in hash tables, which outlive it.
+     * Returns the heap use of an entry, excluding its hash table slots, which outlive it.
      *
      * @param expires whether it has a TTL
      * @param bounded whether its cache is bounded
@@ -109,7 +113,7 @@ public final class Footprint {
                 + (bounded ? policyBytes : 0);
     }
 
-    /** The same for an entry that is stored. */
+    /** Returns the heap use of a stored entry, excluding its hash table slots. */
     public long entryBytes(Bytes key, Entry entry, boolean bounded) {
         return entryBytes(key, entry.valueLength(), entry.expiresAtMillis() != Expiry.NEVER, bounded);
     }
@@ -123,7 +127,10 @@ public final class Footprint {
         return policyBytes;
     }
 
-    /** Of the hash tables for each entry at the peak size of a cache; a bounded one also has those of the policy and its sketch. */
+    /**
+     * Returns the hash table bytes per entry at a cache's peak size, including the eviction policy and its sketch if
+     * bounded.
+     */
     int slotBytes(boolean bounded) {
         int slots = 2 * layout.referenceBytes();
         return bounded ? 2 * slots + Long.BYTES : slots;

@@ -4,24 +4,25 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What the leader knows of the stamps that the entries will get which it appends, before they are applied. So a command can
- * follow another one of the same entry: {@link Condition.VersionIs#ofCommandBefore}.
+ * Predicts, on the leader, the timestamps of log entries before they are applied. This lets a write depend on the
+ * version stored by an earlier command of the same entry, see {@link Condition.VersionIs#ofCommandBefore}.
  *
- * <p>It errs after an entry that is not applied, as one that came twice, until the clock shows the next millisecond: then it is ahead, never
- * behind. So what it foretells is newer than all that was there before the entry, and a condition fails that would have held; its sender tries
- * again. It could also hit the stamp of a later command of the same entry. So it foretells nothing where another command between the two may
- * have changed the key, and no condition ever holds that should not. For one thread at a time.
+ * <p>After an entry that is not applied, such as a duplicate, predictions are too high until the clock reaches the next
+ * millisecond; they are never too low. A wrong prediction is therefore newer than any version from before the entry, so
+ * the condition fails and the sender retries. It could equal the timestamp of a later command of the same entry, so
+ * nothing is predicted if a command between the two may have changed the key. Thus no condition ever holds wrongly. Not
+ * thread-safe.
  */
 public final class Forecast {
     private long last = Stamp.ZERO;
 
     /**
-     * Takes the entry that is appended next; returns what to append, which has as many bytes.
+     * Resolves the placeholder versions in the next entry to append. The result has the same encoded size.
      *
-     * @param applied the last stamp that was given; one that begins to lead has applied all that others have appended
+     * @param applied the last applied timestamp; a new leader has applied all entries of earlier leaders
      */
     public LogEntry next(LogEntry entry, long applied) {
-        long first = Stamp.next(Math.max(last, applied), entry.leaderMillis()); // the passing of time has the first
+        long first = Stamp.next(Math.max(last, applied), entry.leaderMillis()); // the entry's clock tick takes the first timestamp
         last = first + entry.commands().size();
         return hasToCome(entry)
                 ? new LogEntry(
@@ -33,7 +34,7 @@ public final class Forecast {
                 : entry;
     }
 
-    /** Whether some condition of the entry names a command instead of a version. */
+    /** Returns whether any condition of the entry is a placeholder version. */
     public static boolean hasToCome(LogEntry entry) {
         for (Command command : entry.commands()) {
             if (command instanceof Command.Write write && placesBefore(write) > 0) {
@@ -63,7 +64,7 @@ public final class Forecast {
         return known;
     }
 
-    /** Whether a command surely changes nothing of what this write is about. */
+    /** Returns whether the other command certainly does not change this write's entry. */
     private static boolean leaves(Command.Write write, Command other) {
         return other instanceof Command.Write of
                 ? of.cacheId() != write.cacheId() || !of.key().equals(write.key())

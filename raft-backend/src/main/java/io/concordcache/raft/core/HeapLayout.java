@@ -7,7 +7,7 @@ package io.concordcache.raft.core;
  * @param regionBytes size of a G1 region, which no small object crosses and no large one shares; 0 for other collectors
  */
 public record HeapLayout(int referenceBytes, long regionBytes) {
-    /** A heap below 32 GB without regions. */
+    /** A heap below 32 GB, without regions. */
     public static final HeapLayout COMPRESSED = new HeapLayout(4, 0);
 
     private static final int OBJECT_HEADER = 12;
@@ -16,12 +16,12 @@ public record HeapLayout(int referenceBytes, long regionBytes) {
     /** Below this the space that is wasted at the end of a region is negligible. */
     private static final int SMALL_ARRAY = 16 << 10;
 
-    /** Bytes of an object with this many reference fields and bytes of primitive fields. */
+    /** Returns the size of an object with this many reference fields and bytes of primitive fields. */
     public int object(int references, int primitiveBytes) {
         return (int) aligned(OBJECT_HEADER + (long) references * referenceBytes + primitiveBytes);
     }
 
-    /** Bytes of a byte array of this length, with its share of the region that holds it. */
+    /** Returns the size of a byte array of this length, including its share of the region's wasted space. */
     public long array(int length) {
         long size = aligned(ARRAY_HEADER + (long) length);
         if (size < SMALL_ARRAY || regionBytes == 0) {
@@ -32,7 +32,7 @@ public record HeapLayout(int referenceBytes, long regionBytes) {
                 : regionBytes / (regionBytes / size);
     }
 
-    /** Bytes of a {@link Bytes} of this length. */
+    /** Returns the size of a {@link Bytes} of this length. */
     public long bytes(int length) {
         return object(1, Integer.BYTES) + array(length);
     }

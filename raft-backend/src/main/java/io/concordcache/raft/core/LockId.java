@@ -1,11 +1,11 @@
 package io.concordcache.raft.core;
 
 /**
- * The name of a soft lock, chosen by the caller before it sends {@link Command.SoftLock}, so that a lock whose outcome is
+ * The id of a soft lock. The caller chooses it before sending {@link Command.SoftLock}, so that a lock whose outcome is
  * unknown can still be released.
  *
- * @param owner who chose it: drawn at random once for each owner
- * @param number never used twice by the owner
+ * @param owner a random number, chosen once per owner
+ * @param number unique per owner
  */
 public record LockId(long owner, long number) implements Comparable<LockId> {
     @Override

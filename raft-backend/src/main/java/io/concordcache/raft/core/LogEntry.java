@@ -3,13 +3,13 @@ package io.concordcache.raft.core;
 import java.util.List;
 
 /**
- * What one entry of the replicated log says: commands of one client, applied in order and as one.
+ * One entry of the replicated log: commands of one client, applied together and in order.
  *
- * @param leaderMillis the leader's wall clock when it took the entry in, in milliseconds since the epoch
- * @param client the session; {@link ClientId#NONE} for an entry that registers and does nothing else
- * @param sequence counts the session's entries from 1; an entry sent again keeps its number and is applied once; 0 for
- *     {@link ClientId#NONE}, whose entries count each time they come
- * @param acknowledged the client has the outcomes of all its entries up to this number and will not ask again
+ * @param leaderMillis the leader's wall clock when it accepted the entry, in milliseconds since the epoch
+ * @param client the session; {@link ClientId#NONE} for an entry that only registers
+ * @param sequence the entry's number in the session, from 1; a retry keeps its number and is applied once. 0 for
+ *     {@link ClientId#NONE}, whose entries are not deduplicated
+ * @param acknowledged the client has received the outcomes of all its entries up to this number and will not retry them
  */
 public record LogEntry(long leaderMillis, ClientId client, long sequence, long acknowledged, List<Command> commands) {
     public LogEntry {
@@ -18,23 +18,23 @@ public record LogEntry(long leaderMillis, ClientId client, long sequence, long a
                 ? sequence != 0 || acknowledged != 0
                 : sequence < 1 || acknowledged < 0 || acknowledged >= sequence) {
             throw new IllegalArgumentException(
-                    "not a sequence of " + client + ": " + sequence + ", acknowledged " + acknowledged);
+                    "invalid sequence number for " + client + ": " + sequence + ", acknowledged " + acknowledged);
         }
         commands = List.copyOf(commands);
         for (Command command : commands) {
             if (command instanceof Command.Register != registers) {
-                throw new IllegalArgumentException("a client registers before all else and once: "
+                throw new IllegalArgumentException("Register is the only command allowed without a session, and is not allowed in one: "
                         + command.getClass().getSimpleName());
             }
         }
     }
 
-    /** The entry by which a client asks for a session. */
+    /** Returns an entry that opens a session. */
     public static LogEntry registration(long leaderMillis) {
         return new LogEntry(leaderMillis, ClientId.NONE, 0, 0, List.of(new Command.Register()));
     }
 
-    /** The same entry as taken in by a leader at that time. */
+    /** Returns a copy with the given leader time. */
     public LogEntry at(long millis) {
         return new LogEntry(millis, client, sequence, acknowledged, commands);
     }

@@ -2,19 +2,19 @@ package io.concordcache.raft.core;
 
 import org.jspecify.annotations.Nullable;
 
-/** What a write does to the entry of its key once its {@link Condition} holds. */
+/** The effect of a write on its key's entry, if its {@link Condition} holds. */
 public sealed interface Mutation {
     Mutation REMOVE = new Remove();
     Mutation EVICT = new Evict();
 
-    /** The entry that results, null for none. */
+    /** Returns the resulting entry, or null if there is none. */
     @Nullable
     Entry applyTo(@Nullable Entry current, ExpiryRule rule, long stamp);
 
-    /** The kind of {@link Change} that led from {@code before} to {@code after}; they are not both null. */
+    /** Returns the kind of {@link Change} from {@code before} to {@code after}, which are not both null. */
     Change.Kind kind(@Nullable Entry before, @Nullable Entry after);
 
-    /** Stores a value; a time to live of zero ends the entry instead. */
+    /** Stores a value. A TTL of zero expires the entry immediately. */
     record Put(Bytes value, Expiry expiry) implements Mutation {
         @Override
         public @Nullable Entry applyTo(@Nullable Entry current, ExpiryRule rule, long stamp) {
@@ -31,7 +31,7 @@ public sealed interface Mutation {
         }
     }
 
-    /** Removes the entry at the wish of a caller. */
+    /** Removes the entry at a caller's request. */
     record Remove() implements Mutation {
         @Override
         public @Nullable Entry applyTo(@Nullable Entry current, ExpiryRule rule, long stamp) {
@@ -57,7 +57,7 @@ public sealed interface Mutation {
         }
     }
 
-    /** Moves the deadline and keeps value and version; zero ends the entry. */
+    /** Changes the expiry time and keeps value and version. A TTL of zero expires the entry immediately. */
     record Touch(Expiry expiry) implements Mutation {
         @Override
         public @Nullable Entry applyTo(@Nullable Entry current, ExpiryRule rule, long stamp) {

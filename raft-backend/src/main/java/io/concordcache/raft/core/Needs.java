@@ -1,20 +1,23 @@
 package io.concordcache.raft.core;
 
-/** Told what whoever asks for something must be allowed to do; it must have all of it. What tells nothing is open to all. */
+/**
+ * Collects the permissions that a request requires. The caller must have all of them; a request that reports none is
+ * open to all.
+ */
 public interface Needs {
     void role(Role role, long cacheId);
 
     void role(Role role, String cacheName);
 
-    /** Some role for some cache. */
+    /** Requires any role on any cache. */
     void anyRole();
 
-    /** To administer the cluster. */
+    /** Requires permission to administer the cluster. */
     void cluster();
 
-    /** To be a member. */
+    /** Requires the caller to be a member. */
     void membership();
 
-    /** What the command needs that this part completes. */
+    /** Requires the permissions of the command that this chunk completes. */
     void whole(Command.Part last);
 }

@@ -3,26 +3,27 @@ package io.concordcache.raft.core;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What came of a write, the same on every replica.
+ * The result of a command for one key, identical on every replica.
  *
- * @param beforeVersion version of the live entry before, 0 for none
- * @param beforeValue the value before if the write asked for it and there was one
- * @param afterVersion version of the entry after, 0 for none; the id of the cache for {@link Command.CreateCache}, of
- *     the session for {@link Command.Register}, the token for {@link Command.LockKey}
+ * @param beforeVersion the version of the previous unexpired entry, 0 if there was none
+ * @param beforeValue the previous value; null unless the write requested it and there was one
+ * @param afterVersion the version of the resulting entry, 0 if there is none; the cache id for
+ *     {@link Command.CreateCache}, the session id for {@link Command.Register}, the lock token for
+ *     {@link Command.LockKey}
  */
 public record Outcome(
         Status status, long beforeVersion, @Nullable Bytes beforeValue, long afterVersion) {
     static final Outcome NO_CACHE = new Outcome(Status.NO_CACHE, 0, null, 0);
 
-    /** Whether the write happened, and if not why. */
+    /** Whether the write was applied, and if not, why. */
     public enum Status {
         /** The condition held and the mutation was applied. */
         HELD,
         /** The condition did not hold; nothing changed. */
         FAILED,
-        /** Somebody else holds the lock of the key; nothing changed, try again. */
+        /** Another caller holds the key's lock; nothing changed, and the write can be retried. */
         LOCKED,
-        /** There is no such cache, or no more; nothing changed. */
+        /** The cache does not exist; nothing changed. */
         NO_CACHE
     }
 
@@ -30,7 +31,7 @@ public record Outcome(
         return status == Status.HELD;
     }
 
-    /** Whether there was a live entry before. */
+    /** Returns whether the key had an unexpired entry before. */
     public boolean existed() {
         return beforeVersion != 0;
     }

@@ -8,16 +8,19 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What keeps old data out of a cache whose truth is elsewhere, in a database: who has locked which keys, and when each was
- * last written. A value loaded by a transaction that began before the last write of its key does not get in.
+ * Keeps stale loads out of a cache that is backed by a database, by tracking soft-locked keys and the last write of
+ * each key. A value is refused if the loading transaction started before the last write of its key.
  *
- * <p>Only the newest {@value #LAST_WRITES} writes are known one by one; {@link #floor} stands for all others, and for the
- * whole cache when it was cleared. So the memory is bounded, and what is forgotten only makes more loads be refused.
+ * <p>Only the newest {@value #LAST_WRITES} writes are tracked individually; {@link #floor} covers all older ones, and a
+ * clear of the whole cache. Memory is therefore bounded, and forgetting a write can only refuse more loads.
  */
 final class PutFromLoadValidator {
     static final int LAST_WRITES = 10_000;
 
-    /** Holders of one key; contended if somebody else may have written it meanwhile, so that no holder knows its value. */
+    /**
+     * The soft locks on one key. Contended if another transaction may have written the key, so that no holder knows its
+     * value.
+     */
     private record Held(int holders, boolean contended) {}
 
     private final SortedMap<Bytes, Held> held;
@@ -45,7 +48,7 @@ final class PutFromLoadValidator {
         footprint = null;
     }
 
-    /** Its share of {@link Footprint#guardBytes}. Another thread may see an older value. */
+    /** Returns this validator's share of {@link Footprint#guardBytes}. Another thread may see a stale value. */
     long heapBytes() {
         return heapBytes;
     }
@@ -65,17 +68,17 @@ final class PutFromLoadValidator {
         return new PutFromLoadValidator(this);
     }
 
-    /** Transactions that began by then load nothing into the cache. */
+    /** Returns the timestamp at or before which all loads are refused. */
     long floor() {
         return floor;
     }
 
-    /** Newest last. */
+    /** Returns the tracked writes, newest last. */
     Map<Bytes, Long> lastWrites() {
         return lastWrites;
     }
 
-    /** The keys that are held and contended, in order. */
+    /** Returns the locked and contended keys, in order. */
     Iterable<Bytes> contended() {
         return () -> held.entrySet().stream()
                 .filter(of -> of.getValue().contended)
@@ -104,7 +107,7 @@ final class PutFromLoadValidator {
         held.computeIfPresent(key, (same, now) -> new Held(now.holders, true));
     }
 
-    /** Whether a holder who leaves now is sure that nobody else wrote the key since it was held. */
+    /** Returns whether the key has one holder, and no other transaction has written it since it was locked. */
     boolean isHeldAlone(Bytes key) {
         Held now = held.get(key);
         return now != null && now.holders == 1 && !now.contended;
@@ -114,7 +117,10 @@ final class PutFromLoadValidator {
         return holdersOfAll > 0 || held.containsKey(key);
     }
 
-    /** One holder leaves; {@code written} is when the key may have been written last, and may lie ahead. */
+    /**
+     * Releases one lock on the key. {@code written} is the latest time at which it may be written, possibly in the
+     * future.
+     */
     void release(Bytes key, long written) {
         Held now = held.get(key);
         if (now != null && now.holders == 1) {
@@ -131,7 +137,7 @@ final class PutFromLoadValidator {
         raise(written);
     }
 
-    /** Notes a write of the key. */
+    /** Records a write of the key. */
     void write(Bytes key, long written) {
         Long before = lastWrites.remove(key);
         lastWrites.put(key, before == null ? written : Math.max(before, written));
@@ -147,7 +153,7 @@ final class PutFromLoadValidator {
         }
     }
 
-    /** Notes a write of everything. */
+    /** Records a write of all keys. */
     void clear(long written) {
         contendAll();
         raise(written);
@@ -166,7 +172,7 @@ final class PutFromLoadValidator {
         }
     }
 
-    /** Whether what was read at {@code stamp} or later is not older than the last write of the key. */
+    /** Returns whether {@code stamp} is after the last write of the key. */
     boolean isNewer(Bytes key, long stamp) {
         return stamp > Math.max(floor, lastWrites.getOrDefault(key, 0L));
     }

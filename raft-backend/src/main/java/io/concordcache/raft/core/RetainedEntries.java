@@ -9,10 +9,10 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The entries of one cache that an open {@link StateView} still needs, although they have been replaced or removed. The state's writer
- * adds them, and the view's reader takes them.
+ * The replaced or removed entries of one cache that an open {@link StateView} still needs. The state's writer adds
+ * them, and the view's reader consumes them.
  *
- * <p>Nothing is retained for a key that the reader has passed, nor for an entry that is newer than the view: its version tells.
+ * <p>Nothing is retained for a key that the reader has passed, nor for an entry whose version is newer than the view.
  */
 final class RetainedEntries {
     private final long viewStamp;
@@ -21,11 +21,11 @@ final class RetainedEntries {
     private final AtomicLong ownBytes = new AtomicLong();
     private final Map<Bytes, Entry> entries = new ConcurrentHashMap<>();
 
-    /** The last key that the reader has passed for good; null for none. */
+    /** The last key that the reader no longer needs; null if there is none. */
     private volatile @Nullable Bytes passed;
 
     /**
-     * Retains entries for the view of this stamp.
+     * Creates an empty set for the view at this timestamp.
      *
      * @param viewBytes counts the heap that is retained for all caches of the view
      */
@@ -43,15 +43,15 @@ final class RetainedEntries {
         }
     }
 
-    /** The cache was cleared or destroyed, so that only the view holds its entries, which take so many bytes. */
+    /** Accounts for the entries of a cleared or destroyed cache, which now only the view retains. */
     void detached(long bytes) {
         count(bytes);
     }
 
-    /** The keys of the view in their order; one that changes during the call may be there twice. */
+    /** Returns the view's keys in order. A key that changes during the call may appear twice. */
     List<Bytes> sortedKeys(Map<Bytes, Entry> current, int expected) {
         List<Bytes> keys = new ArrayList<>(expected + expected / 16);
-        // The current ones first: an entry that leaves meanwhile is retained before it does.
+        // Current entries first: one that is removed concurrently is retained before its removal.
         current.forEach((key, entry) -> {
             if (isInView(entry)) {
                 keys.add(key);
@@ -63,9 +63,9 @@ final class RetainedEntries {
     }
 
     /**
-     * The entry that the view has for a key, null for none.
+     * Returns the view's entry for a key, or null.
      *
-     * @param current what the cache had just before this call
+     * @param current the cache's entry, read just before this call
      */
     @Nullable
     Entry get(Bytes key, @Nullable Entry current) {
@@ -73,7 +73,7 @@ final class RetainedEntries {
         return retained == null && current != null && isInView(current) ? current : retained;
     }
 
-    /** The reader needs no key up to this one again. */
+    /** Records that the reader no longer needs any key up to this one. */
     void pass(Bytes key) {
         passed = key;
         Entry retained = entries.remove(key);
@@ -82,7 +82,7 @@ final class RetainedEntries {
         }
     }
 
-    /** The reader needs nothing of this cache again. */
+    /** Releases all retained entries. */
     void close() {
         entries.clear();
         viewBytes.addAndGet(-ownBytes.getAndSet(0));

@@ -3,18 +3,18 @@ package io.concordcache.raft.core;
 import java.util.concurrent.atomic.AtomicLongArray;
 
 /**
- * For each key a number that changes whenever the key does: whoever remembers the number of when he read a key need not
- * read it again while it is the same. Keys share numbers, a few each. One writer; readers on any thread.
+ * Striped per-key change counters: a reader need not read a key again while its revision is unchanged. Several keys
+ * share a stripe. Single writer; any thread may read.
  *
- * <p>A number is odd while a key of it is being changed, as in a sequence lock: it changes before the new state can be
- * seen, and what was read meanwhile has no number to be remembered by.
+ * <p>As in a seqlock, a revision is odd while one of its keys is being changed. It changes before the new state is
+ * visible, and a read made at an odd revision cannot be reused.
  */
 final class Revisions {
     private static final int SMALLEST = 64;
     private static final int LARGEST = 4096;
     private static final int KEYS_EACH = 4;
 
-    /** Both parts only ever grow, so their sum is the same only while both are. */
+    /** Base and stripes only grow, so their sum is unchanged only while both are. */
     private record Numbers(long base, AtomicLongArray stripes) {
         int stripe(Bytes key) {
             return key.hashCode() & (stripes.length() - 1);
@@ -23,13 +23,13 @@ final class Revisions {
 
     private volatile Numbers numbers = new Numbers(0, new AtomicLongArray(SMALLEST));
 
-    /** The number of a key; odd while it is being changed. */
+    /** Returns the revision of a key; odd while it is being changed. */
     long of(Bytes key) {
         Numbers now = numbers;
         return now.base + now.stripes.getAcquire(now.stripe(key));
     }
 
-    /** A key of a cache with so many is about to change. */
+    /** Called before a key changes; {@code keys} is the size of the cache. */
     void changing(Bytes key, int keys) {
         if (keys > numbers.stripes.length() * KEYS_EACH && numbers.stripes.length() < LARGEST) {
             grow();
@@ -37,7 +37,7 @@ final class Revisions {
         add(key);
     }
 
-    /** What can be read of the key is what will stay. */
+    /** Called after a key has changed. */
     void changed(Bytes key) {
         add(key);
     }
@@ -57,7 +57,7 @@ final class Revisions {
         numbers = new Numbers(now.base + highest + 2, new AtomicLongArray(2 * now.stripes.length()));
     }
 
-    /** All keys are about to change, or have done so. */
+    /** Called before and after all keys change. */
     void changeAll() {
         numbers = new Numbers(numbers.base + 1, numbers.stripes);
     }

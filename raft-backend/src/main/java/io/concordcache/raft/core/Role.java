@@ -1,11 +1,11 @@
 package io.concordcache.raft.core;
 
-/** What somebody may do with a cache. None includes another. */
+/** A permission on a cache. No role implies another. */
 public enum Role {
-    /** See its entries and hear of their changes. */
+    /** Read entries and subscribe to changes. */
     READ,
-    /** Change its entries. */
+    /** Write entries. */
     WRITE,
-    /** Create and destroy it; for all caches: administer the cluster, too. */
+    /** Create and destroy the cache. Granted on all caches, it also permits administering the cluster. */
     ADMIN
 }

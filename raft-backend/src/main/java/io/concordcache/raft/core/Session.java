@@ -5,7 +5,10 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** The outcomes that one registered client may still ask for again: exactly-once across retries (Raft dissertation, 6.3). */
+/**
+ * A client session: retains the outcomes of entries that the client may retry, for exactly-once semantics (Raft
+ * dissertation, 6.3).
+ */
 final class Session {
     private static final int SESSION_BYTES = 200;
     private static final int OUTCOME_BYTES = 48;
@@ -53,7 +56,7 @@ final class Session {
         heapBytes += heapBytes(of);
     }
 
-    /** An estimate, with the values that its outcomes retain. */
+    /** Returns the estimated heap use, including the values in its outcomes. */
     long heapBytes() {
         return heapBytes;
     }

@@ -1,6 +1,6 @@
 package io.concordcache.raft.core;
 
-/** The place of one key in one cache. */
+/** Identifies one key in one cache. */
 public record Slot(long cacheId, Bytes key) implements Comparable<Slot> {
     @Override
     public int compareTo(Slot other) {

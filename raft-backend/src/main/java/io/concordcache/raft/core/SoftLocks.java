@@ -12,15 +12,15 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The soft locks that transactions hold on keys and on whole caches, by name. A lock ends by {@link Command.SoftUnlock}, or
- * by itself when its time is over; then its owner may still be about to write, so nothing is loaded into what it held for
- * as long again.
+ * The soft locks that transactions hold on keys and whole caches, by id. A lock is released by
+ * {@link Command.SoftUnlock}, or expires. The owner of an expired lock may still commit, so loads of its keys are
+ * refused for another TTL.
  */
 final class SoftLocks {
-    /** For so long, by the replicated clock, the name of a lock that ended in an unusual way is not used again. */
+    /** How long, on the replicated clock, the id of an expired or cancelled lock cannot be reused. */
     static final long ENDED_MILLIS = 600_000;
 
-    /** What one transaction holds. */
+    /** The keys and caches locked by one transaction. */
     record Lock(long deadlineMillis, long ttlMillis, List<Slot> slots, List<Long> caches) {
         Lock {
             slots = List.copyOf(slots);
@@ -40,14 +40,17 @@ final class SoftLocks {
 
     private final SortedMap<LockId, Lock> locks = new TreeMap<>();
     private final TreeSet<Due> due = new TreeSet<>();
-    /** Names of locks that ended by themselves or before they began, by when they may be forgotten. */
+    /**
+     * The ids of locks that expired or were unlocked before being acquired, each with the time at which it may be
+     * forgotten.
+     */
     private final Map<LockId, Long> ended = new LinkedHashMap<>();
 
     SortedMap<LockId, Lock> locks() {
         return locks;
     }
 
-    /** Oldest first. */
+    /** Returns the expired and cancelled lock ids, oldest first. */
     Map<LockId, Long> ended() {
         return ended;
     }
@@ -76,7 +79,7 @@ final class SoftLocks {
         return lock;
     }
 
-    /** Notes that a lock of this name ended, or must not begin any more. */
+    /** Records that a lock with this id must no longer be acquired. */
     void end(LockId id, long nowMillis) {
         Iterator<Long> oldest = ended.values().iterator();
         while (oldest.hasNext() && oldest.next() <= nowMillis) {
@@ -89,12 +92,12 @@ final class SoftLocks {
         ended.put(id, forgetAtMillis);
     }
 
-    /** When the next lock ends by itself, {@link Expiry#NEVER} if there is none. */
+    /** Returns the earliest lock expiry time, or {@link Expiry#NEVER}. */
     long nextDeadline() {
         return due.isEmpty() ? Expiry.NEVER : due.first().deadlineMillis;
     }
 
-    /** Takes out the locks whose time is over, first to end first. */
+    /** Removes and returns the expired locks, earliest first. */
     List<Lock> endDue(long nowMillis) {
         List<Lock> over = new ArrayList<>();
         while (nextDeadline() <= nowMillis) {

@@ -15,18 +15,18 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All of a {@link CacheMachine} as of one moment, in a defined order: sessions by last use, leases by
- * holder, transfers, caches and soft locks by id, keys as unsigned bytes. To be read by one other thread while the machine goes on; {@link #close()} ends the machine's extra
- * work.
+ * A point-in-time view of a {@link CacheMachine}, in a defined order: sessions by last use; leases by holder;
+ * transfers, caches and soft locks by id; keys as unsigned bytes. One other thread may read it while entries are
+ * applied. {@link #close()} stops the state machine from retaining entries for it.
  */
 public final class StateView implements AutoCloseable {
 
-    /** Receives a view in its order; what it has no use for it passes over. */
+    /** Receives the contents of a view, in order. */
     public interface Visitor<X extends Exception> {
-        /** First, and only above {@link FeatureLevel#INITIAL}. Any key may have been written at the floor. */
+        /** Called first, and only above {@link FeatureLevel#INITIAL}. Any key may have been written at the floor. */
         default void level(int level, long historyFloor) throws X {}
 
-        /** When a key without an entry was last written; the order says in which generation. */
+        /** Receives the last write of a key without an entry. The call order determines its generation. */
         default void absentKey(int hash, long written) throws X {}
 
         void session(ClientId client, long acknowledged, long usedAtMillis) throws X;
@@ -35,25 +35,25 @@ public final class StateView implements AutoCloseable {
 
         void lease(String holder, long millis) throws X;
 
-        /** The parts of one transfer come in their order. */
+        /** Receives the chunks of a transfer, in order. */
         void transferPart(long id, int count, long deadlineMillis, Bytes content) throws X;
 
         void cache(CacheInfo info) throws X;
 
         void lock(long cacheId, Bytes key, long token, long deadlineMillis) throws X;
 
-        /** The guard of a cache; its last writes follow, in the order in which they are forgotten. */
+        /** Receives a cache's load validator. Its last writes follow, in eviction order. */
         default void guard(long cacheId, long floor) throws X {}
 
         default void lastWrite(long cacheId, Bytes key, long stamp) throws X {}
 
         void entry(long cacheId, Bytes key, Entry entry) throws X;
 
-        /** After all caches. */
+        /** Called after all caches. */
         default void softLock(LockId id, long deadlineMillis, long ttlMillis, List<Slot> slots, List<Long> caches)
                 throws X {}
 
-        /** After all soft locks. */
+        /** Called after all soft locks. */
         default void contended(long cacheId, Bytes key) throws X {}
 
         default void endedLock(LockId id, long forgetAtMillis) throws X {}
@@ -70,7 +70,7 @@ public final class StateView implements AutoCloseable {
 
     private final CacheState state;
     private final AtomicLong retainedBytes = new AtomicLong();
-    /** Why this view cannot be visited any more; null while it can. */
+    /** Why this view can no longer be visited; null while it is open. */
     private volatile @Nullable String ended;
 
     private final long lastStamp;
@@ -80,7 +80,7 @@ public final class StateView implements AutoCloseable {
     private final Map<ClientId, Session> sessions = new LinkedHashMap<>();
     private final SortedMap<String, Long> leases;
     private final SortedMap<Long, Transfer> transfers = new TreeMap<>();
-    /** Those that are still needed. */
+    /** The caches that have not been drained yet. */
     private final Queue<CacheView> caches = new ConcurrentLinkedQueue<>();
 
     private final SortedMap<Long, PutFromLoadValidator> guards = new TreeMap<>();
@@ -114,26 +114,26 @@ public final class StateView implements AutoCloseable {
         return lastStamp;
     }
 
-    /** The {@link FeatureLevel} of the state. */
+    /** Returns the {@link FeatureLevel} of the state. */
     public int level() {
         return level;
     }
 
-    /** The estimated heap, in bytes, of the entries that only this view keeps alive. For any thread. */
+    /** Returns the estimated heap, in bytes, of the entries that only this view retains. Thread-safe. */
     public long retainedBytes() {
         return retainedBytes.get();
     }
 
     /**
-     * Tells the visitor everything; may be repeated.
+     * Passes the whole view to the visitor; may be called repeatedly.
      *
-     * @throws CancellationException if the view is closed or cancelled, or its machine released, before the end
+     * @throws CancellationException if the view is closed or cancelled, or its state machine released, before the end
      */
     public <X extends Exception> void visit(Visitor<X> visitor) throws X {
         visit(visitor, false);
     }
 
-    /** As {@link #visit}, for the last time: nothing is retained for what the visitor has been told, and the view is closed. */
+    /** Like {@link #visit}, but releases entries as they are visited, and closes the view. */
     public <X extends Exception> void drain(Visitor<X> visitor) throws X {
         try {
             visit(visitor, true);
@@ -202,7 +202,7 @@ public final class StateView implements AutoCloseable {
                 retained.sortedKeys(cache.data().entries(), cache.size()).listIterator();
         while (keys.hasNext()) {
             Bytes key = keys.next();
-            keys.set(Bytes.EMPTY); // the cache may have dropped it
+            keys.set(Bytes.EMPTY); // lets the GC collect a key that the cache has removed
             if (previous != null && key.equals(previous)) {
                 continue;
             }
@@ -218,9 +218,9 @@ public final class StateView implements AutoCloseable {
         }
     }
 
-    /** Asked after a read, because the reason is set before anything is dropped. */
+    /** Call after a read: the reason is set before any data is released. */
     private void checkOpen() {
-        String why = state.isReleased() ? "the state was replaced meanwhile" : ended;
+        String why = state.isReleased() ? "the state was replaced while it was being read" : ended;
         if (why != null) {
             throw new CancellationException(why);
         }

@@ -4,15 +4,15 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The parts that have come so far of a command too large for one log entry. One writer; any thread may read. */
+/** The chunks received so far of a command that is too large for one log entry. Single writer; any thread may read. */
 final class Transfer {
     private final int count;
     private final long deadlineMillis;
     private volatile List<Bytes> parts;
-    /** What was read last; null before that. */
+    /** The last decoded command; null until the first decoding. */
     private volatile @Nullable Whole whole;
 
-    /** A command, and the part that completed it. */
+    /** A decoded command, and the chunk that completed it. */
     private record Whole(Bytes last, Command command) {}
 
     Transfer(int count, long deadlineMillis) {
@@ -47,22 +47,22 @@ final class Transfer {
         parts = List.copyOf(more);
     }
 
-    /** Size of the whole command at most: no part is larger than the first. */
+    /** Returns an upper bound on the command's size: no chunk is larger than the first. */
     long expectedBytes() {
         List<Bytes> received = parts;
         return received.isEmpty() ? 0 : (long) count * received.get(0).length();
     }
 
-    /** Size of all parts together. */
+    /** Returns the total size of the chunks. */
     long bytes() {
         return parts.stream().mapToLong(Bytes::length).sum();
     }
 
     /**
-     * The command of these parts and the last, which is not to be added. A leader asks to check it and again to apply it, and it
-     * is read once.
+     * Decodes the command from these chunks and the last one, without adding that. The result is cached, because a
+     * leader needs it once to validate and once to apply the command.
      *
-     * @throws RuntimeException of the reader if they are no command
+     * @throws RuntimeException from the reader if the chunks are not a valid command
      */
     Command completedWith(Bytes last, CommandReader reader) {
         Whole known = whole;

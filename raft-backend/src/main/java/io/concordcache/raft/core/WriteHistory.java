@@ -8,16 +8,16 @@ import java.util.Iterator;
 import java.util.List;
 
 /**
- * When keys that have no entry were last written, over all caches. An entry's version says that for a key that has one, so a put
- * costs nothing here: a key is recorded when it is removed or its entry leaves.
+ * Tracks the last write of keys that have no entry, across all caches. A key with an entry has that in its version, so
+ * a put costs nothing here: a key is recorded only when it is removed, evicted or expired.
  *
- * <p>Keys are known by a 32-bit hash, in generations of which the oldest is dropped; the {@link #floor} stands for all that was
- * dropped. Collisions and the floor can only refuse a load, never admit one. For the writer's thread.
+ * <p>Keys are stored as 32-bit hashes in generations, of which the oldest is discarded; the {@link #floor} covers all
+ * discarded ones. Collisions and the floor can only refuse a load, never admit one. Confined to the writer thread.
  */
 final class WriteHistory {
     static final int KEYS_PER_GENERATION = 12_288;
 
-    /** With 192 KB each. */
+    /** Each takes 192 KB. */
     static final int MAX_GENERATIONS = 64;
 
     /** A load that takes longer may be refused. */
@@ -25,7 +25,7 @@ final class WriteHistory {
 
     private static final int SLOTS = 16_384;
 
-    /** An open-addressing table from hash to stamp. Only the newest generation changes. */
+    /** An open-addressing table from hash to timestamp. Only the newest generation changes. */
     static final class Generation {
         private final int[] hashes;
         private final long[] stamps;
@@ -60,7 +60,7 @@ final class WriteHistory {
             newest = Math.max(newest, stamp);
         }
 
-        /** {@link Stamp#ZERO} for a hash that is not here. */
+        /** Returns {@link Stamp#ZERO} for an unknown hash. */
         long stamp(int hash) {
             return stamps[slot(hash)];
         }
@@ -81,7 +81,7 @@ final class WriteHistory {
     private final Deque<Generation> generations = new ArrayDeque<>();
     private long floor;
 
-    /** Any key may have been written at this stamp. */
+    /** Returns the timestamp up to which any key may have been written. */
     long floor() {
         return floor;
     }
@@ -94,7 +94,7 @@ final class WriteHistory {
         floor = Math.max(floor, stamp);
     }
 
-    /** Records that a key without an entry was last written at this stamp, which may be long before {@code now}. */
+    /** Records that a key without an entry was last written at this timestamp, which may be long before {@code now}. */
     void record(long cacheId, Bytes key, long written, long now) {
         if (isBeyondRetention(written, now)) {
             raiseFloor(written);
@@ -116,7 +116,7 @@ final class WriteHistory {
         newest.put(hash, written);
     }
 
-    /** Frees what is older than the retention time. */
+    /** Discards generations older than the retention time. */
     void prune(long now) {
         while (!generations.isEmpty() && isBeyondRetention(generations.getFirst().newest, now)) {
             dropOldest();
@@ -131,7 +131,7 @@ final class WriteHistory {
         return Stamp.millis(now) - Stamp.millis(written) > RETENTION_MILLIS;
     }
 
-    /** Whether a key without an entry has certainly not been written after this stamp. */
+    /** Returns whether a key without an entry has certainly not been written after this timestamp. */
     boolean isUnwrittenSince(long cacheId, Bytes key, long stamp) {
         if (stamp < floor) {
             return false;
@@ -145,7 +145,7 @@ final class WriteHistory {
         return true;
     }
 
-    /** The generations as they are now, oldest first, for another thread. */
+    /** Returns a snapshot of the generations, oldest first, that another thread may read. */
     List<Generation> view() {
         List<Generation> view = new ArrayList<>(generations.size());
         for (Iterator<Generation> all = generations.iterator(); all.hasNext(); ) {

@@ -1,10 +1,11 @@
 /**
- * The replicated caches as plain Java: commands, their outcomes and changes, the replicated clock and the state they
- * act on. Deterministic: equal log entries in equal order give equal states, outcomes and changes on every replica.
+ * The replicated state machine in plain Java: commands, their outcomes and changes, the replicated clock and the cache
+ * state. It is deterministic: the same log entries in the same order give the same state, outcomes and changes on every
+ * replica.
  *
- * <p>Uses values of {@code java.base} only; no clock, random source, thread, file or logger. Time is an argument, chosen
- * by the leader before replication. Collections of {@code java.util.concurrent} appear solely because the one writer may
- * be read by others while it works.
+ * <p>It depends only on {@code java.base} and uses no clock, randomness, threads, files or logging. Time is an
+ * argument, chosen by the leader before replication. Concurrent collections are used only so that other threads can
+ * read while the single writer applies entries.
  */
 @NullMarked
 package io.concordcache.raft.core;

@@ -8,14 +8,14 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** Waits for the outcomes of what was {@link CacheStore#submit submitted}. */
+/** Waits for the outcomes of {@link CacheStore#submit submitted} commands. */
 public final class Answers {
-    /** How much longer than its timeout a call waits for the answer that says it timed out. */
+    /** Extra wait beyond the operation timeout, so that the store's own timeout error arrives first. */
     private static final long GRACE_MILLIS = 400;
 
     private Answers() {}
 
-    /** The outcomes, or the {@link StoreException} that came instead, with the stack of this caller. */
+    /** Waits for the outcomes and returns them. A {@link StoreException} is rethrown with the caller's stack trace. */
     public static List<Outcome> await(CompletableFuture<List<Outcome>> future, Duration operationTimeout) {
         try {
             return future.get(operationTimeout.toMillis() + GRACE_MILLIS, TimeUnit.MILLISECONDS);
@@ -26,7 +26,7 @@ public final class Answers {
             throw new OutcomeUnknownException("the store failed: " + e.getCause(), e.getCause());
         } catch (TimeoutException e) {
             throw new OutcomeUnknownException(
-                    "no answer within " + operationTimeout.toMillis()
+                    "no response within " + operationTimeout.toMillis()
                             + " ms; the write may or may not have been applied",
                     e);
         } catch (InterruptedException e) {
@@ -35,7 +35,7 @@ public final class Answers {
         }
     }
 
-    /** The same failure with the stack of this caller. */
+    /** Wraps an unavailable or unknown-outcome failure in one of the same type, to add the caller's stack trace. */
     public static StoreException rethrown(StoreException failure) {
         if (failure instanceof StoreUnavailableException) {
             return new StoreUnavailableException(String.valueOf(failure.getMessage()), failure);

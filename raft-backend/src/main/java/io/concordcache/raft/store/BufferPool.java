@@ -1,35 +1,35 @@
 package io.concordcache.raft.store;
 
 /**
- * The part of a member's buffer budget that it spends on its clients: change streams, replies and the sub-lease index. Each has an
- * account, and may use what the others leave. The pool only counts; the owner of an account enforces its limit. Internal.
- * Thread-safe.
+ * The share of a member's buffer budget that is used for its clients: change streams, responses and the sub-lease
+ * index. Each has an account and may use what the others leave free. The pool only counts; the owner of an account
+ * enforces its limit. Thread-safe.
  */
 public final class BufferPool implements AutoCloseable {
     private static final double SHARE_OF_BUFFERS = 0.4;
 
-    /** Each account may use this fraction of the pool in any case, so that none starves. */
+    /** Each account is guaranteed this fraction of the pool, so that none starves. */
     private static final int GUARANTEED_DIVISOR = 4;
 
     private final MemoryBudget memory;
 
-    /** Guarded by this, as the next two. */
+    /** Guarded by this, like the next two fields. */
     private long total;
 
     private long borrowed;
     private boolean closed;
 
-    /** Creates a pool that counts against this budget; to be closed. */
+    /** Creates a pool that is charged to the given budget. The caller must close it. */
     public BufferPool(MemoryBudget memory) {
         this.memory = memory;
     }
 
-    /** The size of the pool in bytes. */
+    /** Returns the size of the pool in bytes. */
     public long limit() {
         return (long) (memory.bufferLimit() * SHARE_OF_BUFFERS);
     }
 
-    /** The bytes of all accounts. */
+    /** Returns the bytes used by all accounts. */
     public synchronized long bytes() {
         return total;
     }
@@ -39,13 +39,13 @@ public final class BufferPool implements AutoCloseable {
         return new Account();
     }
 
-    /** The bytes of one user of the pool. */
+    /** Tracks the bytes used by one consumer of the pool. */
     public final class Account {
         private long bytes;
 
         private Account() {}
 
-        /** Counts bytes; negative for those that were freed. */
+        /** Adds to the byte count; a negative delta releases bytes. */
         public void add(long delta) {
             synchronized (BufferPool.this) {
                 bytes += delta;
@@ -56,14 +56,14 @@ public final class BufferPool implements AutoCloseable {
             }
         }
 
-        /** The bytes that are counted. */
+        /** Returns the bytes in use. */
         public long bytes() {
             synchronized (BufferPool.this) {
                 return bytes;
             }
         }
 
-        /** How many bytes this account may hold now. */
+        /** Returns how many bytes this account may currently hold. */
         public long limit() {
             long pool = BufferPool.this.limit();
             synchronized (BufferPool.this) {
@@ -71,7 +71,7 @@ public final class BufferPool implements AutoCloseable {
             }
         }
 
-        /** Shrinks the near caches by what buffers take beyond their share; to be called without a lock. */
+        /** Shrinks the near caches by the amount that buffers exceed their share. The caller must hold no lock. */
         public void makeRoom() {
             memory.trimNearCaches();
         }
@@ -83,8 +83,8 @@ public final class BufferPool implements AutoCloseable {
     }
 
     /**
-     * The bytes of a user that can shrink on demand. It may take half of the pool, and half of what the data leaves of its share. What
-     * it borrows is taken from the near caches, not from the other accounts.
+     * The account of a consumer that can shrink on demand. It may use half of the pool plus half of the unused data
+     * share. Borrowed bytes are taken from the near caches, not from the other accounts.
      */
     public final class BorrowingAccount {
         private final Account pooled = new Account();
@@ -92,7 +92,7 @@ public final class BufferPool implements AutoCloseable {
 
         private BorrowingAccount() {}
 
-        /** Counts bytes; negative for those that were freed. */
+        /** Adds to the byte count; a negative delta releases bytes. */
         public void add(long delta) {
             long share = BufferPool.this.limit() / 2;
             synchronized (BufferPool.this) {
@@ -106,7 +106,7 @@ public final class BufferPool implements AutoCloseable {
             }
         }
 
-        /** How many bytes this account may hold now. It falls as the data grows. */
+        /** Returns how many bytes this account may currently hold. The limit falls as the data grows. */
         public long limit() {
             return (BufferPool.this.limit() + memory.unusedDataBytes()) / 2;
         }

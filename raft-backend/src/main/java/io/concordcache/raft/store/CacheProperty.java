@@ -6,18 +6,18 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A part of a {@link CacheDefinition} that can change. An attribute such as {@code max-entries-from} records where its value came from.
- * Immutable; no argument may be null unless it says so.
+ * A modifiable property of a {@link CacheDefinition}. An attribute such as {@code max-entries-from} records the origin
+ * of its value. Arguments must not be null unless stated otherwise.
  */
 public enum CacheProperty {
-    /** The bound on entries. */
+    /** The maximum number of entries. */
     MAX_ENTRIES("max-entries"),
-    /** The bound on bytes. */
+    /** The maximum size of keys and values in bytes. */
     MAX_BYTES("max-bytes"),
     /** The expiry rule, or the application's expiry policy. */
     TIME_TO_LIVE("time-to-live");
 
-    /** The attribute that says whether a cache's creator had a loader or a writer. Like an origin it only informs. */
+    /** The attribute that records whether a cache's creator had a loader or a writer. Informational, like an origin. */
     public static final String CREATED_WITH = "created-with";
 
     private static final String EXPIRY = "expiry";
@@ -29,7 +29,7 @@ public enum CacheProperty {
         this.key = key;
     }
 
-    /** The name of its setting, such as {@code max-entries}. */
+    /** Returns the name of the setting, such as {@code max-entries}. */
     public String key() {
         return key;
     }
@@ -38,12 +38,12 @@ public enum CacheProperty {
         return key + "-from";
     }
 
-    /** Where the value came from, in words; null if that is not recorded, as in caches that 0.2.0 created. */
+    /** Returns a description of where the value came from; null if not recorded, as in caches created by 0.2.0. */
     public @Nullable String origin(CacheDefinition definition) {
         return definition.attributes().get(attribute());
     }
 
-    /** The definition with another origin of this value; null removes it. */
+    /** Returns a copy of the definition with the given origin for this property; null removes the origin. */
     public CacheDefinition withOrigin(CacheDefinition definition, @Nullable String origin) {
         TreeMap<String, String> attributes = new TreeMap<>(definition.attributes());
         attributes.compute(attribute(), (name, before) -> origin);
@@ -51,7 +51,7 @@ public enum CacheProperty {
                 definition.name(), definition.expiry(), definition.maxEntries(), definition.maxBytes(), attributes);
     }
 
-    /** Whether both have the same value, from whichever origin. */
+    /** Returns whether both definitions have the same value for this property, ignoring its origin. */
     public boolean isSame(CacheDefinition one, CacheDefinition other) {
         return switch (this) {
             case MAX_ENTRIES -> one.maxEntries() == other.maxEntries();
@@ -61,7 +61,7 @@ public enum CacheProperty {
         };
     }
 
-    /** The target with this value, and its origin, from the source. */
+    /** Returns a copy of the target with this property's value and origin taken from the source. */
     public CacheDefinition copy(CacheDefinition source, CacheDefinition target) {
         TreeMap<String, String> attributes = new TreeMap<>(target.attributes());
         if (this == TIME_TO_LIVE && !policy(source).equals(policy(target))) {
@@ -76,7 +76,7 @@ public enum CacheProperty {
         return withOrigin(copy, origin(source));
     }
 
-    /** The attributes that are no origins, such as the types. */
+    /** Returns the attributes other than origins and {@link #CREATED_WITH}, such as the key and value types. */
     public static Map<String, String> attributesWithoutOrigins(CacheDefinition definition) {
         Map<String, String> attributes = new TreeMap<>(definition.attributes());
         attributes.remove(CREATED_WITH);

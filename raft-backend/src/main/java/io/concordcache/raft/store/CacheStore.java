@@ -16,35 +16,35 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The replicated caches as their users in this JVM see them. Thread-safe. Every call that waits ends within {@link
- * #operationTimeout()}, give or take half a second, with a {@link StoreException} if need be.
+ * Byte-level access to the replicated caches from this JVM. Thread-safe. Unless stated otherwise, a blocking call
+ * returns or throws a {@link StoreException} within {@link #operationTimeout()} plus half a second.
  */
 public interface CacheStore extends AutoCloseable {
 
     /**
-     * Sends a command to the log. Does not block. The future is completed once the command is applied and readable, with
-     * one outcome for each key it names (one in all if it names none), or exceptionally with a {@link StoreException}; on
-     * a thread of the store, so what depends on it must not block.
+     * Submits a command to the log without blocking. The future completes once the command is applied and visible to
+     * reads, with one outcome per key (a single outcome for a command without keys), or fails with a
+     * {@link StoreException}. It is completed on a store thread, so dependent actions must not block.
      */
     CompletableFuture<List<Outcome>> submit(Command command);
 
     /**
-     * As {@link #submit(Command)} for a write that follows those which were submitted with the same succession: in place of its
-     * condition, unless it is the first, it asks that the key has what the one before it has stored.
+     * Like {@link #submit(Command)}, for a pipelined write of one key. The first write of a chain keeps its condition;
+     * each later one instead requires the version that its predecessor stored.
      */
     default CompletableFuture<List<Outcome>> submit(Command.Write write, Succession succession) {
         return succession.inTurn(write, this::submit);
     }
 
-    /** {@link #submit}, and waits. For commands with one outcome. */
+    /** Submits a command that has a single outcome, and waits for it. See {@link #submit}. */
     Outcome execute(Command command);
 
-    /** {@link #submit}, and waits. For {@link Command.Batch}. */
+    /** Submits a {@link Command.Batch} and waits for its outcomes, one per write. */
     List<Outcome> executeAll(Command.Batch batch);
 
     /**
-     * The live entry of a key, null if there is none. May block for a message or two unless the level is {@link
-     * ReadLevel#EVENTUAL}. Counts as a use of the entry for eviction, not for expiry.
+     * Returns the unexpired entry of a key, or null. May block for a network round trip unless the level is
+     * {@link ReadLevel#EVENTUAL}. Records an access for eviction, but does not extend the TTL.
      *
      * @throws RequestRejectedException if there is no such cache
      */
@@ -52,39 +52,42 @@ public interface CacheStore extends AutoCloseable {
     Entry get(long cacheId, Bytes key, ReadLevel level);
 
     /**
-     * The reads of one cache for a caller that reads it again and again: as {@link #get}, only quicker. To be closed.
+     * Returns a reader for repeated reads of one cache, which is faster than {@link #get}. The caller must close it.
      *
-     * @param near what may be kept of the cache where there is no replica; null for nothing
+     * @param near the near-cache limits on a node without a replica; null for no near cache
      */
     default EntryReader reader(long cacheId, @Nullable NearBounds near) {
         return (key, level) -> get(cacheId, key, level);
     }
 
-    /** As {@link #get} for several keys, in their order; a command over several keys is seen whole or not at all. */
+    /**
+     * Like {@link #get} for several keys, with results in key order. A multi-key command is seen entirely or not at
+     * all.
+     */
     List<@Nullable Entry> getAll(long cacheId, List<Bytes> keys, ReadLevel level);
 
     /**
-     * The keys of a cache, weakly consistent: one that is there all the time is met exactly once. Some may have expired
-     * or gone by the time they are read.
+     * Returns a weakly consistent iterator over the keys of a cache: a key that exists throughout is returned exactly
+     * once. A returned key may since have expired or been removed.
      */
     Iterator<Bytes> keys(long cacheId, ReadLevel level);
 
-    /** The number of entries, expired ones that wait for their removal included. */
+    /** Returns the number of entries, including expired ones that have not been removed yet. */
     long size(long cacheId);
 
-    /** The cache of this name, null if there is none. Linearizable. */
+    /** Returns the cache with this name, or null. Linearizable. */
     @Nullable
     CacheInfo cache(String name);
 
     /**
-     * As {@link #cache(String)}, for a read of this level. Below {@link ReadLevel#LINEARIZABLE} a member needs no quorum to find a
-     * cache that its replica has.
+     * Like {@link #cache(String)}, at the given read level. Below {@link ReadLevel#LINEARIZABLE} a member needs no
+     * quorum to find a cache that its replica has.
      */
     default @Nullable CacheInfo cache(String name, ReadLevel level) {
         return cache(name);
     }
 
-    /** The caches that exist, oldest first. */
+    /** Returns all caches, oldest first. */
     List<CacheInfo> caches();
 
     /**
@@ -98,148 +101,161 @@ public interface CacheStore extends AutoCloseable {
     }
 
     /**
-     * What the settings of a server give the cache of this name, which need not exist. The {@linkplain CacheProperty#origin origins} say
-     * which values they specify: none, for a member that is embedded or of 0.2.0. Blocks on a client.
+     * Returns the definition that a server's settings give the named cache, which need not exist. The
+     * {@linkplain CacheProperty#origin origins} show which values the settings specify: none for an embedded or 0.2.0
+     * member. Blocks on a client.
      *
      * @param name not null and not empty
-     * @throws StoreException if no server answers
+     * @throws StoreException if no server responds
      */
     default CacheDefinition serverDefinition(String name) {
         return CacheDefinition.named(name);
     }
 
     /**
-     * Why this node cannot reach a quorum; null unless it has failed to for a whole operation timeout. In an outage writes and
-     * linearizable reads fail at once, until a background probe finds that the quorum is back. Does not block.
+     * Returns why this node cannot reach a quorum; null unless it has failed to for a whole operation timeout. During
+     * an outage writes and linearizable reads fail fast, until a background probe finds that the quorum is back. Does
+     * not block.
      */
     default @Nullable String outage() {
         return null;
     }
 
     /**
-     * Names the first {@link Error} that ended a thread or a task of this store, the thread, and the remedy; null if there was none.
-     * The store keeps serving as well as it can, but stays unhealthy until the process is restarted, so a liveness probe should fail
-     * when this is not null. Does not block.
+     * Describes the first {@link Error} that killed a thread or task of this store, with the thread and the remedy;
+     * null if there was none. The store keeps serving as well as it can, but stays unhealthy until the process is
+     * restarted, so a liveness probe should fail when this is not null. Does not block.
      */
     default @Nullable String fatalError() {
         return null;
     }
 
     /**
-     * Calls the listener after each begin and end of an {@link #outage}.
+     * Calls the listener whenever an {@link #outage} starts or ends.
      *
-     * @param listener runs on the thread of the probe, and must not block
+     * @param listener runs on the probe thread, and must not block
      */
     default Subscription onOutageChange(Runnable listener) {
         return () -> {};
     }
 
     /**
-     * Tells a store whose members are elsewhere that their log began anew, as that of a server does which keeps nothing: what
-     * was seen of it before counts no more. Others do nothing.
+     * Notifies a client that the servers restarted with an empty log, as in-memory servers do, so that it discards what
+     * it knew of the old log. Other stores ignore this.
      */
     default void beganAnew() {}
 
-    /** Whether all caches can be gone while this store is used, since those who keep them have begun anew without data. */
+    /**
+     * Returns whether all caches can disappear while this store is open, because the members restarted without their
+     * data.
+     */
     default boolean canLoseCaches() {
         return false;
     }
 
     /**
-     * Calls the listener for each change of a cache from now on, in log order, on the thread that applies the log: it
-     * must be quick and must not call the store. Changes that the store applied after this method returned are all seen.
+     * Subscribes to the changes of a cache. The listener is called in log order on the thread that applies the log, so
+     * it must return quickly and must not call the store. It receives every change applied after this method returns.
      */
     Subscription subscribe(long cacheId, ChangeListener listener);
 
-    /** The replicated clock as far as this node can tell, in milliseconds since the epoch; never ahead of the leader's. */
+    /**
+     * Returns this node's estimate of the replicated clock, in milliseconds since the epoch; never ahead of the
+     * leader's.
+     */
     long nowMillis();
 
     /**
-     * The newest stamp of the replicated clock that this node has seen applied. Costs no message, so it may lie behind: a
-     * transaction that begins now began after all that was applied by this stamp, perhaps after more.
+     * Returns the latest timestamp that this node has seen applied. Sends no request, so it may lag: a transaction that
+     * starts now starts after at least everything applied up to this timestamp.
      */
     long lastStamp();
 
     /**
-     * The stamp for the {@link io.concordcache.raft.core.Condition.AbsentSince} of a load that begins now; 0 if the feature level
-     * has no guarded loads. Costs no message. It is safe at any time, and after a linearizable read of a key it is not behind any
-     * acknowledged write of that key.
+     * Returns the timestamp for the {@link io.concordcache.raft.core.Condition.AbsentSince} of a load that starts now;
+     * 0 if the feature level has no guarded loads. Sends no request. It is safe to use at any time, and after a
+     * linearizable read of a key it is not behind any acknowledged write of that key.
      */
     default long loadStamp() {
         return 0;
     }
 
     /**
-     * Writes all caches as of one moment, not earlier than this call, in the format of {@link
-     * io.concordcache.raft.wire.SnapshotCodec}. Takes as long as the state is large; fails if nothing comes for a minute.
+     * Writes a point-in-time snapshot of all caches, no older than this call, in the format of
+     * {@link io.concordcache.raft.wire.SnapshotCodec}. Not bounded by the operation timeout; fails if no data arrives
+     * for a minute.
      *
      * @param out is not closed
-     * @throws IOException of the stream
-     * @throws RequestRejectedException if this store cannot be copied
+     * @throws IOException if the stream fails
+     * @throws RequestRejectedException if this store does not support backups
      */
     default void copyTo(OutputStream out) throws IOException {
         throw new RequestRejectedException(
-                RequestRejectedException.Reason.NO_CLUSTER, "this store keeps nothing that could be copied");
+                RequestRejectedException.Reason.NO_CLUSTER, "this store does not support backups");
     }
 
-    /** The cluster behind this store. */
+    /**
+     * Returns the administration interface of this store's cluster.
+     *
+     * @throws RequestRejectedException if the store has no cluster
+     */
     default ClusterAdmin admin() {
         throw new RequestRejectedException(
                 RequestRejectedException.Reason.NO_CLUSTER,
-                "this store stands alone; there is no cluster to administer");
+                "this store is a single node; there is no cluster to administer");
     }
 
-    /** What this store sees of itself and has counted. Sends no message. */
+    /** Returns the current local metrics. Sends no request. */
     default StoreMetrics metrics() {
         return StoreMetrics.NONE;
     }
 
-    /** The heap budget of this store, for the near caches of its adapters. A store without one returns a new default. */
+    /**
+     * Returns the heap budget that the near caches of this store share. A store without one returns a new default
+     * budget.
+     */
     default MemoryBudget memory() {
         return MemoryBudget.unshared();
     }
 
-    /** What the library below counts by itself, of the member in this JVM; empty for a client. Sends no message. */
+    /** Returns the Raft library's own metrics for the member in this JVM; empty for a client. Sends no request. */
     default List<EngineMetric> engineMetrics() {
         return List.of();
     }
 
-    /** Tells how long things take from now on; a store that counts nothing tells nothing. */
+    /** Registers an observer of latencies. A store without metrics never calls it. */
     default Subscription observe(StoreObserver observer) {
         return () -> {};
     }
 
     /**
-     * Shows in {@link #metrics} what a user of a cache in this JVM counts for itself.
+     * Registers access statistics of a cache in this JVM, to be included in {@link #metrics}.
      *
-     * @param counts asked by any thread; must not block
+     * @param counts called from any thread; must not block
      */
     default Subscription countUse(String cache, Supplier<CacheUse> counts) {
         return () -> {};
     }
 
-    /** A user of a cache in this JVM tells how long a call took, so that those who {@link #observe} hear of it. */
+    /** Reports the latency of a cache operation, in nanoseconds, to the {@linkplain #observe observers}. */
     default void used(String cache, StoreObserver.Use use, long nanos) {}
 
-    /**
-     * Tells of what this store does by these spans from now on, null for none. Cache managers look at it when they open a
-     * cache.
-     */
+    /** Sets the tracing of this store; null disables it. Cache managers read it when they open a cache. */
     default void trace(@Nullable Tracing tracing) {}
 
-    /** Null if nobody is told by spans. */
+    /** Returns the tracing of this store, or null if it is disabled. */
     default @Nullable Tracing tracing() {
         return null;
     }
 
-    /** How long a call may take. */
+    /** Returns the timeout of blocking calls. */
     Duration operationTimeout();
 
-    /** Ends the store. Calls under way and later ones end with an exception. Never throws; a second close does nothing. */
+    /** Closes the store. In-flight and later calls fail with an exception. Idempotent, and never throws. */
     @Override
     void close();
 
-    /** Ends a subscription; a change being delivered meanwhile may still arrive. */
+    /** A registration that is cancelled by closing it. A notification in flight may still arrive afterwards. */
     interface Subscription extends AutoCloseable {
         @Override
         void close();

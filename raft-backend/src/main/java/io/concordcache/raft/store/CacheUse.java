@@ -1,19 +1,19 @@
 package io.concordcache.raft.store;
 
 /**
- * What a user of a cache in this JVM has counted for itself; each falls to 0 when the user clears its statistics.
+ * Access statistics of a cache in this JVM. Clearing the cache's statistics resets them to 0.
  *
  * @param hits reads that found an entry
- * @param misses reads that found none
- * @param nearHits values that were decoded already
- * @param copyHits reads that a client answered by itself, without a message
- * @param refusedLoads loaded values that were not stored because their key was written, removed or cleared meanwhile
+ * @param misses reads that found no entry
+ * @param nearHits reads that reused an already decoded value
+ * @param copyHits reads that a client served from its near cache, without a request
+ * @param refusedLoads loaded values that were not stored because their key was concurrently written, removed or cleared
  */
 public record CacheUse(long hits, long misses, long nearHits, long copyHits, long refusedLoads) {
-    /** Empty usage counts. */
+    /** All counts zero. */
     public static final CacheUse NONE = new CacheUse(0, 0, 0, 0);
 
-    /** Counts without refused loads. */
+    /** Creates statistics without refused loads. */
     public CacheUse(long hits, long misses, long nearHits, long copyHits) {
         this(hits, misses, nearHits, copyHits, 0);
     }

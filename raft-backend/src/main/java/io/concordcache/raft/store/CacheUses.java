@@ -6,32 +6,32 @@ import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
 
-/** The users of a store's caches that count what they do, by the name of the cache. Thread-safe. */
+/** Registry of the access statistics of a store's caches, by cache name. Thread-safe. */
 public final class CacheUses {
-    /** Equal to itself alone: two users may count by the same supplier. */
-    private static final class User {
+    /** Compared by identity, because the same supplier may be registered twice. */
+    private static final class Registration {
         private final String cache;
         private final Supplier<CacheUse> counts;
 
-        User(String cache, Supplier<CacheUse> counts) {
+        Registration(String cache, Supplier<CacheUse> counts) {
             this.cache = cache;
             this.counts = counts;
         }
     }
 
-    private final List<User> users = new CopyOnWriteArrayList<>();
+    private final List<Registration> users = new CopyOnWriteArrayList<>();
 
-    /** Adds a user; {@code counts} is asked by any thread and must not block. */
+    /** Registers a source of statistics; {@code counts} is called from any thread and must not block. */
     public CacheStore.Subscription add(String cache, Supplier<CacheUse> counts) {
-        User user = new User(cache, counts);
-        users.add(user);
-        return () -> users.remove(user);
+        Registration registration = new Registration(cache, counts);
+        users.add(registration);
+        return () -> users.remove(registration);
     }
 
-    /** What the users of each cache have counted, together. */
+    /** Returns the summed statistics per cache. */
     public Map<String, CacheUse> now() {
         Map<String, CacheUse> sums = new TreeMap<>();
-        users.forEach(user -> sums.merge(user.cache, user.counts.get(), CacheUse::plus));
+        users.forEach(registration -> sums.merge(registration.cache, registration.counts.get(), CacheUse::plus));
         return sums;
     }
 }

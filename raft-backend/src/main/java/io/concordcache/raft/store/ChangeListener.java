@@ -2,29 +2,30 @@ package io.concordcache.raft.store;
 
 import io.concordcache.raft.core.Change;
 
-/** Hears of the changes of one cache in log order, each once. */
+/** Receives the changes of one cache in log order, each once. */
 @FunctionalInterface
 public interface ChangeListener {
     void changed(Change change);
 
     /**
-     * Changes were missed before the next one: this node fell so far behind that it took over a whole snapshot, or lost
-     * its connection. Whoever keeps copies drops them.
+     * Called when changes were missed because this node installed a snapshot or lost its connection. A listener that
+     * caches entries must invalidate them.
      */
     default void missed() {}
 
     /**
-     * Whether a write of this client returns only when the listener has been told of it; asked once, when it subscribes. For one that
-     * only counts, or hears of others, {@code false} spares each write some milliseconds. Members need not ask: they hear of a write
-     * as they apply it. A {@link io.concordcache.raft.core.Command.Tick} waits for all listeners.
+     * Returns whether a write by this client waits until the listener has received it; queried once, on subscription. A
+     * listener that only counts, or only cares about other writers, can return {@code false} to save each write some
+     * milliseconds. Members ignore this: they notify listeners as they apply a write. A
+     * {@link io.concordcache.raft.core.Command.Tick} waits for all listeners.
      */
     default boolean isAwaited() {
         return true;
     }
 
     /**
-     * Whether the listener reads {@link Change#before} and {@link Change#after}; asked once, when it subscribes. If not, both may be
-     * null, and a client does not receive every value that is written.
+     * Returns whether the listener reads {@link Change#before} and {@link Change#after}; queried once, on subscription.
+     * If not, both may be null, and a client does not have to receive every written value.
      */
     default boolean needsValues() {
         return true;

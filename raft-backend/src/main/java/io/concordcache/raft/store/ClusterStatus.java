@@ -6,15 +6,15 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A cluster as one member or client sees it; what others said may be a moment old.
+ * The status of a cluster as seen by one member or client. Reports from other members may be slightly stale. Immutable.
  *
- * @param cluster its name
- * @param leader id of the member that leads, null if none is known
- * @param term the newest Raft term heard of
- * @param members all that belong to it, and those that are being added, by id
- * @param id unique to one bootstrap of the cluster, as the member that was asked has it; null for a single node, for a member
- *     that has no cluster yet, and until all members have been upgraded from release 0.2.0
- * @param featureLevel the {@link FeatureLevel} that the member that was asked has applied
+ * @param cluster the cluster name
+ * @param leader the leader's id, null if unknown
+ * @param term the highest known Raft term
+ * @param members all members, including those being added, sorted by id
+ * @param id unique to one bootstrap of the cluster, as known to the responding member; null for a single node, for a
+ *     member that has no cluster yet, and until all members have been upgraded from release 0.2.0
+ * @param featureLevel the {@link FeatureLevel} that the responding member has applied
  */
 public record ClusterStatus(
         String cluster,
@@ -28,25 +28,25 @@ public record ClusterStatus(
         members = List.copyOf(members);
     }
 
-    /** A status at the initial feature level. */
+    /** Creates a status at the initial feature level. */
     public ClusterStatus(
             String cluster, @Nullable String leader, long term, List<MemberStatus> members, @Nullable String id) {
         this(cluster, leader, term, members, id, FeatureLevel.INITIAL);
     }
 
-    /** A status at the initial feature level, without a cluster id. */
+    /** Creates a status at the initial feature level, without a cluster id. */
     public ClusterStatus(String cluster, @Nullable String leader, long term, List<MemberStatus> members) {
         this(cluster, leader, term, members, null);
     }
 
-    /** The name of the member that leads, see {@link Member#name}; null if none is known. */
+    /** Returns the leader's {@linkplain Member#name name}, or null if no leader is known. */
     public @Nullable String leaderName() {
         return leader == null ? null : Member.nameOf(leader);
     }
 
     /**
-     * Says that the store is {@linkplain MemoryUse#isFull full}, on which member, and what helps; null if it is not. A full store is
-     * still healthy.
+     * Returns a warning that names a member whose store is {@linkplain MemoryUse#isFull full}, and the remedy; null if
+     * there is none. A full store is still healthy.
      */
     public @Nullable String memoryWarning() {
         for (MemberStatus member : members) {
@@ -62,49 +62,49 @@ public record ClusterStatus(
         return null;
     }
 
-    /** The same, as if nothing were known of {@link MemberStatus#clients}. */
+    /** Returns a copy without {@link MemberStatus#clients}. */
     public ClusterStatus withoutClients() {
         return withMembers(
                 members.stream().map(member -> member.withClients(null)).toList());
     }
 
-    /** The same with these members. */
+    /** Returns a copy with the given members. */
     public ClusterStatus withMembers(List<MemberStatus> others) {
         return new ClusterStatus(cluster, leader, term, others, id, featureLevel);
     }
 
-    /** What a member does in the group. */
+    /** A member's role in the Raft group. */
     public enum Role {
         LEADER,
         FOLLOWER,
         CANDIDATE,
-        /** It runs, and waits to be added to the group. */
+        /** Running, and waiting to be added to the group. */
         JOINING,
-        /** It runs, but its log cannot be written, or it is starting again. */
+        /** Running, but unable to write its log, or restarting. */
         IMPAIRED,
-        /** It did not answer. */
+        /** Did not respond. */
         UNREACHABLE,
-        /** It follows the leader as others do, and does not vote. */
+        /** A learner: replicates the log but does not vote. */
         REPLICA;
 
-        /** Whether a member in this role has the log, as the leader does or from it. */
+        /** Returns whether this role leads or replicates from the leader. */
         public boolean follows() {
             return this == LEADER || this == FOLLOWER || this == REPLICA;
         }
     }
 
     /**
-     * One member.
+     * The status of one member.
      *
-     * @param lastIndex of its log; -1 if not known
-     * @param appliedIndex what it has applied; -1 if not known
-     * @param snapshotIndex up to where its latest snapshot goes; -1 for none
-     * @param caches that exist there
-     * @param entries in all caches
-     * @param problem what is wrong with it, null if nothing is known to be
-     * @param clients who answer reads by leases of this member; null if not known, as of a member of an older release
-     * @param memory its heap use against its budget; null if it did not answer, or if it or the member that was asked runs release
-     *     0.2.0 or older
+     * @param lastIndex the index of its last log entry; -1 if unknown
+     * @param appliedIndex the index of its last applied entry; -1 if unknown
+     * @param snapshotIndex the last index in its latest snapshot; -1 if there is none
+     * @param caches the number of caches in its replica
+     * @param entries the number of entries in all caches
+     * @param problem why it is unhealthy; null if no problem is known
+     * @param clients the clients that hold a read lease from it; null if unknown, as for a member of an older release
+     * @param memory its heap use against its budget; null if it did not respond, or if it or the responding member runs
+     *     release 0.2.0 or older
      */
     public record MemberStatus(
             Member member,
@@ -119,7 +119,7 @@ public record ClusterStatus(
             @Nullable LeasedClients clients,
             @Nullable MemoryUse memory) {
 
-        /** One whose memory use is not known. */
+        /** Creates a status with unknown memory use. */
         public MemberStatus(
                 Member member,
                 Role role,
@@ -134,7 +134,7 @@ public record ClusterStatus(
             this(member, role, term, lastIndex, appliedIndex, snapshotIndex, caches, entries, problem, clients, null);
         }
 
-        /** One of whose clients nothing is known. */
+        /** Creates a status with unknown clients and memory use. */
         public MemberStatus(
                 Member member,
                 Role role,
@@ -148,7 +148,7 @@ public record ClusterStatus(
             this(member, role, term, lastIndex, appliedIndex, snapshotIndex, caches, entries, problem, null);
         }
 
-        /** The same with these clients, null for what is not known. */
+        /** Returns a copy with the given clients; null means unknown. */
         public MemberStatus withClients(@Nullable LeasedClients known) {
             return new MemberStatus(
                     member,
@@ -164,7 +164,7 @@ public record ClusterStatus(
                     memory);
         }
 
-        /** The same with this memory use, null for what is not known. */
+        /** Returns a copy with the given memory use; null means unknown. */
         public MemberStatus withMemory(@Nullable MemoryUse known) {
             return new MemberStatus(
                     member,
@@ -180,12 +180,12 @@ public record ClusterStatus(
                     known);
         }
 
-        /** A replica that did not answer. */
+        /** Returns the status of a learner that did not respond. */
         public static MemberStatus silentReplica(Member member, @Nullable String why) {
             return new MemberStatus(member, Role.REPLICA, 0, -1, -1, -1, 0, 0, why);
         }
 
-        /** A member that did not answer. */
+        /** Returns the status of a member that did not respond. */
         public static MemberStatus unreachable(Member member, String why) {
             return new MemberStatus(member, Role.UNREACHABLE, 0, -1, -1, -1, 0, 0, why);
         }

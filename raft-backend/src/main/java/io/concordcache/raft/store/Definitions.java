@@ -18,39 +18,40 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Changes how caches are defined while they are in use: bounds and expiry. Entries stay, and keep the end of their life until
- * they are written again. See docs/adr/0016-changed-definitions.md. For any thread; each method blocks for some calls to the
- * store.
+ * Changes the bounds and expiry of caches that are in use. Existing entries keep their expiry time until they are
+ * written again. See docs/adr/0016-changed-definitions.md. Thread-safe; methods that take a store may block for several
+ * calls to it.
  */
 public final class Definitions {
-    /** Each time somebody else was quicker. */
+    /** How often to retry after losing to a concurrent change. */
     private static final int ATTEMPTS = 50;
 
     private Definitions() {}
 
     /**
-     * A cache after it was asked for a change.
+     * The result of a change.
      *
-     * @param now as it is defined now
-     * @param before as it was defined before
+     * @param now the cache with its current definition
+     * @param before the previous definition
      */
     public record Changed(CacheInfo now, CacheDefinition before) {
-        /** What is different, in words; empty if nothing is. */
+        /** Describes the differences; empty if there are none. */
         public String what() {
             return differences(before, now.definition());
         }
     }
 
-    /** What is to be in force, and what was asked for by settings or code. */
+    /** The new effective definition, and the one requested by settings or code. */
     private record Next(CacheDefinition inForce, CacheDefinition asked) {}
 
     /**
-     * Changes a cache by hand. That counts until settings or code ask for something else than they did before.
+     * Changes a cache manually. The change stays in effect until settings or code request a different value than
+     * before.
      *
-     * @param change makes the new definition of the one in force; its name must stay
-     * @param by who changes it, as others are to read it; asked if it is changed
+     * @param change maps the effective definition to the new one; must keep the name
+     * @param by describes who makes the change; called only if something changes
      * @throws RequestRejectedException if there is no such cache, or the caller may not change it
-     * @throws StoreException if the store does not answer
+     * @throws StoreException if the store does not respond
      */
     public static Changed change(
             CacheStore store, String name, UnaryOperator<CacheDefinition> change, Supplier<String> by) {
@@ -59,13 +60,14 @@ public final class Definitions {
     }
 
     /**
-     * Tells what the settings or the code of a node say of a cache. What differs from what nodes said last is newer, and
-     * counts from now on; what does not changes nothing, though the cache may have been changed by hand since.
+     * Applies the definition that a node's settings or code request. A value that differs from the last requested one
+     * takes effect. A value that does not differ changes nothing, so a manual change made since then is kept.
      *
-     * @param say puts what they say into the definition that nodes asked for last, and leaves alone what they do not mention
-     * @param by who says it, as others are to read it; asked if something changes
+     * @param say updates the last requested definition with the values that this node specifies, leaving the others
+     *     unchanged
+     * @param by describes who makes the change; called only if something changes
      * @throws RequestRejectedException if there is no such cache, or the caller may not change it
-     * @throws StoreException if the store does not answer
+     * @throws StoreException if the store does not respond
      */
     public static Changed say(CacheStore store, String name, UnaryOperator<CacheDefinition> say, Supplier<String> by) {
         return changed(store, name, inForce -> said(inForce, say), by);
@@ -84,7 +86,8 @@ public final class Definitions {
                 asked.maxBytes() == last.maxBytes() ? now.maxBytes() : asked.maxBytes(),
                 expires ? asked.attributes() : now.attributes());
         for (CacheProperty property : CacheProperty.values()) {
-            // Another source of the same value is recorded, but not another line of its file, nor a first origin.
+            // Record a new source of an unchanged value, but not a new line number in the same file, nor a first
+            // origin.
             boolean isSame = property.isSame(asked, last);
             String before = property.origin(last);
             boolean isKept = isSame && (before == null || source(before).equals(source(property.origin(asked))));
@@ -95,7 +98,7 @@ public final class Definitions {
         return new Next(next, asked);
     }
 
-    /** An origin without the place in parentheses. */
+    /** Strips the location in parentheses from an origin. */
     private static String source(@Nullable String origin) {
         return origin == null ? "" : origin.replaceFirst("(?s) \\(.*", "");
     }
@@ -119,23 +122,23 @@ public final class Definitions {
             }
         }
         throw new StoreUnavailableException(
-                "not changed: others change the cache '" + name + "' all the time; call again");
+                "cache '" + name + "' was not changed because of repeated concurrent changes; retry");
     }
 
     private static CacheInfo existing(CacheStore store, String name) {
         CacheInfo info = store.cache(name);
         if (info == null) {
             throw new RequestRejectedException(
-                    RequestRejectedException.Reason.NO_SUCH_CACHE, "there is no cache '" + name + "' (any more)");
+                    RequestRejectedException.Reason.NO_SUCH_CACHE, "cache '" + name + "' does not exist");
         }
         return info;
     }
 
     /**
-     * A write as it has to be for the cache as it is defined now: if it leaves it to the cache how long its value lives, and
-     * replicas know another rule, that is put in. Asks the store whether there is a value then.
+     * Resolves {@link Expiry#BY_RULE} in a put to an amended cache, because replicas evaluate it by the original
+     * definition. In that case reads the key to tell a creation from an update. Other writes are returned unchanged.
      *
-     * @throws StoreException if the store does not answer
+     * @throws StoreException if the store does not respond
      */
     public static Command.Write living(CacheStore store, CacheInfo cache, Command.Write write) {
         if (!Amendment.isIn(cache.definition())
@@ -149,9 +152,9 @@ public final class Definitions {
     }
 
     /**
-     * This process, as others are to read it who look at a definition that it has changed.
+     * Describes this process as the author of a definition change.
      *
-     * @param origins the settings or the code that asked for the change
+     * @param origins the settings or the code that requested the change
      */
     public static String self(CacheStore store, String origins) {
         StoreMetrics.MemberMetrics member = store.metrics().member();
@@ -159,7 +162,7 @@ public final class Definitions {
                 + ManagementFactory.getRuntimeMXBean().getName() + " (" + origins + ")";
     }
 
-    /** Ends a cache, and what is kept of its definitions. The outcome is that of {@link Command.DestroyCache}. */
+    /** Destroys a cache and its amendments. Returns the outcome of {@link Command.DestroyCache}. */
     public static Outcome destroy(CacheStore store, CacheInfo cache) {
         Outcome outcome = store.execute(new Command.DestroyCache(cache.id()));
         drop(store, Amendment.ids(cache.definition()));
@@ -171,12 +174,15 @@ public final class Definitions {
             try {
                 var unused = store.execute(new Command.DestroyCache(id));
             } catch (StoreException e) {
-                return; // what is left behind counts for nothing, and takes a few bytes
+                return; // leftover amendments have no effect and take only a few bytes
             }
         }
     }
 
-    /** How two definitions of a cache differ, as {@code max-entries 10 -> 20, time-to-live 30m -> 20m}; empty if not. */
+    /**
+     * Describes how two definitions differ, as in {@code max-entries 10 -> 20, time-to-live 30m -> 20m}; empty if they
+     * do not.
+     */
     public static String differences(CacheDefinition from, CacheDefinition to) {
         List<String> all = new ArrayList<>();
         add(all, "max-entries", bound(from.maxEntries()), bound(to.maxEntries()));
@@ -195,7 +201,7 @@ public final class Definitions {
         return limit == CacheDefinition.UNBOUNDED ? "unlimited" : String.valueOf(limit);
     }
 
-    /** What a definition says of the life of entries, in words. */
+    /** Describes the expiry of a definition. */
     private static String life(CacheDefinition definition) {
         String policy = definition.attributes().get("expiry");
         if (policy != null && policy.startsWith("by policy")) {

@@ -3,19 +3,20 @@ package io.concordcache.raft.store;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A number that the library below counts by itself, named as it names it; another release of it may count something else.
+ * A metric of the underlying Raft library, under the library's own name. The set of metrics may change with its
+ * version.
  *
- * @param registry the part that counts, such as {@code log_worker}
- * @param name such as {@code syncTime}; may have the name of another member in it
- * @param quantile of the latest times, from 0 to 1; null for what is no time
+ * @param registry the component that reports it, such as {@code log_worker}
+ * @param name such as {@code syncTime}; may contain the name of another member
+ * @param quantile the quantile of recent timings, from 0 to 1; null unless the value is a time
  */
 public record EngineMetric(
         String registry, String name, Kind kind, @Nullable Double quantile, double value) {
-    /** What the value is. */
+    /** The type of a metric. */
     public enum Kind {
-        /** How often something happened; falls when the member starts its part anew. */
+        /** A counter; reset when the member restarts the component. */
         COUNT,
-        /** A state of this moment, in whatever unit. */
+        /** A gauge, in a unit that depends on the metric. */
         VALUE,
         /** A time in seconds. */
         TIME

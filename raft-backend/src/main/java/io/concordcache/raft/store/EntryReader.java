@@ -4,42 +4,44 @@ import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.Entry;
 import org.jspecify.annotations.Nullable;
 
-/** The reads of one cache of a {@link CacheStore}, for a caller that reads it again and again. Thread-safe. */
+/** Performs repeated reads of one cache of a {@link CacheStore}. Thread-safe. */
 public interface EntryReader extends AutoCloseable {
 
-    /** As {@link CacheStore#get}. */
+    /** Like {@link CacheStore#get}. */
     @Nullable
     Entry get(Bytes key, ReadLevel level);
 
-    /** In place of a {@link #revision} where there is none. */
+    /** Returned by {@link #revision} if no revision is available. */
     long NO_REVISION = -1;
 
-    /** What {@link #isAt} is told of an entry, to be taken before it is read; {@link #NO_REVISION} if there is none. */
+    /** Returns the key's revision for {@link #isAt}, or {@link #NO_REVISION}. Call it before reading the entry. */
     default long revision(Bytes key) {
         return NO_REVISION;
     }
 
     /**
-     * Whether {@link #get} with this level would find the same entry as it did after {@code revision} was taken; false also
-     * if that is not known, or not at once. If true, the entry counts as used.
+     * Returns whether {@link #get} at this level would return the same entry as it did after {@code revision} was
+     * taken; false if that cannot be determined without blocking. If true, records an access for eviction.
      *
-     * @param expiresAtMillis of that entry
+     * @param expiresAtMillis the expiry time of that entry
      */
     default boolean isAt(Bytes key, long revision, long expiresAtMillis, ReadLevel level) {
         return false;
     }
 
-    /** What {@link #get} would answer from a copy, as a read of its own; null if it would not, or there is none. */
+    /**
+     * Returns the near-cache entry that {@link #get} would serve, and counts the read; null if there is none to serve.
+     */
     default @Nullable Entry copy(Bytes key, ReadLevel level) {
         return null;
     }
 
-    /** How many reads were answered by a copy that lay nearer than the replica; 0 where there are none. */
+    /** Returns the number of reads served from the near cache; 0 if there is no near cache. */
     default long copyHits() {
         return 0;
     }
 
-    /** Gives up what was kept for these reads; a read after that is answered as by the store. */
+    /** Releases the near cache. Later reads go to the store. */
     @Override
     default void close() {}
 }

@@ -7,19 +7,19 @@ import java.util.Comparator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether a store can serve, in a form that health checks show: a {@code HealthIndicator} of Spring Boot, for example, is
- * {@code Health.of(store)} and an {@code if}.
+ * A health check result for a store. For example, a Spring Boot {@code HealthIndicator} only has to call
+ * {@code Health.of(store)} and test {@link #healthy}.
  *
- * @param healthy whether a quorum follows a leader, this store has just served a linearizable read, and it has had no {@linkplain
- *     CacheStore#fatalError fatal error}
- * @param role of the member in this JVM, null for a client
- * @param leader id of the member that leads, null if none is known
- * @param lag entries of the leader's log that are not applied at this member, at a client at the member that is furthest
- *     behind of those that answer; -1 if not known
- * @param quorum whether a majority of the members answers and follows the leader
- * @param leaderUptime since when this member knows this leader; null if not known
- * @param lastError why the store is not healthy. For a healthy store it names a member that is unreachable or impaired, or says
- *     that the store is full, and is null otherwise
+ * @param healthy whether a quorum follows a leader, this store has just served a linearizable read, and it has had no
+ *     {@linkplain CacheStore#fatalError fatal error}
+ * @param role the role of the member in this JVM, null for a client
+ * @param leader the leader's {@linkplain Member#name name}, null if unknown
+ * @param lag the number of the leader's log entries that this member has not applied; for a client, that of the slowest
+ *     responding member; -1 if unknown
+ * @param quorum whether a majority of the voters responds and follows the leader
+ * @param leaderUptime how long this member has known the current leader; null if unknown
+ * @param lastError why the store is not healthy. For a healthy store it names a member that is unreachable or impaired,
+ *     or says that the store is full, and is null otherwise
  */
 public record Health(
         boolean healthy,
@@ -30,15 +30,18 @@ public record Health(
         @Nullable Duration leaderUptime,
         @Nullable String lastError) {
 
-    /** For the read, and again for the status; together they stay below the usual probe timeout of five seconds. */
+    /**
+     * Applies separately to the read and the status; together they stay below the usual probe timeout of five seconds.
+     */
     private static final Duration STEP_TIMEOUT = Duration.ofSeconds(2);
 
-    /** In an outage a member only waits for those who answer promptly: they may know the remedy. */
+    /** During an outage a member waits only for peers that respond promptly, since they may report the remedy. */
     private static final Duration OUTAGE_TIMEOUT = Duration.ofMillis(30);
 
     /**
-     * Gets the status of all members and makes a linearizable read. Blocks for about four seconds at most, whatever the operation
-     * timeout is, and for about 30 ms in an {@link CacheStore#outage outage}. Never throws for a failure of the store: the result reports it.
+     * Gets the status of all members and performs a linearizable read. Blocks for about four seconds at most,
+     * regardless of the operation timeout, and for about 30 ms during an {@link CacheStore#outage outage}. A store
+     * failure is reported in the result, not thrown.
      */
     public static Health of(CacheStore store) {
         StoreMetrics.MemberMetrics member = store.metrics().member();
@@ -60,7 +63,7 @@ public record Health(
         return health.healthy ? health.after(readFailure(store)) : health;
     }
 
-    /** Reads first: that fails over to a member that can serve, whose status is the one that counts. */
+    /** Reads first, so that the client fails over to a working member before it requests the status. */
     private static Health ofClient(CacheStore store) {
         String failure = readFailure(store);
         if (failure != null && store.outage() != null) {
@@ -88,10 +91,10 @@ public record Health(
     }
 
     /**
-     * What a status alone says about health; {@link #of(CacheStore)} also makes a read.
+     * Derives health from a status alone; {@link #of(CacheStore)} also performs a read.
      *
      * @param self id or name of the member in this JVM, null for a client
-     * @param leaderUptime since when the leader is known to lead, null if not known
+     * @param leaderUptime how long the current leader has been known, null if unknown
      */
     public static Health of(ClusterStatus status, @Nullable String self, @Nullable Duration leaderUptime) {
         String leader = status.leader();
@@ -117,12 +120,15 @@ public record Health(
         return member.role().follows();
     }
 
-    /** A replica keeps its role in the status when it does not answer. */
+    /** A learner that does not respond keeps its role in the status. */
     private static boolean isSilent(MemberStatus member) {
         return member.role() == Role.UNREACHABLE || (member.role() == Role.REPLICA && member.lastIndex() < 0);
     }
 
-    /** By its id, or by the name that stays; while a member comes back there may be two of one name. */
+    /**
+     * Finds a member by id or name. While a member rejoins, two incarnations may share a name; prefers the reachable
+     * one.
+     */
     private static @Nullable MemberStatus member(ClusterStatus status, @Nullable String called) {
         return status.members().stream()
                 .filter(member -> member.member().id().equals(called)
@@ -166,7 +172,7 @@ public record Health(
         return other != null ? other : status.memoryWarning();
     }
 
-    /** Prefers what a member reports about itself, which names the remedy, to the fact that one does not answer. */
+    /** Prefers a problem that a member reports itself, which names the remedy, to a member being unreachable. */
     private static @Nullable String problemOfAnyMember(ClusterStatus status) {
         return status.members().stream()
                 .filter(member -> member.problem() != null)

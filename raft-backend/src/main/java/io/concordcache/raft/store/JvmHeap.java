@@ -4,18 +4,18 @@ import com.sun.management.HotSpotDiagnosticMXBean;
 import io.concordcache.raft.core.HeapLayout;
 import java.lang.management.ManagementFactory;
 
-/** The heap of this JVM. Thread-safe. */
+/** Describes the heap of this JVM. Thread-safe. */
 public final class JvmHeap {
     private static final long COMPRESSED_REFERENCES_LIMIT = 32L << 30;
 
     private JvmHeap() {}
 
-    /** The largest size of the heap in bytes, as {@code -Xmx} or the container sets it. */
+    /** Returns the maximum heap size in bytes, as set by {@code -Xmx} or the container. */
     public static long maxBytes() {
         return Runtime.getRuntime().maxMemory();
     }
 
-    /** How objects are laid out. The first call loads the management classes. */
+    /** Returns the object layout. The first call loads the management classes. */
     public static HeapLayout layout() {
         return Holder.LAYOUT;
     }

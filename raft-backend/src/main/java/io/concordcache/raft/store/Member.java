@@ -5,19 +5,19 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * One member of a cluster, as every other member and every client knows it.
+ * The identity and address of a cluster member. Immutable.
  *
- * @param id names it in the group: its {@link #name}, and for one that came back without its directory also what tells this
- *     life of it from those before
- * @param host name or address at which the others reach it
- * @param port 0 for one that stands alone and that nobody reaches
+ * @param id its id in the Raft group: its {@link #name}, plus an incarnation suffix if it rejoined after losing its
+ *     data directory
+ * @param host the host name or IP address at which others reach it
+ * @param port from 1 to 65535, or 0 for a single node that does not listen
  */
 public record Member(String id, String host, int port) {
     private static final Pattern TEXT = Pattern.compile(
             "(?:(?<id>[A-Za-z0-9._:-]{1,128})=)?(?:\\[(?<v6>[0-9a-fA-F:.]+)]|(?<host>[^\\s:/=\\[\\]]+)):(?<port>\\d{1,5})");
     private static final int MAX_PORT = 65_535;
-    /** Stands between the name of a member and what tells its lives apart; no id in settings has one. */
-    private static final char LIFE = '+';
+    /** Separates the name from the incarnation suffix; not allowed in configured ids. */
+    private static final char INCARNATION_SEPARATOR = '+';
 
     private static final Pattern CONTROL = Pattern.compile("\\p{Cc}");
     private static final int LONGEST_SHOWN = 100;
@@ -29,15 +29,16 @@ public record Member(String id, String host, int port) {
     }
 
     /**
-     * Reads {@code host:port}, whose id is the same text, or {@code id=host:port}; an IPv6 address stands in brackets.
+     * Parses {@code id=host:port}, or {@code host:port}, which is then also the id. An IPv6 address must be in
+     * brackets.
      *
-     * @throws IllegalArgumentException if it is neither
+     * @throws IllegalArgumentException if the text has neither form
      */
     public static Member parse(String text) {
         Matcher found = TEXT.matcher(text.strip());
         if (!found.matches()) {
             throw new IllegalArgumentException("'" + shown(text)
-                    + "' is no member; write host:port or id=host:port, for example cache-1.example:7800");
+                    + "' is not a valid member address; use host:port or id=host:port, for example cache-1.example:7800");
         }
         String host = found.group("v6") == null ? found.group("host") : found.group("v6");
         int port = Integer.parseInt(found.group("port"));
@@ -49,7 +50,7 @@ public record Member(String id, String host, int port) {
     }
 
     private static IllegalArgumentException notAPort(int port) {
-        return new IllegalArgumentException("a port is from 1 to " + MAX_PORT + ", not " + port);
+        return new IllegalArgumentException("port must be from 1 to " + MAX_PORT + ", not " + port);
     }
 
     private static String shown(String text) {
@@ -57,32 +58,34 @@ public record Member(String id, String host, int port) {
         return CONTROL.matcher(start).replaceAll("?");
     }
 
-    /** The name that stays when the member loses its directory and comes back with another: the one in the settings. */
+    /** Returns the configured name, which is the same for all incarnations of this member. */
     public String name() {
         return nameOf(id);
     }
 
-    /** The name of the member that has this id. */
+    /** Returns the name part of a member id. */
     public static String nameOf(String id) {
-        int end = id.indexOf(LIFE);
+        int end = id.indexOf(INCARNATION_SEPARATOR);
         return end < 0 ? id : id.substring(0, end);
     }
 
-    /** Whether it came back without its directory, and so is another member to the group than the one of its name before. */
+    /**
+     * Returns whether this is a later incarnation: the member rejoined under a new id after losing its data directory.
+     */
     public boolean isLaterLife() {
-        return id.indexOf(LIFE) >= 0;
+        return id.indexOf(INCARNATION_SEPARATOR) >= 0;
     }
 
     /**
-     * The same member in a life that begins.
+     * Returns a new incarnation of this member.
      *
-     * @param number drawn for this life
+     * @param number identifies the incarnation
      */
     public Member nextLife(int number) {
-        return new Member(name() + LIFE + HexFormat.of().toHexDigits(number), host, port);
+        return new Member(name() + INCARNATION_SEPARATOR + HexFormat.of().toHexDigits(number), host, port);
     }
 
-    /** {@code host:port}. */
+    /** Returns {@code host:port}. */
     public String address() {
         return address(host, port);
     }
@@ -91,7 +94,7 @@ public record Member(String id, String host, int port) {
         return host.indexOf(':') >= 0 ? "[" + host + "]:" + port : host + ":" + port;
     }
 
-    /** As {@link #parse} reads it. */
+    /** Returns this member in the syntax of {@link #parse}. */
     @Override
     public String toString() {
         return id.equals(address()) ? id : id + "=" + address();

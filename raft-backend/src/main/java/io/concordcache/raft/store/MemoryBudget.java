@@ -7,14 +7,14 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
 
 /**
- * The heap budget of one store, and what counts against it. It divides the budget and keeps the counts; whoever holds the memory
- * enforces their part. Internal. Thread-safe; only {@link #trimNearCaches} may block, briefly.
+ * The heap budget of one store, and its current use. This class divides the budget and keeps the counts; each consumer
+ * enforces its own limit. Thread-safe; only {@link #trimNearCaches} may block, briefly.
  *
- * <p>A member gives 85 % to replicated data, 10 % to buffers, and to near caches 5 % and whatever the data leaves. A client has no
- * data.
+ * <p>A member gives 85 % to replicated data, 10 % to buffers, and 5 % plus any unused data share to near caches. A
+ * client has no data.
  */
 public final class MemoryBudget implements AutoCloseable {
-    /** With {@link #DATA_SHARE} a little more than the half of the heap that the sizing rule gives to entries. */
+    /** Times {@link #DATA_SHARE}, slightly more than the half of the heap that the sizing rule gives to entries. */
     private static final double MEMBER_DEFAULT = 0.65;
 
     private static final long MIN_BYTES = 4 << 20;
@@ -22,10 +22,13 @@ public final class MemoryBudget implements AutoCloseable {
     private static final double DATA_SHARE = 0.85;
     private static final double BUFFER_SHARE = 0.10;
 
-    /** Of the heap: how far the default lets data go that follows the sizing rule but costs more than the rule assumes. */
+    /**
+     * The fraction of the heap that data may reach by default if it follows the sizing rule but costs more than the
+     * rule assumes.
+     */
     private static final double DATA_CEILING = 0.75;
 
-    /** Of the heap: how far the copies of a large command may go for a moment. */
+    /** The fraction of the heap that data and the temporary copies of a large command may reach. */
     private static final double PEAK_CEILING = 0.85;
 
     private static final Set<MemoryBudget> SHARING_THE_DEFAULT = new CopyOnWriteArraySet<>();
@@ -33,9 +36,9 @@ public final class MemoryBudget implements AutoCloseable {
     /**
      * The size of a member's replicated data.
      *
-     * @param heapBytes estimated cost
-     * @param surplusBytes as {@link io.concordcache.raft.core.Footprint#surplusBytes}
-     * @param evictableBytes the part of the cost that eviction can free
+     * @param heapBytes the estimated heap use
+     * @param surplusBytes see {@link io.concordcache.raft.core.Footprint#surplusBytes}
+     * @param evictableBytes the bytes that eviction can free
      */
     public record DataSize(long heapBytes, long surplusBytes, long evictableBytes) {
         /** No data. */
@@ -70,24 +73,27 @@ public final class MemoryBudget implements AutoCloseable {
     }
 
     /**
-     * The budget of a member in this JVM; to be closed.
+     * Creates the budget of a member in this JVM. The caller must close it.
      *
-     * @throws StartException if the heap cannot hold it
+     * @throws StartException if the limit does not fit the heap
      */
     public static MemoryBudget ofMember(MemoryLimit limit) {
         return registered(new MemoryBudget(limit, true, JvmHeap.maxBytes()));
     }
 
     /**
-     * The budget of a client in this JVM; to be closed.
+     * Creates the budget of a client in this JVM. The caller must close it.
      *
-     * @throws StartException if the heap cannot hold it
+     * @throws StartException if the limit does not fit the heap
      */
     public static MemoryBudget ofClient(MemoryLimit limit) {
         return registered(new MemoryBudget(limit, false, JvmHeap.maxBytes()));
     }
 
-    /** A member's default budget that is not shared with other stores and need not be closed, for stores without settings. */
+    /**
+     * Creates a default member budget for a store without settings. It is not shared with other stores and need not be
+     * closed.
+     */
     public static MemoryBudget unshared() {
         return new MemoryBudget(MemoryLimit.ofPercent((int) (MEMBER_DEFAULT * 100)), true, JvmHeap.maxBytes());
     }
@@ -99,7 +105,10 @@ public final class MemoryBudget implements AutoCloseable {
         return budget;
     }
 
-    /** The budget in bytes. The default shrinks by the data and buffers of other stores in this JVM, down to an equal share. */
+    /**
+     * Returns the budget in bytes. The default shrinks by the data and buffers of other stores in this JVM, down to an
+     * equal share.
+     */
     public long maxBytes() {
         if (!isDefault || SHARING_THE_DEFAULT.size() < 2) {
             return configuredBytes;
@@ -115,17 +124,17 @@ public final class MemoryBudget implements AutoCloseable {
         return Math.max(configuredBytes / peers, configuredBytes - usedByOthers);
     }
 
-    /** Tells where the size of the replicated data comes from; the supplier is called by any thread and must not block. */
+    /** Sets the source of the replicated data size. The supplier is called from any thread and must not block. */
     public void trackData(Supplier<DataSize> size) {
         data = size;
     }
 
-    /** How many bytes the replicated data may take; 0 on a client. */
+    /** Returns the limit on replicated data in bytes; 0 on a client. */
     public long dataLimit() {
         return isMember ? dataBounds().limit(data.get().surplusBytes()) : 0;
     }
 
-    /** What a member allows the replicated data. */
+    /** Returns a member's limits on replicated data. */
     public DataBounds dataBounds() {
         long max = maxBytes();
         long base = (long) (max * DATA_SHARE);
@@ -133,25 +142,28 @@ public final class MemoryBudget implements AutoCloseable {
         return new DataBounds(base, isDefault ? (long) (heap * DATA_CEILING) : base, (long) (heap * PEAK_CEILING));
     }
 
-    /** How many bytes all near caches of the store may take together now. It falls as the data grows, or buffers exceed their share. */
+    /**
+     * Returns the current limit on all near caches of the store, in bytes. It falls as the data grows or buffers exceed
+     * their share.
+     */
     public long nearCacheLimit() {
         return Math.max(0, spareBytes() - Math.max(0, buffers.get() - bufferLimit()));
     }
 
-    /** What the data leaves of the budget beside the share of buffers, in bytes: the most that near caches can have. */
+    /** Returns the budget minus the data and the buffer share, in bytes: the upper bound for near caches. */
     public long spareBytes() {
         long max = maxBytes();
         long spare = max - (long) (max * BUFFER_SHARE) - Math.min(data.get().heapBytes(), (long) (max * DATA_SHARE));
         return isDefault && SHARING_THE_DEFAULT.size() > 1 ? shareOf(spare) : spare;
     }
 
-    /** What the data leaves of its own share, in bytes. */
+    /** Returns the unused bytes of the data share. */
     long unusedDataBytes() {
         long max = maxBytes();
         return Math.max(0, spareBytes() - (long) (max * (1 - DATA_SHARE - BUFFER_SHARE)));
     }
 
-    /** What the near caches of other stores leave of these bytes, and at least an equal share. */
+    /** Returns the spare bytes minus the near caches of other stores, but at least an equal share. */
     private long shareOf(long spare) {
         long usedByOthers = 0;
         int peers = 1;
@@ -164,7 +176,7 @@ public final class MemoryBudget implements AutoCloseable {
         return Math.max(spare / peers, spare - usedByOthers);
     }
 
-    /** The pool that counts all near caches of the store and keeps them within {@link #nearCacheLimit}. */
+    /** Returns the pool that keeps all near caches of the store within {@link #nearCacheLimit}. */
     public NearCachePool nearCaches() {
         return nearCaches;
     }
@@ -178,27 +190,27 @@ public final class MemoryBudget implements AutoCloseable {
         }
     }
 
-    /** How many bytes all buffers of the store may take together. */
+    /** Returns the limit on all buffers of the store, in bytes. */
     public long bufferLimit() {
         return (long) (maxBytes() * BUFFER_SHARE);
     }
 
-    /** Counts buffer bytes; negative for those that were freed. */
+    /** Adds to the buffer byte count; a negative delta releases bytes. */
     public void addBufferBytes(long delta) {
         buffers.addAndGet(delta);
     }
 
-    /** Counts entries that were evicted for the budget. */
+    /** Counts entries that were evicted to stay within the budget. */
     public void evicted(int entries) {
         evictions.add(entries);
     }
 
-    /** Counts a write that was refused for the budget. */
+    /** Counts a write that was refused to stay within the budget. */
     public void refused() {
         refusedWrites.increment();
     }
 
-    /** The counts as they are now. */
+    /** Returns the current use. */
     public MemoryUse use() {
         DataSize size = data.get();
         return new MemoryUse(
@@ -212,7 +224,7 @@ public final class MemoryBudget implements AutoCloseable {
                 size.evictableBytes());
     }
 
-    /** Gives the share of the default budget back to the other stores. */
+    /** Releases this store's share of the default budget. */
     @Override
     public void close() {
         SHARING_THE_DEFAULT.remove(this);

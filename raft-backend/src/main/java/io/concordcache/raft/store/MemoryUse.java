@@ -1,15 +1,15 @@
 package io.concordcache.raft.store;
 
 /**
- * The heap that one member or client uses, against its budget. Sizes are estimates in bytes, taken one after the other.
+ * The heap use of one member or client, against its budget. Sizes are estimates in bytes, and are not read atomically.
  *
  * @param maxBytes the budget, {@code memory.max}
- * @param dataLimitBytes the part of it that replicated data may take; 0 on a client. The lowest of all members applies
- * @param dataBytes replicated data: entries, their indexes, locks and the state of writes in progress; 0 on a client
- * @param nearCacheBytes copies and decoded values near the callers
- * @param bufferBytes change streams, replies, cached log entries and values retained for a snapshot
- * @param evictions entries that this member chose to evict for the budget while it led
- * @param refusedWrites writes that this member refused for the budget while it led
+ * @param dataLimitBytes the limit on replicated data; 0 on a client. The lowest limit of all members applies
+ * @param dataBytes replicated data: entries, their indexes, locks and the state of writes in flight; 0 on a client
+ * @param nearCacheBytes near-cache entries and decoded values
+ * @param bufferBytes change streams, responses, cached log entries and values retained for a snapshot
+ * @param evictions entries that this member, as leader, evicted to stay within the budget
+ * @param refusedWrites writes that this member, as leader, refused to stay within the budget
  * @param evictableBytes the part of {@code dataBytes} that eviction can free
  */
 public record MemoryUse(
@@ -22,10 +22,10 @@ public record MemoryUse(
         long refusedWrites,
         long evictableBytes) {
 
-    /** The rest of the data limit is too small for many writes. */
+    /** Above this fraction of the data limit, many writes no longer fit. */
     private static final double FULL = 0.98;
 
-    /** All that counts against {@link #maxBytes}. */
+    /** Returns the total bytes charged against {@link #maxBytes}. */
     public long usedBytes() {
         return dataBytes + nearCacheBytes + bufferBytes;
     }

@@ -3,10 +3,11 @@ package io.concordcache.raft.store;
 import java.time.Duration;
 
 /**
- * What a node that holds no replica may keep of one cache, to answer reads below {@link ReadLevel#LINEARIZABLE} itself.
+ * The limits of one near cache, from which a node without a replica serves reads below {@link ReadLevel#LINEARIZABLE}.
  *
- * @param maxEntries how many entries are kept; 1 or more
- * @param maxStaleness no copy is served that was overwritten longer ago, by this node's monotonic clock; positive
+ * @param maxEntries the maximum number of entries; at least 1
+ * @param maxStaleness how long after being overwritten an entry may still be served, by this node's monotonic clock;
+ *     positive
  */
 public record NearBounds(long maxEntries, Duration maxStaleness) {
     public NearBounds {

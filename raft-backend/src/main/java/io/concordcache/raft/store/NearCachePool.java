@@ -6,9 +6,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 
 /**
- * Keeps all near caches of a store within one byte limit. The largest cache is shrunk first, so busy caches converge on equal
- * shares; the size of an idle cache counts double for each generation without a use, so a single busy cache can take the whole
- * limit. Internal. Thread-safe.
+ * Keeps all near caches of a store within one byte limit. The largest cache is shrunk first, so busy caches converge on
+ * equal shares. The weight of an idle cache doubles with each generation in which it is unused, so a single busy cache
+ * can take the whole limit. Thread-safe.
  */
 public final class NearCachePool {
     /** A trim frees this fraction of the limit in addition, so that not every insertion needs one. */
@@ -19,12 +19,12 @@ public final class NearCachePool {
 
     private static final int MAX_DOUBLINGS = 64;
 
-    /** A near cache as the pool sees it. It reports each change of its size to {@link NearCachePool#add}. */
+    /** A near cache in the pool. It reports each change of its size to {@link NearCachePool#add}. */
     public interface Participant {
-        /** Its estimated heap cost in bytes. */
+        /** Returns its estimated heap use in bytes. */
         long bytes();
 
-        /** The {@link NearCachePool#generation} of its last use. */
+        /** Returns the {@link NearCachePool#generation} of its last use. */
         int lastUsed();
 
         /** Evicts its coldest entries until about this many bytes are freed, or it is empty; returns the bytes freed. */
@@ -39,7 +39,7 @@ public final class NearCachePool {
     /** Guarded by this. */
     private long evictedInGeneration;
 
-    /** Creates a pool whose limit in bytes may change at any time; whoever lowers it calls {@link #trim}. */
+    /** Creates a pool whose limit in bytes may change at any time; call {@link #trim} after lowering it. */
     public NearCachePool(LongSupplier limit) {
         this.limit = limit;
     }
@@ -54,22 +54,22 @@ public final class NearCachePool {
         caches.remove(cache);
     }
 
-    /** The current limit in bytes. */
+    /** Returns the current limit in bytes. */
     public long limit() {
         return limit.getAsLong();
     }
 
-    /** The bytes of all caches. */
+    /** Returns the bytes used by all caches. */
     public long bytes() {
         return bytes.get();
     }
 
-    /** Counts bytes; negative for those that were freed. Does not block. */
+    /** Adds to the byte count; a negative delta releases bytes. Does not block. */
     public void add(long delta) {
         bytes.addAndGet(delta);
     }
 
-    /** A logical clock that advances with evictions. */
+    /** Returns a logical clock that advances with evictions. */
     public int generation() {
         return generation;
     }

@@ -7,7 +7,10 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Those who want to hear of the writes and the uses of a store; without any, nobody looks at the clock. Thread-safe. */
+/**
+ * Times operations and notifies the {@link StoreObserver}s of a store. Does not read the clock if there are none.
+ * Thread-safe.
+ */
 public final class Observers {
     private final List<StoreObserver> all = new CopyOnWriteArrayList<>();
 
@@ -16,28 +19,28 @@ public final class Observers {
         return () -> all.remove(observer);
     }
 
-    /** Starts a write, and tells how it ends. */
+    /** Starts a write, and reports its latency and result. */
     public <T> CompletableFuture<T> writing(Supplier<CompletableFuture<T>> write) {
         return timed(write, StoreObserver::written);
     }
 
-    /** Puts an entry into the log, and tells how that ends. */
+    /** Starts a log append, and reports its latency and result. */
     public <T> CompletableFuture<T> appending(int commands, Supplier<CompletableFuture<T>> append) {
         return timed(append, (observer, nanos, result) -> observer.appended(nanos, commands, result));
     }
 
-    /** Tells of a call to a cache. */
+    /** Reports the latency of a cache operation. */
     public void used(String cache, StoreObserver.Use use, long nanos) {
         for (StoreObserver observer : all) {
             observer.used(cache, use, nanos);
         }
     }
 
-    private interface Telling {
-        void tell(StoreObserver observer, long nanos, StoreObserver.Result result);
+    private interface Notification {
+        void send(StoreObserver observer, long nanos, StoreObserver.Result result);
     }
 
-    private <T> CompletableFuture<T> timed(Supplier<CompletableFuture<T>> call, Telling telling) {
+    private <T> CompletableFuture<T> timed(Supplier<CompletableFuture<T>> call, Notification notification) {
         if (all.isEmpty()) {
             return call.get();
         }
@@ -45,7 +48,7 @@ public final class Observers {
         CompletableFuture<T> answer = call.get();
         var unused = answer.whenComplete((done, failure) -> {
             long nanos = System.nanoTime() - began;
-            all.forEach(observer -> telling.tell(observer, nanos, result(failure)));
+            all.forEach(observer -> notification.send(observer, nanos, result(failure)));
         });
         return answer;
     }

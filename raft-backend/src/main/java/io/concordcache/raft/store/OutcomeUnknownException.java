@@ -2,7 +2,10 @@ package io.concordcache.raft.store;
 
 import org.jspecify.annotations.Nullable;
 
-/** The request may or may not have been applied. Send it again only if that does no harm (idempotent or versioned). */
+/**
+ * Thrown when a request may or may not have been applied. Retry it only if it is idempotent or conditional on a
+ * version.
+ */
 public final class OutcomeUnknownException extends StoreException {
     private static final long serialVersionUID = 1;
 

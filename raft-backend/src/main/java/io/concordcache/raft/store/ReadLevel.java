@@ -1,11 +1,11 @@
 package io.concordcache.raft.store;
 
-/** What a read promises. */
+/** The consistency level of a read. */
 public enum ReadLevel {
-    /** As if all clients read and wrote one copy, one after the other (Herlihy and Wing, 1990). */
+    /** The read sees every write that completed before it started (Herlihy and Wing, 1990). */
     LINEARIZABLE,
-    /** The reader sees its own writes and never goes back in time. */
+    /** Read-your-writes and monotonic reads. */
     SESSION,
-    /** What the local replica holds. */
+    /** Reads the local replica, which may be stale. */
     EVENTUAL
 }

@@ -1,27 +1,30 @@
 package io.concordcache.raft.store;
 
-/** The request was refused, and an immediate retry would be too. Nothing was applied. */
+/** Thrown when a request was rejected, and an immediate retry would be too. Nothing was applied. */
 public final class RequestRejectedException extends StoreException {
     private static final long serialVersionUID = 1;
 
-    /** Why a request is refused. */
+    /** The reason for a rejection. */
     public enum Reason {
         KEY_TOO_LARGE,
         VALUE_TOO_LARGE,
         BATCH_TOO_LARGE,
         NO_SUCH_CACHE,
-        /** There is no cluster, or no such member of it, or the change of members makes no sense. */
+        /** There is no cluster or no such member, or the membership change is invalid. */
         NO_CLUSTER,
         STORE_CLOSED,
-        /** The caller has not shown who it is, or a token that nobody knows. */
+        /** The caller presented no credentials, or an unknown token. */
         UNAUTHENTICATED,
-        /** The caller has not the role that this needs. */
+        /** The caller lacks the required role. */
         FORBIDDEN,
-        /** There are as many as there may be. */
+        /** The maximum number of caches has been reached. */
         TOO_MANY_CACHES,
-        /** No member understands it: it is damaged, or of another version. */
+        /** No member can decode the request: it is corrupt, or from an incompatible version. */
         NOT_UNDERSTOOD,
-        /** The write would exceed {@code memory.max}, and nothing can be evicted. It passes once there is room again. */
+        /**
+         * The write would exceed {@code memory.max}, and nothing can be evicted. It succeeds once memory has been
+         * freed.
+         */
         STORE_FULL
     }
 
@@ -32,11 +35,11 @@ public final class RequestRejectedException extends StoreException {
         this.reason = reason;
     }
 
-    /** The refusal of a request for a cache that was destroyed or never was. */
+    /** Returns the exception for a cache that was destroyed or never existed. */
     public static RequestRejectedException noSuchCache(long cacheId) {
         return new RequestRejectedException(
                 Reason.NO_SUCH_CACHE,
-                "the cache " + cacheId + " does not exist (any more); it may have been destroyed");
+                "the cache " + cacheId + " does not exist; it may have been destroyed");
     }
 
     public Reason reason() {

@@ -1,9 +1,9 @@
 package io.concordcache.raft.store;
 
 /**
- * A store could not be started: a directory in use, unreadable or full, an address that is taken, a corrupt log or
- * snapshot, other settings than those it is open with. The message says which and what to do; the JVM lives on and nothing
- * on disk was changed.
+ * Thrown when a store cannot start, for example because its directory is in use, unreadable or full, its address is in
+ * use, its log or snapshot is corrupt, or it is already open with different settings. The message gives the cause and
+ * the remedy. The JVM keeps running, and nothing on disk was changed.
  */
 public final class StartException extends RuntimeException {
     private static final long serialVersionUID = 1;

@@ -2,7 +2,7 @@ package io.concordcache.raft.store;
 
 import org.jspecify.annotations.Nullable;
 
-/** A failure of the store, by what the caller may do about it. */
+/** A failed store operation. The subclass tells whether the request was applied and whether it can be retried. */
 public abstract sealed class StoreException extends RuntimeException
         permits StoreUnavailableException, OutcomeUnknownException, RequestRejectedException {
     private static final long serialVersionUID = 1;

@@ -1,9 +1,9 @@
 package io.concordcache.raft.store;
 
-/** Whoever runs a store and lends it to others in this JVM, as a cache manager does. */
+/** The owner of a store, such as a cache manager, that shares it with other components in this JVM. */
 public interface StoreHolder {
     /**
-     * The running store. It ends with its holder; whoever borrows it does not close it. Does not block.
+     * Returns the running store. The holder closes it; callers must not. Does not block.
      *
      * @throws IllegalStateException if the holder is closed
      */

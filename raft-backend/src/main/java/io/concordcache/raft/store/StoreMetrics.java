@@ -5,15 +5,15 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a store sees of itself and has counted, without a message to anybody. Counts begin with the store and never fall;
- * the parts were taken one after the other.
+ * The local metrics of a store. Counters start at 0 when the store starts and never decrease; the values are not read
+ * atomically.
  *
  * @param member the member in this JVM, null for a client
- * @param caches by name
+ * @param caches sorted by name
  */
 public record StoreMetrics(@Nullable MemberMetrics member, CommitMetrics commit, List<CacheMetrics> caches) {
 
-    /** Metrics of a store that counts nothing. */
+    /** The metrics of a store that collects none. */
     public static final StoreMetrics NONE = new StoreMetrics(null, new CommitMetrics(0, 0, 0), List.of());
 
     public StoreMetrics {
@@ -21,23 +21,23 @@ public record StoreMetrics(@Nullable MemberMetrics member, CommitMetrics commit,
     }
 
     /**
-     * A member.
+     * The metrics of a member.
      *
-     * @param id in the cluster; "member" if it stands alone
-     * @param leader whom it knows to lead, null for nobody
-     * @param problem what keeps it from serving, null for nothing
-     * @param elections how often it heard of a new leader
-     * @param leaderMillis since when it knows this leader; 0 for none
-     * @param lastIndex of its log
-     * @param commitIndex up to where it knows the log to be committed
-     * @param lagMillis for how long it may have missed something: since the leader was last heard, or since this replica
-     *     was last up to date, whichever is longer; 0 on the leader
-     * @param leased whether it may answer reads by itself
-     * @param barriers how often it asked the others how far they are, so as to read
-     * @param readers how many reads wait for that
-     * @param logBytes on disk
-     * @param snapshotBytes on disk
-     * @param clients who answer reads by leases of this member
+     * @param id its id in the cluster; "member" for a single node
+     * @param leader the leader's id, null if unknown
+     * @param problem why it cannot serve, null if there is no problem
+     * @param elections the number of leader changes that it has seen
+     * @param leaderMillis how long it has known the current leader, in milliseconds; 0 if there is none
+     * @param lastIndex the index of its last log entry
+     * @param commitIndex the highest index that it knows to be committed
+     * @param lagMillis how stale it may be: the time since the last contact with the leader or since this replica was
+     *     last up to date, whichever is longer; 0 on the leader
+     * @param leased whether it holds a read lease and can serve linearizable reads locally
+     * @param barriers the number of read barriers for which it queried other members
+     * @param readers the number of reads waiting for a barrier
+     * @param logBytes the size of the log on disk
+     * @param snapshotBytes the size of the snapshots on disk
+     * @param clients the clients that hold a read lease from it
      */
     public record MemberMetrics(
             String cluster,
@@ -59,7 +59,7 @@ public record StoreMetrics(@Nullable MemberMetrics member, CommitMetrics commit,
             long snapshotBytes,
             LeasedClients clients) {
 
-        /** One without such clients. */
+        /** Creates the metrics of a member without leased clients. */
         public MemberMetrics(
                 String cluster,
                 String id,
@@ -99,52 +99,53 @@ public record StoreMetrics(@Nullable MemberMetrics member, CommitMetrics commit,
                     LeasedClients.NONE);
         }
 
-        /** Entries that are committed and not applied here. */
+        /** Returns the number of committed entries that this member has not applied. */
         public long lagEntries() {
             return Math.max(0, commitIndex - appliedIndex);
         }
 
-        /** Whether it serves reads and writes, as far as it can tell without asking. */
+        /** Returns whether this member can serve reads and writes, judging by its local state. */
         public boolean serves() {
             return problem == null && leader != null && role.follows();
         }
     }
 
     /**
-     * Clients that answer linearizable reads from copies, under a lease of this member.
+     * Clients that serve linearizable reads from their near caches, under a lease from this member.
      *
-     * @param leases how many have one
-     * @param copies how many keys they may hold together
-     * @param drops how often one was told to drop something
-     * @param waiting how many of these are not answered; writes wait for that
+     * @param leases the number of clients with a lease
+     * @param copies the total number of keys that they may have cached
+     * @param drops the number of invalidations sent to them
+     * @param waiting the number of unacknowledged invalidations, which delay writes
      */
     public record LeasedClients(long leases, long copies, long drops, long waiting) {
         public static final LeasedClients NONE = new LeasedClients(0, 0, 0, 0);
     }
 
     /**
-     * The writes of this JVM on their way to the log.
+     * Group commit metrics for the writes of this JVM.
      *
-     * @param commands that were sent
-     * @param entries in so many entries; commands by entries is the size of a group commit
-     * @param queued commands that wait for the entry before them
+     * @param commands the number of commands sent
+     * @param entries the number of log entries that carried them; {@code commands / entries} is the mean batch size
+     * @param queued the number of commands waiting for the previous entry to complete
      */
     public record CommitMetrics(long commands, long entries, long queued) {}
 
     /**
-     * A cache.
+     * The metrics of a cache.
      *
-     * @param stored what this member knows of it; null for a client
-     * @param use what its users in this JVM have counted
+     * @param stored the metrics of this member's replica; null for a client
+     * @param use the access statistics in this JVM
      */
     public record CacheMetrics(String name, @Nullable Stored stored, CacheUse use) {}
 
     /**
-     * A cache at a member. What the log did is counted since the member started, and is the same at all members that run.
+     * The metrics of a cache's replica. Changes applied from the log are counted since the member started, and advance
+     * equally on all running members.
      *
-     * @param bytes of keys and values; may be a moment old
-     * @param hits reads of clients that found an entry here
-     * @param misses reads of clients that found none here
+     * @param bytes the size of keys and values; may be slightly stale
+     * @param hits client reads that found an entry on this member
+     * @param misses client reads that found no entry on this member
      */
     public record Stored(
             long entries,

@@ -1,36 +1,39 @@
 package io.concordcache.raft.store;
 
-/** Hears how long things took. Called on threads of the store and of its callers: must be quick and must not throw. */
+/**
+ * Receives the latencies of store operations, in nanoseconds. Called on store and application threads, so it must
+ * return quickly and must not throw.
+ */
 public interface StoreObserver {
 
-    /** How a write ended. */
+    /** The result of a write. */
     enum Result {
         OK,
-        /** It was not applied, and may be sent again. */
+        /** Not applied; may be retried. */
         UNAVAILABLE,
-        /** It may or may not have been applied. */
+        /** May or may not have been applied. */
         UNKNOWN,
-        /** It was refused, and would be again. */
+        /** Rejected; a retry would be too. */
         REJECTED
     }
 
-    /** What a call to a cache was for. */
+    /** The type of a cache operation. */
     enum Use {
         GET,
         PUT,
         REMOVE
     }
 
-    /** A write that this JVM asked for has ended. */
+    /** Called when a write submitted by this JVM has completed or failed. */
     void written(long nanos, Result result);
 
     /**
-     * An entry of the log was applied, or failed, which this member put there as the leader, for whomever.
+     * Called when a log entry that this member appended as leader, for any client, was applied or failed.
      *
-     * @param commands in the entry
+     * @param commands the number of commands in the entry
      */
     void appended(long nanos, int commands, Result result);
 
-    /** A call to a cache in this JVM has ended well; told where the cache has statistics enabled. */
+    /** Called when a cache operation in this JVM has succeeded, if the cache has statistics enabled. */
     default void used(String cache, Use use, long nanos) {}
 }

@@ -2,7 +2,10 @@ package io.concordcache.raft.store;
 
 import org.jspecify.annotations.Nullable;
 
-/** The request was not applied: no leader, no quorum, or the store is closing. It may be sent again later. */
+/**
+ * Thrown when a request was not applied because there is no leader or no quorum, or the store is closing. It is safe to
+ * retry.
+ */
 public final class StoreUnavailableException extends StoreException {
     private static final long serialVersionUID = 1;
 

@@ -6,22 +6,22 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/** The listeners of a store by cache. Thread-safe; changes are published by one thread. */
+/** Registry of a store's change listeners, by cache id. Thread-safe; changes are published by one thread. */
 public final class Subscriptions {
-    /** Tells apart two subscriptions of one listener. */
+    /** Compared by identity, to distinguish two subscriptions of one listener. */
     private static final class Listener {
-        private final ChangeListener hearer;
+        private final ChangeListener delegate;
 
-        Listener(ChangeListener hearer) {
-            this.hearer = hearer;
+        Listener(ChangeListener delegate) {
+            this.delegate = delegate;
         }
     }
 
     private final Map<Long, List<Listener>> listeners = new ConcurrentHashMap<>();
 
     /** Adds a listener for the changes of one cache. */
-    public CacheStore.Subscription add(long cacheId, ChangeListener hearer) {
-        Listener listener = new Listener(hearer);
+    public CacheStore.Subscription add(long cacheId, ChangeListener delegate) {
+        Listener listener = new Listener(delegate);
         listeners.compute(cacheId, (id, known) -> {
             List<Listener> of = known == null ? new CopyOnWriteArrayList<>() : known;
             of.add(listener);
@@ -33,20 +33,20 @@ public final class Subscriptions {
         });
     }
 
-    /** Hands each change to the listeners of its cache, in order. */
+    /** Delivers each change to the listeners of its cache, in order. */
     public void publish(List<Change> changes) {
         if (listeners.isEmpty()) {
             return;
         }
         for (Change change : changes) {
             for (Listener listener : listeners.getOrDefault(change.cacheId(), List.of())) {
-                listener.hearer.changed(change);
+                listener.delegate.changed(change);
             }
         }
     }
 
-    /** Tells all listeners that they missed something. */
+    /** Notifies all listeners that they missed changes. */
     public void publishMissed() {
-        listeners.values().forEach(of -> of.forEach(listener -> listener.hearer.missed()));
+        listeners.values().forEach(of -> of.forEach(listener -> listener.delegate.missed()));
     }
 }

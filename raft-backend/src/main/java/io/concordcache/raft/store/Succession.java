@@ -8,13 +8,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /**
- * Writes of one key that are sent without waiting for each other, each under the condition that the key has what the one before
- * it has stored. When one fails those after it fail, too. The first has a condition of its own.
+ * A chain of pipelined writes to one key. The first write has its own condition; each later one requires the version
+ * that its predecessor stored. When one fails, all later ones fail too.
  *
- * <p>One thread at a time submits; see {@link CacheStore#submit(Command.Write, Succession)}.
+ * <p>Only one thread at a time may submit; see {@link CacheStore#submit(Command.Write, Succession)}.
  */
 public final class Succession {
-    /** No entry has it. */
+    /** A version that no entry has. */
     private static final long NONE = 0;
 
     private volatile boolean begun;
@@ -23,24 +23,27 @@ public final class Succession {
     private volatile boolean broken;
     private CompletableFuture<?> last = CompletableFuture.completedFuture(null);
 
-    /** One more write is submitted; returns whether it follows another one. */
+    /** Records that a write is submitted, and returns whether it has a predecessor. */
     public boolean goesOn() {
         boolean before = begun;
         begun = true;
         return before;
     }
 
-    /** The version that the last write has stored whose outcome is known; one that no entry has if it has stored nothing. */
+    /**
+     * Returns a condition on the version stored by the last completed write; it never holds if that write stored
+     * nothing.
+     */
     public Condition latest() {
         return new Condition.VersionIs(broken ? NONE : version);
     }
 
-    /** A write is sent, and so nobody knows the version until it has {@link #ended}. */
+    /** Records that a write is in flight, so the version is unknown until {@link #ended} is called. */
     public void sent() {
         version = NONE;
     }
 
-    /** What came of a write that was sent. */
+    /** Records the outcome of a write. */
     public void ended(Outcome outcome) {
         version = outcome.held() ? outcome.afterVersion() : NONE;
         if (version == NONE) {
@@ -48,29 +51,35 @@ public final class Succession {
         }
     }
 
-    /** One of the writes is never sent. All that are sent from now on fail, or the next would follow the wrong one. */
+    /**
+     * Breaks the chain because one of its writes will never be sent. Later writes fail instead of following the wrong
+     * predecessor.
+     */
     public void breakOff() {
         begun = true;
         broken = true;
     }
 
-    /** Whether one of the writes has failed, or has left no value, so that all that follow will fail. */
+    /** Returns whether a write has failed or left no value, so that all later ones will fail. */
     public boolean isBroken() {
         return broken;
     }
 
-    /** Whether a write was sent {@link #inTurn in turn}. All later ones have to be, or they would overtake it. */
+    /**
+     * Returns whether a write was sent {@link #inTurn sequentially}. All later ones must be too, or they would overtake
+     * it.
+     */
     public boolean isInTurn() {
         return isInTurn;
     }
 
-    /** Notes a write that is sent without waiting, so that one which is sent {@link #inTurn in turn} comes after it. */
+    /** Records a pipelined write, so that a later {@link #inTurn sequential} one waits for it. */
     public CompletableFuture<List<Outcome>> atOnce(CompletableFuture<List<Outcome>> outcomes) {
         last = outcomes;
         return outcomes;
     }
 
-    /** Sends a write when the one before has ended: for stores that can do no better. */
+    /** Sends a write after its predecessor has completed. This is the fallback for stores that cannot pipeline. */
     public CompletableFuture<List<Outcome>> inTurn(
             Command.Write write, Function<Command, CompletableFuture<List<Outcome>>> submit) {
         boolean follows = goesOn();

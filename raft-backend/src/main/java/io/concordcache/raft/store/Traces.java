@@ -4,7 +4,7 @@ import java.util.ServiceConfigurationError;
 import java.util.ServiceLoader;
 import org.jspecify.annotations.Nullable;
 
-/** The {@link Tracing} of one store, if it has one; without, each call here only finds that out. Thread-safe. */
+/** Holds the optional {@link Tracing} of one store; calls create no spans if there is none. Thread-safe. */
 public final class Traces {
     private volatile @Nullable Tracing tracing;
 
@@ -12,13 +12,13 @@ public final class Traces {
         this.tracing = tracing;
     }
 
-    /** Without tracing, until some is set. */
+    /** Returns a holder with tracing disabled. */
     public static Traces none() {
         return new Traces(null);
     }
 
     /**
-     * With that of the first provider that has one.
+     * Returns a holder with the tracing of the first provider that supplies one.
      *
      * @throws StartException if a provider cannot be loaded
      */
@@ -35,7 +35,7 @@ public final class Traces {
         } catch (ServiceConfigurationError | LinkageError e) {
             throw new StartException(
                     "tracing cannot be loaded (" + e.getMessage()
-                            + "); complete the class path of concord-tracing, or take it away",
+                            + "); add the dependencies of concord-tracing to the class path, or remove it",
                     e);
         }
     }
@@ -48,25 +48,25 @@ public final class Traces {
         tracing = now;
     }
 
-    /** As {@link Tracing#here}. */
+    /** Like {@link Tracing#here}. */
     public Tracing.@Nullable Place here() {
         Tracing now = tracing;
         return now == null ? null : now.here();
     }
 
-    /** As {@link Tracing#request}, where there is somewhere to go on from. */
+    /** Like {@link Tracing#request}; returns null if there is no current span. */
     public Tracing.@Nullable Step request(String what, Member asked) {
         Tracing now = tracing;
         return now == null || now.here() == null ? null : now.request(what, asked);
     }
 
-    /** As {@link Tracing#served}. */
+    /** Like {@link Tracing#served}. */
     public Tracing.@Nullable Step served(String what, @Nullable String context) {
         Tracing now = tracing;
         return now == null || context == null ? null : now.served(what, context);
     }
 
-    /** Waits within a span, where there is somewhere to go on from. */
+    /** Runs a blocking action, in a child span if there is a current span. */
     public void waiting(String what, Runnable wait) {
         Tracing now = tracing;
         if (now == null || now.here() == null) {

@@ -5,85 +5,85 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells of calls, and of what they wait for, as spans of a trace: a port that the module {@code tracing} implements. A store
- * has none unless a {@link Provider} is found or {@link CacheStore#trace} gives it one. Any thread calls it; its methods must
- * not block and must not throw.
+ * The tracing SPI, implemented by the {@code tracing} module: records calls and their waits as spans. Tracing is
+ * disabled unless a {@link Provider} is found or {@link CacheStore#trace} is called. Methods are called from any
+ * thread, and must not block or throw.
  */
 public interface Tracing {
 
-    /** Finds a {@link Tracing} for each store that is opened in this JVM; found by {@link java.util.ServiceLoader}. */
+    /** Supplies a {@link Tracing} for each store opened in this JVM. Loaded by {@link java.util.ServiceLoader}. */
     interface Provider {
-        /** Null if there is nobody to tell. */
+        /** Returns the tracing to use, or null for none. */
         @Nullable
         Tracing tracing();
     }
 
-    /** Where in a trace a thread is, for others to go on from there. */
+    /** A captured trace context, which other threads can use as a parent. */
     interface Place {
-        /** The log entry that the span here is about has this index. */
+        /** Records the log index of the write that this context's span covers. */
         void logged(long index);
     }
 
-    /** Something that takes time. Ended by whichever thread; the first end counts. */
+    /** A span. Any thread may end it; only the first call to {@link #end} takes effect. */
     interface Step {
-        /** Makes this the place of the calling thread, until the scope is closed by the same thread. */
+        /** Makes this span current on the calling thread, until the same thread closes the scope. */
         Scope enter();
 
-        /** Its context, for {@link #served} in another process. */
+        /** Returns the serialized context, for {@link #served} in another process. */
         String toSend();
 
-        /** What was served put commands into the log. */
+        /** Records that the served request appended commands to the log at this index. */
         void appended(int commands, long index);
 
         /**
-         * Ends it.
+         * Ends the span.
          *
          * @param failure null for success
          */
         void end(@Nullable Throwable failure);
     }
 
-    /** While it is open, a thread is at a place. */
+    /** Restores the thread's previous context when closed. */
     interface Scope extends AutoCloseable {
         @Override
         void close();
     }
 
-    /** Where this thread is; null if it is in no trace, or in one that is not sampled. */
+    /** Returns the current context; null if the thread is not in a sampled trace. */
     @Nullable
     Place here();
 
-    /** What this thread does until the scope is closed belongs to no trace. */
+    /** Detaches the calling thread from any trace until the scope is closed. */
     Scope nowhere();
 
-    /** A user calls a cache: a span here, or the first of a trace. */
+    /** Starts the span of a cache operation, as a child of the current span or as a root. */
     Step call(String operation, String cache);
 
-    /** The call that this thread is in found so many of its keys, and so many not. */
+    /** Records the hits and misses of the current cache operation. */
     void found(int hits, int misses);
 
     /**
-     * An entry is on its way to the log.
+     * Starts the span of committing a log entry.
      *
-     * @param callers who asked for some of its commands, not empty; the first becomes the parent
+     * @param callers the contexts that submitted its commands, not empty; the first becomes the parent
      */
     Step commit(List<Place> callers, int commands);
 
-    /** A member is asked something; to be called only where there is a {@link #here}. */
+    /** Starts the client span of a request to a member. Call only if {@link #here} is not null. */
     Step request(String what, Member asked);
 
     /**
-     * What another process asks is served.
+     * Starts the server span of a request from another process.
      *
-     * @param context of its {@link #request}; comes from outside, and may be anything
-     * @return null if that says nothing, or that the trace is not sampled
+     * @param context the serialized context of its {@link #request}; untrusted input
+     * @return null if the context is invalid or the trace is not sampled
      */
     @Nullable
     Step served(String what, String context);
 
-    /** Something has to be waited for; to be called only where there is a {@link #here}. */
+    /** Starts the span of a wait. Call only if {@link #here} is not null. */
     Step waiting(String what);
 
-    /** Runs what it is given by that executor, at the place of the thread that gave it. */
+    /** Wraps an executor so that tasks run in the context of the thread that submitted them. */
     Executor carrying(Executor executor);
 }

@@ -1,6 +1,6 @@
 /**
- * The store port: what the rooms above (JCache, Hibernate, the server) see of the replicated caches, whatever carries
- * them. Knows bytes, never user classes.
+ * The store SPI: the interface through which JCache, Hibernate and the server use the replicated caches, with
+ * administration, health, metrics and tracing. It handles bytes, never application classes.
  */
 @NullMarked
 package io.concordcache.raft.store;
