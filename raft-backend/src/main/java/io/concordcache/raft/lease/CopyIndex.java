@@ -10,12 +10,12 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds, for a key that is written, those who may hold copies of it. A look-up allocates nothing. Not thread-safe.
+ * Maps each key to the holders that may have it in their near cache. A lookup does not allocate. Not thread-safe.
  *
- * @param <H> a holder
+ * @param <H> the type of a holder
  */
 final class CopyIndex<H> {
-    /** A key that somebody may hold. */
+    /** A key and its holders. */
     static final class Held<H> {
         final Slot slot;
         final List<H> holders = new ArrayList<>(1);
@@ -25,7 +25,7 @@ final class CopyIndex<H> {
         }
     }
 
-    /** The held keys of one cache, found by the id of the cache. */
+    /** The held keys of one cache. Equality is by cache id. */
     private static final class OfCache<H> {
         final Map<Bytes, Held<H>> keys = new HashMap<>();
         long id;
@@ -46,28 +46,28 @@ final class CopyIndex<H> {
     }
 
     private final Map<OfCache<H>, OfCache<H>> caches = new HashMap<>();
-    /** Asks for a cache in place of a boxed id; never in the map. */
-    private final OfCache<H> sought = new OfCache<>(0);
+    /** A reusable lookup key that avoids boxing the id; never stored in the map. */
+    private final OfCache<H> lookupKey = new OfCache<>(0);
 
     private @Nullable OfCache<H> cache(long cacheId) {
-        sought.id = cacheId;
-        return caches.get(sought);
+        lookupKey.id = cacheId;
+        return caches.get(lookupKey);
     }
 
-    /** The key, if anybody may hold it. */
+    /** Returns the key with its holders, or null if it has none. */
     @Nullable
     Held<H> find(long cacheId, Bytes key) {
         OfCache<H> cache = cache(cacheId);
         return cache == null ? null : cache.keys.get(key);
     }
 
-    /** All keys of a cache that anybody may hold. */
+    /** Returns all held keys of a cache. */
     Collection<Held<H>> ofCache(long cacheId) {
         OfCache<H> cache = cache(cacheId);
         return cache == null ? List.of() : cache.keys.values();
     }
 
-    /** The key, to which the caller adds a holder. */
+    /** Returns the key's record, creating it if absent. The caller adds the holder. */
     Held<H> hold(Slot slot) {
         OfCache<H> cache = cache(slot.cacheId());
         if (cache == null) {
@@ -77,7 +77,7 @@ final class CopyIndex<H> {
         return cache.keys.computeIfAbsent(slot.key(), same -> new Held<>(slot));
     }
 
-    /** This one does not hold the key any more. */
+    /** Removes a holder, and the key if that was its last. */
     void release(Held<H> held, H holder) {
         held.holders.remove(holder);
         if (held.holders.isEmpty()) {

@@ -5,18 +5,18 @@ import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 
 /**
- * The heap that {@link SubLeases} may use to remember which client holds which key. Both functions are called under its lock, and
- * must not wait.
+ * The heap budget of the index in which {@link SubLeases} tracks the keys that clients have cached. Both callbacks run
+ * under its lock, and must not block.
  *
- * @param limit in bytes; it may change
- * @param count hears of each change of the bytes in use
+ * @param limit supplies the limit in bytes, which may change
+ * @param count receives each change in the bytes used
  */
 public record IndexBudget(HeapLayout layout, LongSupplier limit, LongConsumer count) {
-    /** No limit, and no count. */
+    /** A budget without a limit or accounting. */
     public static final IndexBudget UNLIMITED =
             new IndexBudget(HeapLayout.COMPRESSED, () -> Long.MAX_VALUE, delta -> {});
 
-    /** The bytes of one key in the {@link CopyIndex}, however many clients hold it. */
+    /** Returns the bytes of one key in the {@link CopyIndex}, however many clients hold it. */
     long keyBytes(int keyLength) {
         return layout.bytes(keyLength)
                 + layout.object(1, Long.BYTES) // slot
@@ -26,12 +26,12 @@ public record IndexBudget(HeapLayout layout, LongSupplier limit, LongConsumer co
                 + hashEntry(3);
     }
 
-    /** The bytes of one client's hold on a key without a TTL. */
+    /** Returns the bytes needed to track one client's entry without a TTL. */
     long noteBytes() {
         return layout.object(2, 2 * Long.BYTES) + hashEntry(5) + layout.referenceBytes();
     }
 
-    /** What a TTL adds to {@link #noteBytes}. */
+    /** Returns the bytes that a TTL adds to {@link #noteBytes}. */
     long expiryBytes() {
         return layout.object(5, 1);
     }

@@ -4,14 +4,15 @@ import io.concordcache.raft.core.Slot;
 import java.util.List;
 
 /**
- * What a member tells a client to drop. The client answers when it has, also if the lease is none of its own any more.
+ * Instructs a client to remove near-cache entries. The client acknowledges it afterwards, even if it no longer has the
+ * lease.
  *
- * @param client who is told
- * @param lease under which the client may hold copies of it
- * @param number of this drop, by which it is confirmed
- * @param keys whose copies go; may be empty
- * @param caches ids of caches of which all copies go; may be empty
- * @param everything whether the lease ends, with all copies under it
+ * @param client the recipient
+ * @param lease the lease under which the client cached the entries
+ * @param number identifies this invalidation in the acknowledgement
+ * @param keys the keys to invalidate; may be empty
+ * @param caches the ids of the caches to invalidate entirely; may be empty
+ * @param everything whether the lease is revoked, with all entries cached under it
  */
 public record Invalidation(
         String client, long lease, long number, List<Slot> keys, List<Long> caches, boolean everything) {}

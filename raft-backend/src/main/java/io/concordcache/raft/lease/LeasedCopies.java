@@ -9,35 +9,35 @@ import java.util.concurrent.atomic.AtomicLongArray;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Copies of entries at one client, from which it answers linearizable reads while it has a lease of a member
- * ({@link SubLeases}) and was not told to drop them. All times are nanoseconds of one monotonic clock of this client, of which
- * only differences count; {@code docs/adr/0023-sub-leases.md} says why it holds.
+ * The client side of {@link SubLeases}: a near cache that serves linearizable reads while the client holds a sub-lease
+ * from a member and the entry has not been invalidated. All times are nanoseconds of the client's monotonic clock; only
+ * differences are meaningful. See {@code docs/adr/0023-sub-leases.md} for the correctness argument.
  *
- * <p>What the client has to do:
- *
+ * <p>The client must follow this protocol:
  * <ul>
- *   <li>Before each read it asks {@link #ask} whether a lease is to be asked for. It sends that without waiting for it, and
- *       hands the answer to {@link #granted}.
- *   <li>It reads a key: {@link Copies#get}; if there is no copy, {@link Copies#begin}, then the read at the member of the lease,
- *       then {@link Copies#loaded} if the member said that the copy may be kept.
- *   <li>A {@link Invalidation} comes: {@link #drop}, and then the answer. No caller of the client may keep that waiting.
- *   <li>The connection is lost, or it goes to another member: {@link #lost}. It tells the member of before, if it can, that the
- *       lease has ended.
+ * <li>Before each read, call {@link #ask}. If it returns a lease request, send that asynchronously and pass the
+ *     response to {@link #granted}.
+ * <li>To read a key, call {@link Copies#get}. On a miss, call {@link Copies#begin}, read from the member that granted
+ *     the lease, and call {@link Copies#loaded} if the member allows caching the entry.
+ * <li>On an {@link Invalidation}, call {@link #drop} and then acknowledge it. Application threads must not be able to
+ *     delay this.
+ * <li>When the connection is lost or the client switches members, call {@link #lost}, and if possible notify the
+ *     previous member that the lease is released.
  * </ul>
  *
- * <p>Thread-safe; a read of a copy takes no lock. The entries lie in maps of the caller, which may evict what they want.
+ * <p>Thread-safe; a hit takes no lock. The entries are stored in the caller's maps, which may evict freely.
  */
 public final class LeasedCopies {
     private static final int STRIPES = 1 << 12;
-    /** So often in the time of a lease more is asked for. */
+    /** Renewals per lease period. */
     private static final int RENEWALS = 3;
 
-    /** Not oftener than so many times in the time after which a question is asked again. */
-    private static final int SOONEST = 8;
+    /** The most renewals per request timeout. */
+    private static final int MAX_RENEWALS_PER_TIMEOUT = 8;
 
     private static final class Lease {
         final long number;
-        /** Only ever later. */
+        /** The expiry time; only increases. */
         volatile long end;
 
         Lease(long number, long end) {
@@ -46,7 +46,7 @@ public final class LeasedCopies {
         }
     }
 
-    /** Copies of one cache that stand and fall together; another takes its place when they fall. */
+    /** A generation of one cache's entries. Replacing it invalidates all of them at once. */
     private static final class Scope {
         final Lease lease;
 
@@ -56,14 +56,14 @@ public final class LeasedCopies {
     }
 
     /**
-     * What a read found, to be kept in a map.
+     * A near-cache entry: the cached result of a read.
      *
-     * @param <V> an entry
+     * @param <V> the type of an entry
      */
     public static final class Copy<V> {
         private final @Nullable V entry;
         private final Scope scope;
-        /** Readers write it only if it is not set. */
+        /** Readers write it only if it is not yet set. */
         private boolean served;
 
         private Copy(@Nullable V entry, Scope scope) {
@@ -71,21 +71,21 @@ public final class LeasedCopies {
             this.scope = scope;
         }
 
-        /** Null if there was none. */
+        /** Returns the entry, or null for a cached miss. */
         public @Nullable V entry() {
             return entry;
         }
     }
 
     /**
-     * A lease, or more time for it, to be asked for.
+     * A request for a new lease or a renewal.
      *
-     * @param lease number of the lease that the client has; {@link SubLeases#NONE} for none
-     * @param since when
+     * @param lease the number of the client's current lease; {@link SubLeases#NONE} for none
+     * @param since the time at which the request was created
      */
     public record Ask(long lease, long since) {}
 
-    /** A read that goes to the member. */
+    /** A read in flight to the member. */
     public static final class Load {
         private final Bytes key;
         private final Scope scope;
@@ -97,15 +97,15 @@ public final class LeasedCopies {
             this.drops = drops;
         }
 
-        /** Number of the lease, under which the member is to note the copy. */
+        /** Returns the number of the lease under which the member must register the entry. */
         public long lease() {
             return scope.lease.number;
         }
     }
 
-    private final long patience;
+    private final long timeout;
     private final Map<Long, Copies<?>> caches = new HashMap<>();
-    /** How many drops came for the keys of each stripe. */
+    /** The number of invalidations received per stripe of keys. */
     private final AtomicLongArray drops = new AtomicLongArray(STRIPES);
 
     private @Nullable Lease lease;
@@ -113,16 +113,16 @@ public final class LeasedCopies {
     private volatile boolean begun;
     private volatile long nextAsk;
 
-    /** @param patienceNanos after which a question that is not answered is asked again */
+    /** @param timeoutNanos the time after which a lease request without a response is retried */
     public LeasedCopies(long patienceNanos) {
-        this.patience = patienceNanos;
+        this.timeout = patienceNanos;
     }
 
     // The lease
 
     /**
-     * What to ask the member for now; null for nothing. To be called by those who read, so that idle clients ask for nothing
-     * and keep nobody waiting.
+     * Returns the lease request to send now, or null. Only readers call this, so idle clients hold no lease and delay
+     * no writes.
      */
     public @Nullable Ask ask(long now) {
         return begun && now - nextAsk < 0 ? null : askNow(now);
@@ -134,13 +134,14 @@ public final class LeasedCopies {
         }
         Lease known = lease;
         if (known != null && now - known.end >= 0) {
-            // The member may have ended it, too. If not, its clock may have stood still.
+            // The lease has expired. If the member still considers it valid, the member's clock may have been
+            // suspended.
             end();
             known = null;
         }
         Ask next = new Ask(known == null ? SubLeases.NONE : known.number, now);
         asked = next;
-        askAt(now + patience);
+        askAt(now + timeout);
         return next;
     }
 
@@ -149,10 +150,10 @@ public final class LeasedCopies {
         begun = true;
     }
 
-    /** The member has answered with a {@link SubLeases.Granted}. */
+    /** Handles the member's {@link SubLeases.Granted} response. */
     public synchronized void granted(Ask ask, long number, long nanos, long now) {
         if (!ask.equals(asked)) {
-            return; // it is about a lease of before, or another answer came first
+            return; // it is for an earlier lease, or another response arrived first
         }
         asked = null;
         Lease known = lease;
@@ -167,7 +168,7 @@ public final class LeasedCopies {
         } else if (ask.since + nanos - known.end > 0) {
             known.end = ask.since + nanos;
         }
-        askAt(now + Math.max(nanos / RENEWALS, patience / SOONEST));
+        askAt(now + Math.max(nanos / RENEWALS, timeout / MAX_RENEWALS_PER_TIMEOUT));
     }
 
     private void begin(Lease next) {
@@ -176,10 +177,10 @@ public final class LeasedCopies {
     }
 
     /**
-     * The connection to the member is lost, or the client turns to another: no read that begins after this is answered from a
-     * copy of before.
+     * Gives up the lease because the connection was lost or the client switches members. No read that starts afterwards
+     * is served from an earlier entry.
      *
-     * @return number of the lease that has ended so; {@link SubLeases#NONE} if there was none
+     * @return the number of that lease; {@link SubLeases#NONE} if there was none
      */
     public synchronized long lost() {
         long ended = lease == null ? SubLeases.NONE : lease.number;
@@ -196,17 +197,17 @@ public final class LeasedCopies {
         }
     }
 
-    // Drops
+    // Invalidations
 
     /**
-     * The member tells the client to drop something. When this returns, no read that begins is answered from it.
+     * Applies an invalidation. No read that starts after this method returns is served from the invalidated entries.
      *
-     * @return whether a read was answered from it: the member wants to know
+     * @return whether any of them had served a read, which the client reports to the member
      */
     public synchronized boolean drop(Invalidation drop) {
         Lease known = lease;
         if (known == null || known.number != drop.lease()) {
-            return false; // all that has ended
+            return false; // the entries of that lease are already gone
         }
         if (drop.everything()) {
             var unused = lost();
@@ -222,7 +223,7 @@ public final class LeasedCopies {
             }
         }
         for (Slot slot : drop.keys()) {
-            // Counted first, so that a read that is under way puts nothing there after it was removed.
+            // Count first, so that a read in flight cannot store its result after the removal.
             drops.incrementAndGet(stripe(slot.key()));
             Copies<?> copies = caches.get(slot.cacheId());
             served |= copies != null && copies.remove(slot.key());
@@ -235,24 +236,24 @@ public final class LeasedCopies {
         return (hash ^ (hash >>> 16)) & (STRIPES - 1);
     }
 
-    // Copies
+    // Near caches
 
     /**
-     * The copies of one cache; those that were made for it before are served no more.
+     * Creates the near cache of a cache. An earlier one for the same cache stops serving.
      *
-     * @param map where they lie: a map that locks a key while it computes it, such as that of Caffeine
+     * @param map the backing map; its {@code compute} must lock the key, as Caffeine's does
      */
     public synchronized <V> Copies<V> copies(long cacheId, ConcurrentMap<Bytes, Copy<V>> map) {
         Copies<V> copies = new Copies<>(map);
         copies.scope = lease == null ? null : new Scope(lease);
         Copies<?> before = caches.put(cacheId, copies);
         if (before != null) {
-            before.end(); // it would hear of no drop any more
+            before.end(); // it would no longer receive invalidations
         }
         return copies;
     }
 
-    /** Copies of one cache are not used any more. */
+    /** Closes the near cache of a cache. */
     public synchronized void close(long cacheId) {
         Copies<?> copies = caches.remove(cacheId);
         if (copies != null) {
@@ -261,9 +262,9 @@ public final class LeasedCopies {
     }
 
     /**
-     * Copies of the entries of one cache.
+     * The near cache of one cache.
      *
-     * @param <V> an entry
+     * @param <V> the type of an entry
      */
     public final class Copies<V> {
         private final ConcurrentMap<Bytes, Copy<V>> map;
@@ -275,13 +276,14 @@ public final class LeasedCopies {
         }
 
         /**
-         * The copy from which a read of this key may be answered; null if there is none. Whether the entry has expired by the
-         * clock is up to the caller: the member tells the client to drop it only when the log says so.
+         * Returns the entry that may serve a read of this key, or null. The caller must check the entry's TTL: the
+         * member invalidates it only once the log reaches its expiry time.
          *
-         * @param now taken after the read began
+         * @param now a time taken after the read started
          */
         public @Nullable Copy<V> get(Bytes key, long now) {
-            // The time first, then the copy: whoever writes the key after the first look need not be heard of.
+            // Check the lease before the entry: a write after that check is concurrent with this read, and need not be
+            // seen.
             Scope current = scope;
             if (current == null || now - current.lease.end >= 0) {
                 return null;
@@ -296,20 +298,23 @@ public final class LeasedCopies {
             return copy;
         }
 
-        /** A read of this key is about to be sent to the member; null if there is no lease to keep it under. */
+        /**
+         * Call before sending a read of this key to the member. Returns null if there is no lease to cache the result
+         * under.
+         */
         public @Nullable Load begin(Bytes key) {
             Scope current = scope;
             return current == null ? null : new Load(key, current, drops.get(stripe(key)));
         }
 
         /**
-         * The member has answered the read, and said that the copy may be kept. It is, unless a drop may have passed it on the
-         * way.
+         * Caches the result of a read that the member allowed to be cached, unless an invalidation may have overtaken
+         * the response.
          *
-         * @param entry null if there is none
+         * @param entry null for a miss
          */
         public void loaded(Load load, @Nullable V entry) {
-            // Under the lock of the key, as is the removal by a drop, which is counted before.
+            // Runs under the key's lock, like the removal by an invalidation, which increments the counter first.
             map.compute(
                     load.key,
                     (key, present) -> scope == load.scope && drops.get(stripe(key)) == load.drops

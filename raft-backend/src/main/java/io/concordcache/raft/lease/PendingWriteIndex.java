@@ -9,8 +9,8 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Which keys are touched by the log entries of a range, each with the index of the newest that does. Marked and forgotten
- * in any order by several threads; asked by any, without a lock.
+ * Maps each key that a range of log entries writes to the index of the latest such entry. Several threads may mark and
+ * forget entries, in any order; queries are lock-free.
  */
 final class PendingWriteIndex {
     static final long NONE = -1;
@@ -24,12 +24,12 @@ final class PendingWriteIndex {
     private volatile long expired = NONE;
     private volatile long highest = NONE;
 
-    /** The newest index that marks anything, {@link #NONE} if nothing does. */
+    /** Returns the highest index ever marked, or {@link #NONE}. */
     long highest() {
         return highest;
     }
 
-    /** The newest index that marks this key; at least that, it may be one that marks its cache, or all. */
+    /** Returns the highest index that marks this key, its cache, or everything. */
     long of(long cacheId, Bytes key) {
         long found = everything;
         Long whole = caches.get(cacheId);
@@ -41,7 +41,7 @@ final class PendingWriteIndex {
         return single == null ? found : Math.max(found, single);
     }
 
-    /** The newest index at which entries may have expired that no command names. */
+    /** Returns the highest index at which entries may have expired, which no command names. */
     long ofExpiry() {
         return expired;
     }
@@ -59,7 +59,7 @@ final class PendingWriteIndex {
 
     private boolean mark(long index, Command command) {
         if (command instanceof Command.Part part) {
-            if (part.isAtomicOverKeys()) { // the last: the whole command is applied
+            if (part.isAtomicOverKeys()) { // the last chunk applies the whole command
                 everything = Math.max(everything, index);
             }
             return part.isAtomicOverKeys();
@@ -106,7 +106,7 @@ final class PendingWriteIndex {
         }
     }
 
-    /** Drops what entries up to this index marked. */
+    /** Removes the marks of entries up to this index. */
     void forget(long upTo) {
         if (highest != NONE) {
             forgetMarked(upTo);

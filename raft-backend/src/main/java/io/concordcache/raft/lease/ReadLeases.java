@@ -11,25 +11,25 @@ import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The part of one member in the read leases of its group. All times are nanoseconds of one monotonic clock of this member,
- * of which only differences count; {@code docs/adr/0009-read-leases.md} says why it holds.
+ * One member's side of the read lease protocol. All times are nanoseconds of the member's monotonic clock; only
+ * differences are meaningful. See {@code docs/adr/0009-read-leases.md} for the correctness argument.
  *
- * <p>An entry of the log is <i>stable</i> when it is committed and every member that may hold a lease has it in its log.
- * The leader computes the stable index, acknowledges nothing beyond it, and tells followers nothing beyond it to be
- * committed; so what a follower applies is stable. A member with a lease answers a read when no entry in its log that it
- * has not applied touches the key, and what it read is stable.
+ * <p>A log entry is <i>stable</i> when it is committed and every member that may hold a lease has it in its log. The
+ * leader computes the stable index, acknowledges no write beyond it, and sends followers no commit index beyond it, so
+ * everything that a follower applies is stable. A lease holder serves a read if no unapplied entry in its log writes
+ * the key, and the value that it read is stable.
  *
  * <p>Thread-safe; reads take no lock.
  */
 public final class ReadLeases {
-    /** By how much clocks may differ in rate, as a part of one. */
+    /** The maximum clock drift, as a fraction. */
     static final double RATE_BOUND = 0.01;
 
     private static final long LONGEST_MILLIS = 3_600_000;
     private static final long NANOS_PER_MILLI = 1_000_000;
     private static final int MAX_ASKED = 64;
 
-    /** A lease that the log granted: it counts from when all before it is stable. */
+    /** A lease granted by the log entry at this index. It takes effect once that entry is stable. */
     private record Grant(long index, long end) {}
 
     private final String self;
@@ -44,9 +44,9 @@ public final class ReadLeases {
     private volatile @Nullable Grant held;
     private volatile long applied = PendingWriteIndex.NONE;
     private volatile long stable = PendingWriteIndex.NONE;
-    /** Entries taken in before the first lease was asked for need no look: it is granted behind them. */
+    /** Entries appended before the first lease request need no tracking, because the grant follows them in the log. */
     private volatile boolean watching;
-    /** Whether a read asked here since {@link #takeReads} did; readers write it only if it is not set. */
+    /** Whether there was a read since the last {@link #takeReads}. Readers write it only if it is not yet set. */
     private volatile boolean reads;
 
     private long followed;
@@ -57,7 +57,7 @@ public final class ReadLeases {
 
     // The holder
 
-    /** This member asks for a lease: the time before the command is sent, under a number never used before. */
+    /** Records a lease request. Call it before sending the command, with a nonce that was never used before. */
     public synchronized void asked(long nonce, long now) {
         watching = true;
         if (asked.size() >= MAX_ASKED) {
@@ -66,7 +66,7 @@ public final class ReadLeases {
         asked.put(nonce, now);
     }
 
-    /** Gives up the lease and what was asked for. No read that begins after this counts on it. */
+    /** Gives up the lease and all pending requests. No read that starts afterwards relies on them. */
     public synchronized void revoke() {
         held = null;
         next = null;
@@ -74,7 +74,10 @@ public final class ReadLeases {
         watching = false;
     }
 
-    /** Whether a read asked for the lease since this was called last, be it held or not: without any, nobody need wait for it. */
+    /**
+     * Returns whether a read has checked the lease, held or not, since the last call. Without reads, a lease only
+     * delays writes.
+     */
     public boolean takeReads() {
         boolean came = reads;
         if (came) {
@@ -83,15 +86,15 @@ public final class ReadLeases {
         return came;
     }
 
-    /** Whether this member holds a lease. */
+    /** Returns whether this member holds a lease. */
     public boolean isHeld(long now) {
         Grant grant = held;
         return grant != null && now - grant.end < 0;
     }
 
     /**
-     * For how many nanoseconds this member may count on its lease, 0 if it has none. Clients that read by it are readers here,
-     * too.
+     * Returns the remaining nanoseconds of this member's lease, 0 if it has none. This is recorded as a read, since
+     * clients depend on the lease.
      */
     public long left(long now) {
         Grant grant = held;
@@ -101,8 +104,8 @@ public final class ReadLeases {
     // The log
 
     /**
-     * A leader of this term sent something, which this member is about to take in. What stands in the log of one that led
-     * before was not looked at, so its lease ends; the next is granted behind all that.
+     * Call before accepting a message from the leader of this term. A new term revokes the lease, because a former
+     * leader has not tracked the entries in its own log; the next grant follows all of them.
      */
     public synchronized void follows(long term) {
         if (term > followed) {
@@ -111,21 +114,21 @@ public final class ReadLeases {
         }
     }
 
-    /** Entries that this member is about to take into its log, before it says that it has. */
+    /** Tracks an entry that is about to be appended to this member's log. Call it before acknowledging the entry. */
     public void appending(long index, List<Command> commands) {
         if (watching) {
             pending.mark(index, commands);
         }
     }
 
-    /** As {@link #appending}, for an entry that is not kept on the heap: it counts as touching every key. */
+    /** Like {@link #appending}, for an entry that is not kept on the heap. It is treated as writing every key. */
     public void appendingUnknown(long index) {
         if (watching) {
             pending.markEverything(index);
         }
     }
 
-    /** The leader said that all up to this index, which is in the log of this member, is committed and so stable. */
+    /** Records the leader's commit index, which is stable. This member's log must contain that index. */
     public synchronized void told(long index) {
         if (index > stable) {
             stable = index;
@@ -133,7 +136,7 @@ public final class ReadLeases {
         }
     }
 
-    /** An entry is about to be applied, and seen by readers. */
+    /** Call before an entry is applied and becomes visible to readers. */
     public void applying(long index, List<Command> commands, boolean expires) {
         if (index > stable) {
             unstable.mark(index, commands);
@@ -144,9 +147,9 @@ public final class ReadLeases {
     }
 
     /**
-     * An entry has been applied.
+     * Call after an entry has been applied.
      *
-     * @param commands those that took effect
+     * @param commands the commands that took effect
      */
     public synchronized void applied(long index, List<Command> commands, long now) {
         for (Command command : commands) {
@@ -177,16 +180,16 @@ public final class ReadLeases {
         return Math.min(millis, LONGEST_MILLIS) * NANOS_PER_MILLI;
     }
 
-    /** How long the holder may count on it, by any clock. */
+    /** Returns the longest time for which the holder may rely on a lease, allowing for clock drift. */
     private static long longest(long millis) {
         return (long) (nanos(millis) * ((1 + RATE_BOUND) / (1 - RATE_BOUND))) + 1;
     }
 
     /**
-     * The state of this member was read from a snapshot that goes up to this index, of which nobody knows what is stable.
-     * To be called before readers can see it.
+     * Call when the state was restored from a snapshot up to this index, before readers can see it. None of it is known
+     * to be stable.
      *
-     * @param leases who may hold leases, with their milliseconds; they count from now
+     * @param leases the possible lease holders, with durations in milliseconds, counted from now
      */
     public synchronized void restored(long index, Map<String, Long> leases, long now) {
         revoke();
@@ -197,8 +200,8 @@ public final class ReadLeases {
     }
 
     /**
-     * Who may hold a lease that was granted by what is applied here. The leases of all others have ended, wherever one looks:
-     * a snapshot need not tell of them.
+     * Returns the members that may hold a lease granted by the entries applied here. All other leases have expired on
+     * every clock, so a snapshot can omit them.
      */
     public synchronized Set<String> holders(long now) {
         holders.values().removeIf(end -> now - end > 0);
@@ -207,17 +210,17 @@ public final class ReadLeases {
 
     // The leader
 
-    /** Whether this member may hold a lease, so that writes wait for it. */
+    /** Returns whether the given member may hold a lease, so that writes must wait for it. */
     public synchronized boolean mayHold(String holder, long now) {
         Long end = holders.get(holder);
         return end != null && now - end <= 0;
     }
 
     /**
-     * Computes, on the leader, up to where the log is stable.
+     * Computes the stable index on the leader.
      *
-     * @param upTo what was applied here while this member led in the term of which {@code matching} speaks
-     * @param matching up to where a member's log is known to match that of the leader, {@link Long#MIN_VALUE} if unknown
+     * @param upTo the index applied here while this member was the leader in the term to which {@code matching} refers
+     * @param matching returns a member's match index, or {@link Long#MIN_VALUE} if unknown
      * @return the stable index
      */
     public synchronized long stabilize(long upTo, long now, ToLongFunction<String> matching) {
@@ -234,7 +237,7 @@ public final class ReadLeases {
         return stable;
     }
 
-    /** In how many nanoseconds the first of the leases of others ends that have not ended; 0 if there is none. */
+    /** Returns the nanoseconds until the next lease of another member expires; 0 if there is none. */
     public synchronized long untilNextEnd(long now) {
         long first = 0;
         for (Map.Entry<String, Long> holder : holders.entrySet()) {
@@ -266,14 +269,14 @@ public final class ReadLeases {
     // Reads
 
     /**
-     * Whether a read of this key may be answered from the replica without asking anybody, as far as writes before it are
-     * concerned. To be asked before the replica is read.
+     * Returns whether the local replica reflects all earlier writes of this key, so that it may serve a read. Call it
+     * before reading the replica.
      */
     public boolean mayRead(long cacheId, Bytes key, long now) {
         return isHeldForRead(now) && (pending.highest() <= applied || pending.of(cacheId, key) <= applied);
     }
 
-    /** As {@link #mayRead} for several keys. */
+    /** Like {@link #mayRead} for several keys. */
     public boolean mayReadAll(long cacheId, List<Bytes> keys, long now) {
         return isHeldForRead(now) && keys.stream().allMatch(key -> mayRead(cacheId, key, now));
     }
@@ -286,8 +289,8 @@ public final class ReadLeases {
     }
 
     /**
-     * Whether what the replica says of this key may be told, as far as reads elsewhere are concerned. To be asked after
-     * the replica was read.
+     * Returns whether the replica's value for this key is stable, so that no later read on another member can return an
+     * older one. Call it after reading the replica.
      */
     public boolean isSettled(long cacheId, Bytes key, boolean absent) {
         return unstable.highest() <= stable
@@ -295,9 +298,9 @@ public final class ReadLeases {
     }
 
     /**
-     * As {@link #isSettled} for several keys.
+     * Like {@link #isSettled} for several keys.
      *
-     * @param found what was read of each, null for nothing
+     * @param found the entry read for each key, null for a miss
      */
     public boolean areSettled(long cacheId, List<Bytes> keys, List<@Nullable Entry> found) {
         for (int i = 0; i < keys.size(); i++) {

@@ -1,71 +1,70 @@
 package io.concordcache.raft.lease;
 
 /**
- * When a member asks for its lease again. Others wait for who holds one, so one where nobody reads asks for none, one that is slow to
- * hear of the log asks less often, and one that hears nothing of it hardly at all. Times are nanoseconds of one monotonic clock.
- * Thread-safe.
+ * Decides when a member renews its read lease. Writes wait for lease holders, so a member without reads requests no
+ * lease, a lagging member backs off, and a member that receives no log entries hardly renews at all. Times are
+ * nanoseconds of one monotonic clock. Thread-safe.
  */
 public final class Renewals {
-    /** So often in the time of a lease it is asked for again. */
+    /** Renewals per lease period. */
     private static final int RENEWALS = 3;
 
-    /** In renewals. */
-    private static final int LONGEST_REST = 32;
+    /** The longest backoff, in renewal periods. */
+    private static final int MAX_BACKOFF = 32;
 
     private final long period;
-    private int rest;
-    private long restUntil;
+    private int backoff;
+    private long backoffUntil;
     private long appliedWhenAsked = Long.MIN_VALUE;
     private long askedAt;
     private boolean isRead;
     private long readAt;
 
-    /**
-     * For leases of this length.
-     *
-     * @param now the time
-     */
+    /** Creates a policy for leases of this duration. */
     public Renewals(long leaseNanos, long now) {
         this.period = leaseNanos / RENEWALS;
-        this.restUntil = now;
+        this.backoffUntil = now;
     }
 
-    /** How often to look whether it is due, in nanoseconds. */
+    /** Returns the interval at which to check whether a renewal is due, in nanoseconds. */
     public long period() {
         return period;
     }
 
-    /** Reads came here that a lease answers. */
+    /** Records reads that a lease could serve. */
     public synchronized void read(long now) {
         isRead = true;
         readAt = now;
     }
 
-    /** Whether a lease is of use here: reads came within the last time of one. */
+    /** Returns whether a lease is useful, that is, whether there were reads within the last lease period. */
     public synchronized boolean isWanted(long now) {
         return isRead && now - readAt < RENEWALS * period;
     }
 
     /**
-     * Whether to ask again now, if it is wanted.
+     * Returns whether a wanted lease should be renewed now.
      *
-     * @param applied the last entry that was applied here. If it is the same as when the lease was asked for, that has not come
-     *     back: either it was lost, or this member gets no entries though its own requests arrive
+     * @param applied the last applied index. If it is unchanged since the last request, that request was lost, or this
+     *     member can send but receives no entries
      */
     public synchronized boolean isDue(long applied, long now) {
-        boolean hears = applied != appliedWhenAsked || now - askedAt >= LONGEST_REST * period;
-        return hears && now - restUntil >= 0;
+        boolean receivesEntries = applied != appliedWhenAsked || now - askedAt >= MAX_BACKOFF * period;
+        return receivesEntries && now - backoffUntil >= 0;
     }
 
-    /** It is asked for. */
+    /** Records a lease request. */
     public synchronized void asked(long applied, long now) {
         appliedWhenAsked = applied;
         askedAt = now;
     }
 
-    /** One that is granted its lease late would only keep the others waiting, so it asks less often. */
+    /**
+     * Records the result of a request. A member that gets its lease late would only delay writes, so it backs off
+     * exponentially.
+     */
     public synchronized void answered(boolean inTime, long now) {
-        rest = inTime ? 0 : Math.min(LONGEST_REST, Math.max(1, 2 * rest));
-        restUntil = now + rest * period;
+        backoff = inTime ? 0 : Math.min(MAX_BACKOFF, Math.max(1, 2 * backoff));
+        backoffUntil = now + backoff * period;
     }
 }

@@ -18,61 +18,66 @@ import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The leases that one member grants to clients under its own: each client may answer reads from its copies of entries until
- * its lease ends or it is told to drop them. All times are nanoseconds of one monotonic clock of this member, of which only
- * differences count; {@code docs/adr/0023-sub-leases.md} says why it holds. {@link LeasedCopies} is the part of the client.
+ * The sub-leases that a member grants to clients under its own read lease. A client may serve reads from its near cache
+ * until its lease expires or the entry is invalidated. {@link LeasedCopies} is the client side. All times are
+ * nanoseconds of the member's monotonic clock; only differences are meaningful. See {@code docs/adr/0023-sub-leases.md}
+ * for the correctness argument.
  *
- * <p>What the member has to do:
- *
+ * <p>The member must follow this protocol:
  * <ul>
- *   <li>A client asks for a lease, or for more time: {@link #renew}.
- *   <li>It reads a key, and wants to keep what is found: {@link #keep}, after the linearizable read.
- *   <li>Entries come into the log, also those that this member writes to it as the leader: {@link #appending} before they are
- *       in the log. The {@link Invalidation}s go to the clients, whose answers go to {@link #dropped}.
- *   <li>It tells a leader no more of its log than {@link #confirmed}, and as the leader calls nothing beyond that stable:
- *       {@link ReadLeases#stabilize} gets the lower of both. That goes for whatever tells the leader of the log: a
- *       heartbeat too, and that a snapshot has been taken over.
- *   <li>A snapshot is about to take the place of its log: {@link #replacing}.
- *   <li>It wants to give its own lease back, or its clock may have stood still: {@link #callBack}, after it has revoked its
- *       own. It gives that back only if {@link #areOver}.
+ * <li>When a client requests or renews a lease, call {@link #renew}.
+ * <li>When a client wants to cache what it reads, call {@link #keep} after the linearizable read.
+ * <li>Before appending entries to the log, as follower or leader, call {@link #appending}. Send the
+ *     {@link Invalidation}s to the clients, and pass their acknowledgements to {@link #dropped}.
+ * <li>Never acknowledge an index beyond {@link #confirmed} to a leader, not even in response to a heartbeat or a
+ *     snapshot installation. As the leader, treat nothing beyond it as stable: pass the lower index to
+ *     {@link ReadLeases#stabilize}.
+ * <li>Before a snapshot replaces the log, call {@link #replacing}.
+ * <li>To release the member's own lease, or if its clock may have been suspended, revoke that lease locally and then
+ *     call {@link #callBack}. Release it only once {@link #areOver} is true.
  * </ul>
  *
- * <p>A member that follows another leader need do nothing: that one waits for it, too. One of these objects stays for as long
- * as the process, whatever happens to the server in it.
+ * <p>A leader change needs no action, because the new leader also waits for this member. One instance lives as long as
+ * the process, across restarts of the Raft server.
  *
- * <p>A member alone, without any cluster, has no lease of its own and no leader: its clients may always count on it. What is
- * {@link #confirmed} is stable there once it is applied. Its reads have to find what is stable, as in a cluster
- * ({@link ReadLeases#isSettled}), or one client would be shown what another does not know yet.
+ * <p>A single node has no leader and no lease of its own, so it can always grant sub-leases. There an entry is stable
+ * once it is {@link #confirmed} and applied. As in a cluster, its reads must return only stable values
+ * ({@link ReadLeases#isSettled}), or one client could see a write while another still serves the old value.
  *
- * <p>Thread-safe; nothing here waits.
+ * <p>Thread-safe; no method blocks.
  */
 public final class SubLeases {
-    /** The number of no lease. */
+    /** The lease number that means no lease. */
     public static final long NONE = 0;
 
-    /** A lease this much shorter by one clock has ended by any other. */
-    private static final double SHORTER = (1 - ReadLeases.RATE_BOUND) / (1 + ReadLeases.RATE_BOUND);
+    /** A lease shortened by this factor on one clock expires in time on any other, despite drift. */
+    private static final double DRIFT_FACTOR = (1 - ReadLeases.RATE_BOUND) / (1 + ReadLeases.RATE_BOUND);
 
-    /** So often in the time of a lease a client asks for more. */
+    /** Renewals per lease period. */
     private static final int RENEWALS = 3;
 
-    /** In leases: for how long a client has to ask in time, after others waited for one of its leases to end. */
+    /**
+     * For how many lease periods a client must keep sending timely requests after writes had to wait for its lease to
+     * expire.
+     */
     private static final int PROBATION = 10;
 
-    /** Above this share of the budget clients drop their oldest copies, so that there is room for new ones. */
+    /** Above this fraction of the budget, clients' oldest entries are invalidated to make room for new ones. */
     private static final double TRIM_ABOVE = 0.8;
 
     /**
-     * What a client gets.
+     * The result of a lease request.
      *
-     * @param lease its number, which is another if all copies under the one before are void; {@link #NONE} for no lease
-     * @param nanos how long it lasts, from when the client noted the time before it asked; 0 for no more time than it has.
-     *     Without a lease, when to ask again
-     * @param surplus what the client is to drop because it was given more than this member remembers; null for nothing
+     * @param lease the lease number; a new number invalidates all entries of the previous lease. {@link #NONE} if no
+     *     lease was granted
+     * @param nanos the duration, from the time that the client took before sending the request; 0 if the lease is not
+     *     extended. Without a lease, the delay before retrying
+     * @param surplus entries that the client must invalidate because it holds more than this member tracks; null for
+     *     none
      */
     public record Granted(long lease, long nanos, @Nullable Invalidation surplus) {}
 
-    /** That a client may hold a copy of a key. */
+    /** Records that a client may have cached a key. */
     private static final class Note {
         final Lease lease;
         final CopyIndex.Held<Lease> held;
@@ -87,13 +92,13 @@ public final class SubLeases {
         }
     }
 
-    /** A drop that is not confirmed. */
+    /** An unacknowledged invalidation. */
     private static final class Told {
         final Invalidation drop;
         final long since;
-        /** Held back with all behind it; {@link Long#MAX_VALUE} if nothing is. */
+        /** The first log index that is held back; {@link Long#MAX_VALUE} for none. */
         long index;
-        /** What the client may hold until it confirms this. */
+        /** The surplus entries that the client may hold until it acknowledges. */
         final List<Note> surplus;
 
         Told(Invalidation drop, long since, long index, List<Note> surplus) {
@@ -107,15 +112,15 @@ public final class SubLeases {
     private static final class Lease {
         final long number;
         final String client;
-        /** In the order in which they were given out last. */
+        /** Least recently granted first. */
         final Map<CopyIndex.Held<Lease>, Note> copies = new LinkedHashMap<>();
-        /** By number, the oldest first. */
+        /** Unacknowledged invalidations by number, oldest first. */
         final Map<Long, Told> told = new LinkedHashMap<>();
 
         long end;
         boolean calledBack;
 
-        // What the entry that is looked at takes from it
+        // Invalidations collected for the log entry being processed
         final List<Slot> keys = new ArrayList<>();
         final Set<Long> caches = new LinkedHashSet<>();
 
@@ -126,7 +131,7 @@ public final class SubLeases {
         }
     }
 
-    /** A client for which others waited. */
+    /** A client on probation, because writes had to wait for its lease to expire. */
     private static final class Late {
         long since;
         long heard;
@@ -145,43 +150,44 @@ public final class SubLeases {
     private final CopyIndex<Lease> holders = new CopyIndex<>();
     private final TreeSet<Note> expiring = new TreeSet<>(
             Comparator.<Note>comparingLong(note -> note.expiresAtMillis).thenComparingLong(note -> note.number));
-    private final KeyWriteSketch traces = new KeyWriteSketch();
+    private final KeyWriteSketch writeSketch = new KeyWriteSketch();
     private final Map<String, Late> late = new HashMap<>();
     private final Touching touching = new Touching();
 
-    /** The indexes that are held back, with how many drops do so. */
+    /** The log indexes that are held back, each with its number of unacknowledged invalidations. */
     private final TreeMap<Long, Integer> heldBack = new TreeMap<>();
 
     private volatile boolean holdsBack;
-    /** Clients may count on leases of an earlier life until then. */
+    /** Leases granted before a restart may be valid until this time. */
     private long quietUntil;
 
     private boolean quiet;
-    /** No lease ends before this. */
+    /** A lower bound on the next lease expiry. */
     private long nextEnd;
 
     private long indexBytes;
     private long notes;
-    private long dropsTold;
+    private long invalidationsSent;
     private long lastNumber;
     private long newestIndex;
     private long newestMillis = Long.MIN_VALUE;
 
     /**
-     * The leases of a member that starts.
+     * Creates the sub-leases of a starting member.
      *
-     * @param own for how many nanoseconds this member may count on its own lease at a time: {@link ReadLeases#left}; if it is
-     *     alone, {@link Long#MAX_VALUE}. Asked under the lock of this object; must not wait
-     * @param first a random number, so that leases of another member or life are not taken for one of these
-     * @param longestNanos how long a lease lasts at most
-     * @param mostCopies of how many keys that a client holds this member remembers; twice as many for a moment
-     * @param lastIndex up to where its log goes, which is not looked at any more
+     * @param own maps a time to the remaining nanoseconds of this member's own lease: {@link ReadLeases#left}, or
+     *     {@link Long#MAX_VALUE} for a single node. Called under this object's lock; must not block
+     * @param first a random number, so that lease numbers of another member or an earlier process are not mistaken for
+     *     these
+     * @param longestNanos the maximum lease duration
+     * @param mostCopies the number of keys tracked per client; may briefly be twice as many
+     * @param lastIndex the last index of the log; entries up to it are not inspected
      */
     public SubLeases(LongUnaryOperator own, long first, long longestNanos, int mostCopies, long lastIndex) {
         this(own, first, longestNanos, mostCopies, lastIndex, IndexBudget.UNLIMITED);
     }
 
-    /** The same, with a limit on the bytes that the copies of all clients cost this member. */
+    /** Creates sub-leases with a limit on the bytes that tracking all clients' entries may use. */
     public SubLeases(
             LongUnaryOperator own, long first, long longestNanos, int mostCopies, long lastIndex, IndexBudget budget) {
         this.budget = budget;
@@ -190,15 +196,15 @@ public final class SubLeases {
         this.longest = longestNanos;
         this.mostCopies = mostCopies;
         this.newestIndex = lastIndex;
-        traces.writeAll(lastIndex);
+        writeSketch.writeAll(lastIndex);
     }
 
     /**
-     * An earlier life of this member may have granted leases, of which nobody knows any more: nothing of the log is confirmed
-     * until they have ended. To be called before this member tells anybody of its log. It may know by a mark on disk, which is
-     * written before the first lease is granted, and removed at the end if {@link #areOver}.
+     * Holds back the whole log until any leases granted before a restart have expired. Call it before this member
+     * acknowledges any index. The member can detect such leases by a marker on disk, written before the first grant and
+     * removed at shutdown if {@link #areOver}.
      *
-     * @param nanos how long those leases lasted at most
+     * @param nanos the maximum duration of those leases
      */
     public synchronized void forgot(long nanos, long now) {
         quiet = true;
@@ -209,16 +215,16 @@ public final class SubLeases {
     // Leases
 
     /**
-     * A client asks for a lease, or for more time. To be answered at once, or not at all.
+     * Grants or renews a client's lease. Send the response immediately or not at all.
      *
-     * @param client name of its process, by which it is known again if others had to wait for it
-     * @param number of the lease that it has; {@link #NONE} for none
-     * @param now taken after the question came
+     * @param client identifies the client process, for probation
+     * @param number the client's current lease; {@link #NONE} for none
+     * @param now a time taken after the request arrived
      */
     public synchronized Granted renew(String client, long number, long now) {
         endWhatIsOver(now);
-        // Under the lock: who revokes the own lease, and then calls those of clients back, finds all that counted on
-        // it.
+        // Under the lock, so that a thread that revokes the member's lease and then the sub-leases sees all that relied
+        // on it.
         long length = Math.min(longest, own.applyAsLong(now));
         Lease lease = leases.get(number);
         if (lease == null || lease.calledBack) {
@@ -231,7 +237,7 @@ public final class SubLeases {
         } else if (now + length - lease.end > 0) {
             lease.end = now + length;
         }
-        return new Granted(lease.number, (long) (length * SHORTER), surplus(lease, now));
+        return new Granted(lease.number, (long) (length * DRIFT_FACTOR), surplus(lease, now));
     }
 
     private Lease open(String client, long end) {
@@ -246,7 +252,7 @@ public final class SubLeases {
         return lease;
     }
 
-    /** Whether the client owes an answer for so long that more time would only keep others waiting. */
+    /** Returns whether an acknowledgement is so overdue that extending the lease would only delay writes. */
     private boolean isLate(Lease lease, long now) {
         return !lease.told.isEmpty() && now - lease.told.values().iterator().next().since > longest / RENEWALS;
     }
@@ -279,7 +285,9 @@ public final class SubLeases {
         return tell(lease, new Told(drop, now, Long.MAX_VALUE, oldest));
     }
 
-    /** How many copies of this lease have to go for the budget; it keeps an equal share in any case. */
+    /**
+     * Returns how many entries of this lease must be invalidated to meet the budget. It always keeps an equal share.
+     */
     private long overBudget(Lease lease) {
         double wanted = budget.limit().getAsLong() * TRIM_ABOVE;
         if (indexBytes <= wanted) {
@@ -290,12 +298,12 @@ public final class SubLeases {
     }
 
     /**
-     * What clients hold now.
+     * Statistics of the current sub-leases.
      *
-     * @param leases how many clients have one
-     * @param copies how many keys they may hold together
-     * @param drops how often one was told to drop something, since the start
-     * @param waiting how many of these are not answered
+     * @param leases the number of clients with a lease
+     * @param copies the total number of keys that they may have cached
+     * @param drops the number of invalidations sent since the start
+     * @param waiting the number of unacknowledged invalidations
      */
     public record Counts(long leases, long copies, long drops, long waiting) {}
 
@@ -306,10 +314,10 @@ public final class SubLeases {
             copies += lease.copies.size();
             waiting += lease.told.size();
         }
-        return new Counts(leases.size(), copies, dropsTold, waiting);
+        return new Counts(leases.size(), copies, invalidationsSent, waiting);
     }
 
-    /** A client has ended this lease, and serves no copy under it any more. */
+    /** Removes a lease that its client has released and no longer serves reads under. */
     public synchronized void ended(long number) {
         Lease lease = leases.get(number);
         if (lease != null) {
@@ -342,15 +350,15 @@ public final class SubLeases {
         nextEnd = next;
     }
 
-    // Copies
+    // Near-cache entries
 
     /**
-     * A client wants to keep a copy of what was read for it. If it may, it is noted as a holder of the key, and the answer has
-     * to tell it so.
+     * Returns whether a client may cache the result of a read, and if so registers it as a holder of the key. The
+     * response must carry the decision.
      *
-     * @param number of the lease of the client; {@link #NONE} for none
-     * @param applied up to where the log was applied here before the key was read
-     * @param expiresAtMillis of the entry; {@link Expiry#NEVER} if there is none
+     * @param number the client's lease; {@link #NONE} for none
+     * @param applied this member's applied index before the key was read
+     * @param expiresAtMillis the entry's expiry time; {@link Expiry#NEVER} for a miss
      */
     public synchronized boolean keep(long number, Slot key, long applied, long expiresAtMillis, long now) {
         Lease lease = leases.get(number);
@@ -359,9 +367,9 @@ public final class SubLeases {
                 || now - lease.end > 0
                 || lease.copies.size() >= 2 * mostCopies
                 || indexBytes >= budget.limit().getAsLong()
-                || traces.writtenAt(key) > applied // it may be old already
+                || writeSketch.writtenAt(key) > applied // the value may already be stale
                 || expiresAtMillis <= newestMillis
-                || !traces.isWorthACopy(key)) {
+                || !writeSketch.isWorthACopy(key)) {
             return false;
         }
         CopyIndex.Held<Lease> held = holders.hold(key);
@@ -380,7 +388,7 @@ public final class SubLeases {
         return true;
     }
 
-    /** Counts a note in or out, while its lease is not among the holders of the key. */
+    /** Adds a note to the budget or subtracts it. Its lease must not be among the key's holders at this point. */
     private void count(Note note, int sign) {
         long bytes = budget.noteBytes()
                 + (note.expiresAtMillis == Expiry.NEVER ? 0 : budget.expiryBytes())
@@ -402,28 +410,28 @@ public final class SubLeases {
         }
     }
 
-    // Drops
+    // Invalidations
 
     /**
-     * An entry is about to be taken into the log of this member.
+     * Call before an entry is appended to this member's log.
      *
-     * @param leaderMillis time of the entry
-     * @return what clients must be told
+     * @param leaderMillis the entry's leader time
+     * @return the invalidations to send
      */
     public synchronized List<Invalidation> appending(long at, long leaderMillis, List<Command> commands, long now) {
         endWhatIsOver(now);
         reached(at);
         newestMillis = Math.max(newestMillis, leaderMillis);
         if (leases.isEmpty()) {
-            traces.writeAll(at);
+            writeSketch.writeAll(at);
             return List.of();
         }
         touching.index = at;
-        for (int i = 0; i < commands.size(); i++) { // without an iterator
+        for (int i = 0; i < commands.size(); i++) { // avoids allocating an iterator
             Command command = commands.get(i);
             if (!(command instanceof Command.Part part)) {
                 command.touches(touching);
-            } else if (part.isAtomicOverKeys()) { // the last: the whole command is applied, and nobody knows its keys
+            } else if (part.isAtomicOverKeys()) { // the last chunk applies the whole command, whose keys are unknown
                 return callBackFrom(at, now);
             }
         }
@@ -433,7 +441,7 @@ public final class SubLeases {
         return touching.told.isEmpty() ? List.of() : touching.tell(now);
     }
 
-    /** The log may have been cut off before this, and what was held back at an index that is written anew stays so. */
+    /** Handles log truncation: invalidations that held back a later index now hold back the rewritten one. */
     private void reached(long at) {
         if (at <= newestIndex && !heldBack.isEmpty() && heldBack.lastKey() > at) {
             for (Lease lease : leases.values()) {
@@ -449,14 +457,14 @@ public final class SubLeases {
         newestIndex = at;
     }
 
-    /** Drops the copies of what an entry touches, and notes who must be told. */
+    /** Unregisters the keys that a log entry writes, and collects the invalidations to send. */
     private final class Touching implements Command.Touched {
         final Set<Lease> told = new LinkedHashSet<>();
         long index;
 
         @Override
         public void key(long cacheId, Bytes key) {
-            traces.write(cacheId, key, index);
+            writeSketch.write(cacheId, key, index);
             CopyIndex.Held<Lease> held = holders.find(cacheId, key);
             if (held != null) {
                 for (Lease lease : List.copyOf(held.holders)) {
@@ -476,7 +484,7 @@ public final class SubLeases {
 
         @Override
         public void cache(long cacheId) {
-            traces.writeAll(index);
+            writeSketch.writeAll(index);
             for (CopyIndex.Held<Lease> held : List.copyOf(holders.ofCache(cacheId))) {
                 for (Lease lease : List.copyOf(held.holders)) {
                     Note note = lease.copies.get(held);
@@ -509,19 +517,20 @@ public final class SubLeases {
     }
 
     /**
-     * A snapshot that goes up to this index is about to take the place of the log of this member.
+     * Call before a snapshot up to this index replaces this member's log.
      *
-     * @return what clients must be told
+     * @return the invalidations to send
      */
     public synchronized List<Invalidation> replacing(long lastIndex, long now) {
-        traces.writeAll(lastIndex);
+        writeSketch.writeAll(lastIndex);
         return callBack(now);
     }
 
     /**
-     * Calls all leases back. Until the clients have answered, or their leases have ended, nothing of the log is confirmed.
+     * Revokes all sub-leases. The whole log is held back until the clients have acknowledged or their leases have
+     * expired.
      *
-     * @return what clients must be told
+     * @return the invalidations to send
      */
     public synchronized List<Invalidation> callBack(long now) {
         endWhatIsOver(now);
@@ -530,7 +539,7 @@ public final class SubLeases {
 
     private List<Invalidation> callBackFrom(long at, long now) {
         touching.told.clear();
-        traces.writeAll(at);
+        writeSketch.writeAll(at);
         List<Invalidation> drops = new ArrayList<>();
         for (Lease lease : leases.values()) {
             lease.keys.clear();
@@ -547,7 +556,7 @@ public final class SubLeases {
     }
 
     private Invalidation tell(Lease lease, Told told) {
-        dropsTold++;
+        invalidationsSent++;
         lease.told.put(told.drop.number(), told);
         hold(told.index);
         return told.drop;
@@ -568,11 +577,11 @@ public final class SubLeases {
     }
 
     /**
-     * A client has dropped what it was told to.
+     * Handles a client's acknowledgement of an invalidation.
      *
-     * @param lease of the {@link Invalidation}
-     * @param number of the {@link Invalidation}
-     * @param served whether the client has answered any read from what it dropped
+     * @param lease the lease of the {@link Invalidation}
+     * @param number the number of the {@link Invalidation}
+     * @param served whether any invalidated entry had served a read
      */
     public synchronized void dropped(long lease, long number, boolean served) {
         Lease of = leases.get(lease);
@@ -584,17 +593,17 @@ public final class SubLeases {
         if (told.drop.everything()) {
             forget(of);
         } else if (told.surplus.isEmpty()) {
-            told.drop.keys().forEach(key -> traces.dropped(key, served));
+            told.drop.keys().forEach(key -> writeSketch.dropped(key, served));
         } else {
-            told.surplus.forEach(this::forget); // but for what was read again since
+            told.surplus.forEach(this::forget); // keeps the keys that were read again since
         }
     }
 
     // The log
 
     /**
-     * Up to which index this member may say that it has the log: no client serves what the entries up to there have changed.
-     * {@link Long#MAX_VALUE} for all of it, -1 for nothing.
+     * Returns the highest index that this member may acknowledge: no client still serves a value that the entries up to
+     * it have changed. {@link Long#MAX_VALUE} for the whole log, -1 for none of it.
      */
     public long confirmed(long now) {
         return holdsBack ? lowestHeldBack(now) - 1 : Long.MAX_VALUE;
@@ -609,7 +618,10 @@ public final class SubLeases {
         return quiet ? 0 : heldBack.isEmpty() ? Long.MIN_VALUE : heldBack.firstKey();
     }
 
-    /** In how many nanoseconds to look at {@link #confirmed} again, though no client answers; 0 if nothing is held back. */
+    /**
+     * Returns the nanoseconds after which {@link #confirmed} may advance even without an acknowledgement; 0 if nothing
+     * is held back.
+     */
     public synchronized long untilNextEnd(long now) {
         endWhatIsOver(now);
         if (!holdsBack) {
@@ -618,7 +630,7 @@ public final class SubLeases {
         return Math.max(1, (quiet ? quietUntil : nextEnd) - now + 1);
     }
 
-    /** Whether no client has a lease, and no lease of an earlier life is waited for. */
+    /** Returns whether no client has a lease, and none from before a restart may still be valid. */
     public synchronized boolean areOver(long now) {
         return confirmed(now) == Long.MAX_VALUE && leases.isEmpty();
     }

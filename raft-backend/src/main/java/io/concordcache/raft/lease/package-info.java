@@ -1,7 +1,9 @@
 /**
- * Read leases: how any member answers linearizable reads from its own replica, without a message. Pure: no clock, thread,
- * file or log; times and indexes are arguments. The protocol is described in {@code docs/adr/0009-read-leases.md}, and how
- * clients answer them from copies, in {@code docs/adr/0023-sub-leases.md}.
+ * Read leases, with which members serve linearizable reads from their own replica and clients from their near cache,
+ * without a request. The package uses no clock, threads, files or logging; times and indexes are arguments. See
+ * {@code docs/adr/0009-read-leases.md} and {@code docs/adr/0023-sub-leases.md}.
+ *
+ * <p>Internal: not part of the public API.
  */
 @NullMarked
 package io.concordcache.raft.lease;

@@ -7,7 +7,10 @@ import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 
-/** Reads what {@link ByteWriter} wrote. Never allocates more than is there; every fault is a {@link CorruptDataException}. */
+/**
+ * Reads the format of {@link ByteWriter}. Never allocates more than the input holds; malformed input causes a
+ * {@link CorruptDataException}.
+ */
 final class ByteReader implements Varint.Input {
     private final ByteBuffer buffer;
 
@@ -19,7 +22,7 @@ final class ByteReader implements Varint.Input {
         try {
             return buffer.get() & 0xff;
         } catch (BufferUnderflowException e) {
-            throw cutOff(e);
+            throw truncated(e);
         }
     }
 
@@ -32,7 +35,7 @@ final class ByteReader implements Varint.Input {
         try {
             return buffer.getLong();
         } catch (BufferUnderflowException e) {
-            throw cutOff(e);
+            throw truncated(e);
         }
     }
 
@@ -40,16 +43,15 @@ final class ByteReader implements Varint.Input {
         try {
             return Varint.read(this);
         } catch (ArithmeticException e) {
-            throw new CorruptDataException("a number is too long at byte " + buffer.position(), e);
+            throw new CorruptDataException("varint is too long at byte " + buffer.position(), e);
         }
     }
 
-    /** A count of things that take at least one byte each. */
+    /** Reads the number of elements that follow, each of which takes at least one byte. */
     int readCount() {
         long count = readVarLong();
         if (count < 0 || count > buffer.remaining()) {
-            throw new CorruptDataException("a length of " + count + " at byte " + buffer.position() + ", but "
-                    + buffer.remaining() + " bytes left");
+            throw new CorruptDataException("length " + count + " at byte " + buffer.position() + " exceeds the " + buffer.remaining() + " bytes left");
         }
         return (int) count;
     }
@@ -67,7 +69,7 @@ final class ByteReader implements Varint.Input {
         try {
             return StandardCharsets.UTF_8.newDecoder().decode(text).toString();
         } catch (CharacterCodingException e) {
-            throw new CorruptDataException("a text is not UTF-8 before byte " + buffer.position(), e);
+            throw new CorruptDataException("invalid UTF-8 string before byte " + buffer.position(), e);
         }
     }
 
@@ -77,11 +79,11 @@ final class ByteReader implements Varint.Input {
 
     void expectEnd() {
         if (buffer.hasRemaining()) {
-            throw new CorruptDataException(buffer.remaining() + " bytes too many at byte " + buffer.position());
+            throw new CorruptDataException(buffer.remaining() + " unexpected trailing bytes at byte " + buffer.position());
         }
     }
 
-    private CorruptDataException cutOff(BufferUnderflowException cause) {
-        return new CorruptDataException("cut off at byte " + buffer.position(), cause);
+    private CorruptDataException truncated(BufferUnderflowException cause) {
+        return new CorruptDataException("truncated at byte " + buffer.position(), cause);
     }
 }

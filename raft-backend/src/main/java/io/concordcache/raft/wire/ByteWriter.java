@@ -9,7 +9,7 @@ import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
-/** Appends primitives to a growing array: big-endian longs, unsigned variable-length integers (7 bits a byte). */
+/** Appends primitives to a growing array: big-endian longs and unsigned varints (7 bits per byte). */
 final class ByteWriter {
     private static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
 
@@ -51,7 +51,7 @@ final class ByteWriter {
         length += value.length;
     }
 
-    /** All that is left in a buffer, without its length. */
+    /** Writes the remaining bytes of a buffer, without a length prefix. */
     void writeRest(ByteBuffer from) {
         int more = from.remaining();
         ensure(more);
@@ -65,7 +65,7 @@ final class ByteWriter {
         }
     }
 
-    /** What was written; shares the array. */
+    /** Returns the written bytes, without copying. */
     ByteBuffer written() {
         return ByteBuffer.wrap(array, 0, length);
     }
@@ -74,7 +74,7 @@ final class ByteWriter {
         return length;
     }
 
-    /** The array behind, of which the first {@link #length()} bytes count. */
+    /** Returns the backing array, of which the first {@link #length()} bytes are valid. */
     byte[] array() {
         return array;
     }

@@ -19,35 +19,36 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Bytes of a {@link LogEntry}: 8 bytes leader time, then the client's part: 1 byte version, 16 bytes client, sequence,
- * acknowledged, number of commands, and each command as a tag and its fields.
+ * Encodes and decodes a {@link LogEntry}. The format is 8 bytes of leader time followed by the client's request: 1 byte
+ * version, 16 bytes client id, sequence number, acknowledged number, command count, and each command as a tag and its
+ * fields.
  *
- * <p>The leader time stands in front so that the leader can put its own there without touching the rest.
+ * <p>The leader time comes first so that the leader can set it without re-encoding the rest.
  */
 public final class CommandCodec {
     static final int VERSION = 1;
 
-    /** Bytes at most that a command takes beyond its keys, values and definition, and an entry beyond its commands. */
+    /** The most bytes that a command needs beyond its keys, values and definition, and an entry beyond its commands. */
     public static final int OVERHEAD = 64;
 
-    /** A command that writes one small entry. */
-    private static final int USUAL = 192;
+    /** The size of a typical command that writes one small entry. */
+    private static final int TYPICAL_COMMAND_BYTES = 192;
 
-    // Copied once: an entry of the log may have thousands of tags.
+    // Cached because values() copies, and a log entry may have thousands of tags.
     private static final ConditionTag[] CONDITIONS = ConditionTag.values();
     private static final MutationTag[] MUTATIONS = MutationTag.values();
     private static final Command.Returning[] RETURNING = Command.Returning.values();
 
     private CommandCodec() {}
 
-    /** The client's part, without the leader time. */
+    /** Encodes the client's request, without the leader time. */
     public static ByteBuffer encodeRequest(LogEntry entry) {
         ByteWriter out = new ByteWriter(capacity(entry));
         writeRequest(out, entry);
         return ByteBuffer.wrap(out.array(), 0, out.length());
     }
 
-    /** The whole entry. */
+    /** Encodes the whole entry. */
     public static ByteBuffer encode(LogEntry entry) {
         ByteWriter out = new ByteWriter(capacity(entry));
         out.writeLong(entry.leaderMillis());
@@ -55,16 +56,16 @@ public final class CommandCodec {
         return ByteBuffer.wrap(out.array(), 0, out.length());
     }
 
-    /** Room for most entries, so that few have to be copied into more. */
+    /** Returns an initial buffer size that is enough for most entries. */
     static int capacity(LogEntry entry) {
         long size = OVERHEAD;
         for (Command command : entry.commands()) {
-            size += command instanceof Command.Batch ? sizeBound(command) : USUAL;
+            size += command instanceof Command.Batch ? sizeBound(command) : TYPICAL_COMMAND_BYTES;
         }
         return (int) Math.min(size, Integer.MAX_VALUE / 2);
     }
 
-    /** Bytes that the command takes at most. */
+    /** Returns an upper bound on the command's encoded size. */
     public static long sizeBound(Command command) {
         if (command instanceof Command.Write write) {
             return (long) OVERHEAD + write.key().length() + valueLength(write);
@@ -114,9 +115,9 @@ public final class CommandCodec {
     }
 
     /**
-     * Reads a whole entry.
+     * Decodes a whole entry.
      *
-     * @throws CorruptDataException if these are not the bytes of an entry, or of a newer version
+     * @throws CorruptDataException if the bytes are malformed or from a newer version
      */
     public static LogEntry decode(ByteBuffer bytes) {
         ByteReader in = new ByteReader(bytes);
@@ -125,7 +126,7 @@ public final class CommandCodec {
         return entry;
     }
 
-    /** Reads the client's part alone, as taken in by a leader at that time. */
+    /** Decodes a client's request into an entry with the given leader time. */
     public static LogEntry decodeRequest(ByteBuffer bytes, long leaderMillis) {
         ByteReader in = new ByteReader(bytes);
         LogEntry entry = readRequest(in, leaderMillis);
@@ -136,7 +137,7 @@ public final class CommandCodec {
     static LogEntry readRequest(ByteReader in, long leaderMillis) {
         int version = in.readByte();
         if (version != VERSION) {
-            throw new CorruptDataException("a log entry of version " + version + "; this program reads " + VERSION);
+            throw new CorruptDataException("unsupported log entry version " + version + "; this release reads " + VERSION);
         }
         ClientId client = new ClientId(in.readLong(), in.readLong());
         long sequence = in.readVarLong();
@@ -153,7 +154,7 @@ public final class CommandCodec {
         }
     }
 
-    /** The bytes of a command alone, as they are cut into {@link Command.Part}s. */
+    /** Encodes a single command, in the form that is split into {@link Command.Part}s. */
     public static Bytes encodeCommand(Command command) {
         ByteBuffer bytes = encodeLargeCommand(command);
         byte[] exact = new byte[bytes.remaining()];
@@ -161,7 +162,7 @@ public final class CommandCodec {
         return Bytes.wrap(exact);
     }
 
-    /** As {@link #encodeCommand}, without copying the bytes to an array of their exact size. */
+    /** Like {@link #encodeCommand}, but without copying the bytes to an array of their exact size. */
     public static ByteBuffer encodeLargeCommand(Command command) {
         ByteWriter out = new ByteWriter((int) Math.min(sizeBound(command), Integer.MAX_VALUE - 8));
         writeCommand(out, command);
@@ -169,14 +170,14 @@ public final class CommandCodec {
     }
 
     /**
-     * What the first bytes of a command tell.
+     * The information available from the first chunk of a command.
      *
-     * @param writes how many keys a batch has; 1 for other commands
-     * @param firstStored where its first write stores a value; null if it stores none
+     * @param writes the number of keys in a batch; 1 for other commands
+     * @param firstStored the slot in which the first write stores a value; null if it stores none
      */
     public record Head(int writes, @Nullable Slot firstStored) {}
 
-    /** Looks at the first part of a command. Never throws: bytes that are no command are refused with the last part. */
+    /** Inspects the first chunk of a command. Never throws: a malformed command is rejected with its last chunk. */
     public static Head head(Bytes firstPart) {
         ByteReader in = new ByteReader(ByteBuffer.wrap(firstPart.unwrap()));
         try {
@@ -196,14 +197,17 @@ public final class CommandCodec {
         }
     }
 
-    /** Reads what {@link #encodeCommand} wrote; the {@link io.concordcache.raft.core.CommandReader} of this format. */
+    /**
+     * Decodes the output of {@link #encodeCommand}. This is the {@link io.concordcache.raft.core.CommandReader} of this
+     * format.
+     */
     public static Command decodeCommand(Bytes bytes) {
         ByteReader in = new ByteReader(ByteBuffer.wrap(bytes.unwrap()));
         Command command = readCommand(in);
         in.expectEnd();
         if (command instanceof Command.Part || command instanceof Command.Register) {
             throw new CorruptDataException(
-                    "what never comes in parts: " + command.getClass().getSimpleName());
+                    "command must not be chunked: " + command.getClass().getSimpleName());
         }
         return command;
     }
@@ -319,7 +323,7 @@ public final class CommandCodec {
             out.writeLong(fence.cacheId());
             FieldCodec.writeList(out, fence.keys(), ByteWriter::writeBytes);
         } else {
-            throw new IllegalStateException("a command without a codec: " + command.getClass());
+            throw new IllegalStateException("no codec for command " + command.getClass());
         }
     }
 
@@ -413,7 +417,7 @@ public final class CommandCodec {
         long index = in.readVarLong();
         long count = in.readVarLong();
         if (index < 0 || index >= count || count > Integer.MAX_VALUE) {
-            throw new CorruptDataException("part " + index + " of " + count);
+            throw new CorruptDataException("invalid chunk index " + index + " of " + count);
         }
         return new Command.Part(transfer, (int) index, (int) count, in.readBytes());
     }
@@ -461,7 +465,7 @@ public final class CommandCodec {
             Tags.write(out, ConditionTag.UNWRITTEN_SINCE);
             out.writeLong(since.stamp());
         } else {
-            throw new IllegalStateException("a condition without a codec: " + condition.getClass());
+            throw new IllegalStateException("no codec for condition " + condition.getClass());
         }
     }
 
@@ -489,7 +493,7 @@ public final class CommandCodec {
             Tags.write(out, MutationTag.TOUCH);
             writeExpiry(out, touch.expiry());
         } else {
-            throw new IllegalStateException("a mutation without a codec: " + mutation.getClass());
+            throw new IllegalStateException("no codec for mutation " + mutation.getClass());
         }
     }
 
@@ -502,7 +506,10 @@ public final class CommandCodec {
         };
     }
 
-    /** 0 by rule, 1 unchanged, 2 eternal, else milliseconds + 3, unsigned: the common ones take one byte. */
+    /**
+     * Writes 0 for by rule, 1 for unchanged, 2 for eternal, or else milliseconds + 3, so that the common cases take one
+     * byte.
+     */
     static void writeExpiry(ByteWriter out, Expiry expiry) {
         out.writeVarLong(
                 expiry.millis() == Expiry.NEVER ? 2 : expiry.millis() < 0 ? expiry.millis() + 2 : expiry.millis() + 3);

@@ -1,6 +1,6 @@
 package io.concordcache.raft.wire;
 
-/** Bytes that are not what they should be: damaged, cut off, or of a newer version. The message says which and where. */
+/** Thrown when encoded data is corrupt, truncated or from a newer version. The message says which, and where. */
 public final class CorruptDataException extends RuntimeException {
     private static final long serialVersionUID = 1;
 

@@ -9,7 +9,7 @@ import io.concordcache.raft.core.StateView;
 import java.util.List;
 import java.util.function.ToLongBiFunction;
 
-/** Adds a measure up over the cache entries of a snapshot, and ignores all else. */
+/** Sums a function over the cache entries of a snapshot, ignoring all other records. */
 final class EntrySum implements StateView.Visitor<RuntimeException> {
     private final ToLongBiFunction<Bytes, Entry> measure;
     private long total;

@@ -1,10 +1,10 @@
 package io.concordcache.raft.wire;
 
 /**
- * Precedes a request since release 0.3.0 and says whom it is for. It also tells the member that the caller reads the newer
- * responses.
+ * A request header, since release 0.3.0, that identifies the intended recipient. Its presence also signals that the
+ * caller can decode the newer responses.
  *
- * @param clusterId the caller's
- * @param addressee id of the only member that may answer; empty for any member of the cluster
+ * @param clusterId the caller's cluster id
+ * @param addressee the id of the only member that may respond; empty for any member of the cluster
  */
 public record Envelope(ClusterId clusterId, String addressee) {}

@@ -7,7 +7,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Bytes of the fields that requests and responses share. */
+/** Encodes and decodes the fields that requests and responses share. */
 final class FieldCodec {
     private FieldCodec() {}
 

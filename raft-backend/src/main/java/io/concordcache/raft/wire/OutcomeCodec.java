@@ -3,7 +3,7 @@ package io.concordcache.raft.wire;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.Outcome;
 
-/** Bytes of an {@link Outcome}: status, version before, version after, and the value before if there is one. */
+/** Encodes and decodes an {@link Outcome}: status, previous version, new version, and the previous value if present. */
 final class OutcomeCodec {
     private static final Outcome.Status[] STATUSES = Outcome.Status.values();
 

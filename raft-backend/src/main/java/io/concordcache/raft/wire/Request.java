@@ -12,32 +12,32 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** What members and clients ask a member. Each is answered by a {@link Response}. */
+/** A request from a client or member to a member, which replies with a {@link Response}. */
 public sealed interface Request {
 
-    /** Tells what whoever asks must be allowed to do. */
+    /** Reports the permissions that the caller needs. */
     void needs(Needs needs);
 
-    /** The same for a member of an older release, null if that understands this one. */
+    /** Returns the equivalent request for a member of an older release; null if there is no older form. */
     default @Nullable Request older() {
         return null;
     }
 
-    /** What is asked, in a word or two, such as {@code append} or {@code addMember}. */
+    /** Returns a short name, such as {@code append} or {@code addMember}. */
     default String name() {
         String type = getClass().getSimpleName();
         return Character.toLowerCase(type.charAt(0)) + type.substring(1);
     }
 
     /**
-     * Who and how far are you? Asked before a group is formed, and for the status.
+     * Requests a member's identity and log position. Used for bootstrap and for the status.
      *
-     * @param from the member that asks, null for a client
-     * @param wantsClients whether the answer may tell of {@link io.concordcache.raft.store.ClusterStatus.MemberStatus#clients},
-     *     and tell replicas from those that vote
+     * @param from the calling member, null for a client
+     * @param wantsClients whether the response may include
+     *     {@link io.concordcache.raft.store.ClusterStatus.MemberStatus#clients} and distinguish learners from voters
      */
     record Probe(@Nullable Starting from, boolean wantsClients) implements Request {
-        /** One whose answer does not tell of clients. */
+        /** Creates a probe whose response omits clients. */
         public Probe(@Nullable Starting from) {
             this(from, false);
         }
@@ -49,14 +49,14 @@ public sealed interface Request {
 
         @Override
         public void needs(Needs needs) {
-            // nothing: it is how a member finds out whom it meets
+            // open to all: members use it to identify each other
         }
     }
 
     /**
-     * How far does your log go? What a read quorum asks.
+     * Requests a member's last log index, for a quorum read.
      *
-     * @param from id of the member that asks; one that leads tells it at once what is committed
+     * @param from the calling member's id; a leader immediately sends it the commit index
      */
     record Position(String from) implements Request {
         @Override
@@ -66,10 +66,10 @@ public sealed interface Request {
     }
 
     /**
-     * A member as it introduces itself.
+     * The identity that a member sends with its probes.
      *
-     * @param incarnation drawn when its directory was made: one that lost its directory has another
-     * @param members the list that it was started with
+     * @param incarnation chosen at random when its data directory was created, so it changes if the directory is lost
+     * @param members the member list that it was started with
      */
     record Starting(Member self, long incarnation, List<Member> members) {
         public Starting {
@@ -78,13 +78,13 @@ public sealed interface Request {
     }
 
     /**
-     * Put an entry into the log; only the leader does.
+     * Appends an entry to the log. Only the leader accepts it.
      *
-     * @param from id of the member that sends it and waits to apply it, empty for a client
-     * @param wantsTerm whether the answer may say the term of the entry
+     * @param from the id of the member that sends it and waits to apply it; empty for a client
+     * @param wantsTerm whether the response may include the entry's term
      */
     record Append(LogEntry entry, String from, boolean wantsTerm) implements Request {
-        /** One whose answer says no term. */
+        /** Creates an append whose response omits the term. */
         public Append(LogEntry entry, String from) {
             this(entry, from, false);
         }
@@ -101,11 +101,11 @@ public sealed interface Request {
     }
 
     /**
-     * An {@link Append} of a client that cannot reach the leader. A member that does not lead checks the client's roles, sends the
-     * entry to the leader, and relays the answer.
+     * An {@link Append} from a client that cannot reach the leader. A follower checks the client's roles, sends the
+     * entry to the leader, and relays the response.
      */
     record Forward(LogEntry entry) implements Request {
-        /** The request that the leader gets. */
+        /** Returns the request to send to the leader. */
         public Append append() {
             return new Append(entry, "");
         }
@@ -122,22 +122,22 @@ public sealed interface Request {
     }
 
     /**
-     * A client asks for a lease, under which it may answer reads from its copies, or for more time.
+     * Requests or renews a sub-lease, under which a client may serve reads from its near cache.
      *
-     * @param client name of its process, drawn at random
-     * @param lease number of the one that it has; 0 for none
+     * @param client a random name that identifies the client process
+     * @param lease the number of its current lease; 0 for none
      */
     record Lease(String client, long lease) implements Request {
         @Override
         public void needs(Needs needs) {
-            needs.anyRole(); // what it may hold copies of it has to read first
+            needs.anyRole(); // the client can only cache what it is allowed to read
         }
     }
 
     /**
-     * A read whose answer the client wants to keep under its lease.
+     * A read whose result the client wants to cache under its lease.
      *
-     * @param lease its number
+     * @param lease the lease number
      */
     record ReadToKeep(Read read, long lease) implements Request {
         @Override
@@ -157,22 +157,22 @@ public sealed interface Request {
     }
 
     /**
-     * A client has dropped what a {@link Response.Drop} named.
+     * Acknowledges a {@link Response.Drop}.
      *
-     * @param number of that; 0 if the client has ended the lease by itself
-     * @param served whether a read was answered from it
+     * @param number the number of that invalidation; 0 if the client has released the lease
+     * @param served whether any invalidated entry had served a read
      */
     record Dropped(long lease, long number, boolean served) implements Request {
         @Override
         public void needs(Needs needs) {
-            // nothing
+            // open to all
         }
     }
 
     /**
-     * Entries by key.
+     * Reads entries by key.
      *
-     * @param minIndex the answer must not be older than this index of the log
+     * @param minIndex the response must reflect the log at least up to this index
      */
     record Read(long cacheId, List<Bytes> keys, ReadLevel level, long minIndex) implements Request {
         public Read {
@@ -185,7 +185,7 @@ public sealed interface Request {
         }
     }
 
-    /** Entries that were read at a member, by cache, for the leader to choose victims well. Not all that were read. */
+    /** Reports a sample of the keys read at a member, by cache id, for the leader's eviction policy. */
     record Used(Map<Long, List<Bytes>> keys) implements Request {
         public Used {
             Map<Long, List<Bytes>> copy = new TreeMap<>();
@@ -201,8 +201,8 @@ public sealed interface Request {
     }
 
     /**
-     * How far goes the log of what is acknowledged? Answered by {@link Response.Entries} without any, whose index is no less
-     * than that of each write that was acknowledged before this was asked.
+     * Requests a read index. The response is an empty {@link Response.Entries} whose index is at least that of every
+     * write acknowledged before this request.
      */
     record Fence() implements Request {
         @Override
@@ -211,7 +211,7 @@ public sealed interface Request {
         }
     }
 
-    /** The caches that exist, with their sizes. Linearizable. */
+    /** Lists all caches with their sizes. Linearizable. */
     record Caches() implements Request {
         @Override
         public void needs(Needs needs) {
@@ -219,7 +219,7 @@ public sealed interface Request {
         }
     }
 
-    /** All keys of a cache; answered by a stream of {@link Response.Keys}. */
+    /** Lists the keys of a cache, as a stream of {@link Response.Keys}. */
     record Keys(long cacheId, ReadLevel level, long minIndex) implements Request {
         @Override
         public void needs(Needs needs) {
@@ -227,7 +227,7 @@ public sealed interface Request {
         }
     }
 
-    /** The changes of a cache from now on; answered by a stream of {@link Response.Changes}. */
+    /** Subscribes to the changes of a cache, as a stream of {@link Response.Changes}. */
     record Subscribe(long cacheId) implements Request {
         @Override
         public void needs(Needs needs) {
@@ -236,12 +236,12 @@ public sealed interface Request {
     }
 
     /**
-     * How is the whole cluster?
+     * Requests the status of the whole cluster.
      *
-     * @param wantsClients as with {@link Probe}
+     * @param wantsClients as in {@link Probe}
      */
     record Status(boolean wantsClients) implements Request {
-        /** One whose answer does not tell of clients. */
+        /** Creates a request whose response omits clients. */
         public Status() {
             this(false);
         }
@@ -271,7 +271,7 @@ public sealed interface Request {
         }
     }
 
-    /** Give this voter's place to a replica; refused if the cluster would have fewer voters afterwards. */
+    /** Replaces this voter with a learner. Rejected if the cluster would have fewer voters afterwards. */
     record ReplaceVoter(String id) implements Request {
         @Override
         public void needs(Needs needs) {
@@ -279,7 +279,7 @@ public sealed interface Request {
         }
     }
 
-    /** Raise the feature level to this one, if all members support it. */
+    /** Raises the feature level to the target, if all members support it. */
     record RaiseLevel(int target) implements Request {
         @Override
         public void needs(Needs needs) {
@@ -287,7 +287,7 @@ public sealed interface Request {
         }
     }
 
-    /** How much of your memory budget do you use? Answered by {@link Response.Memory}. */
+    /** Requests a member's memory use, as a {@link Response.Memory}. */
     record Memory() implements Request {
         @Override
         public void needs(Needs needs) {
@@ -295,7 +295,7 @@ public sealed interface Request {
         }
     }
 
-    /** What do your settings give this cache? Answered by {@link Response.ServerDefinition}. */
+    /** Requests the definition that a member's settings give this cache, as a {@link Response.ServerDefinition}. */
     record ServerDefinition(String cache) implements Request {
         @Override
         public void needs(Needs needs) {
@@ -303,7 +303,7 @@ public sealed interface Request {
         }
     }
 
-    /** Continue without the members that cannot be reached. */
+    /** Recovers from quorum loss by continuing without the unreachable members. */
     record Recover() implements Request {
         @Override
         public void needs(Needs needs) {
@@ -311,7 +311,7 @@ public sealed interface Request {
         }
     }
 
-    /** Empty for the one that is most up to date. */
+    /** Transfers leadership to this member, or to the most up-to-date one if the id is empty. */
     record Transfer(String id) implements Request {
         @Override
         public void needs(Needs needs) {
@@ -319,7 +319,7 @@ public sealed interface Request {
         }
     }
 
-    /** Empty for all. */
+    /** Makes this member take a snapshot, or all members if the id is empty. */
     record Snapshot(String id) implements Request {
         @Override
         public void needs(Needs needs) {
@@ -327,7 +327,7 @@ public sealed interface Request {
         }
     }
 
-    /** The state of all caches as of one moment; answered by a stream of {@link Response.Chunk}. Linearizable. */
+    /** Requests a point-in-time snapshot of all caches, as a stream of {@link Response.Chunk}. Linearizable. */
     record Backup() implements Request {
         @Override
         public void needs(Needs needs) {
@@ -336,15 +336,15 @@ public sealed interface Request {
     }
 
     /**
-     * Shows who asks, for all that follows on the same connection. A request like others, so that a member of an older
-     * release, which has no roles, answers that it does not understand it, and goes on.
+     * Authenticates all later requests on the same connection. It is an ordinary request so that a member of an older
+     * release, which has no roles, rejects it as unknown and keeps the connection open.
      *
-     * @param text of the token
+     * @param text the token
      */
     record Token(String text) implements Request {
         @Override
         public void needs(Needs needs) {
-            // nothing: it is how a caller says who it is
+            // open to all: this is how a caller authenticates
         }
 
         @Override
@@ -354,12 +354,12 @@ public sealed interface Request {
     }
 
     /**
-     * A piece of a snapshot, for a member whose own is damaged; answered by {@link Response.Piece}.
+     * Requests a chunk of a snapshot, to replace a member's corrupt one. The response is a {@link Response.Piece}.
      *
-     * @param from the snapshot must go up to there or beyond
-     * @param term of the snapshot, -1 with the index for whichever is the newest
-     * @param index of the snapshot
-     * @param offset of the piece in its bytes
+     * @param from the lowest acceptable snapshot index
+     * @param term the snapshot's term; term and index are -1 for the latest snapshot
+     * @param index the snapshot's index
+     * @param offset the chunk's offset in bytes
      */
     record Fetch(long from, long term, long index, long offset) implements Request {
         @Override

@@ -17,18 +17,18 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Bytes of a {@link Request}, which begin with the version of this format and the name of the cluster. */
+/** Encodes and decodes a {@link Request}, which starts with the protocol version and the cluster name. */
 public final class RequestCodec {
-    /** Newest version that this program reads and writes. */
+    /** The newest protocol version that this release reads and writes. */
     public static final int VERSION = 1;
 
     /**
-     * Comes before a request with the {@link #traced} context of its caller. No version is so large: a member that does not
-     * know it refuses it as one, and has done nothing then.
+     * Marks a {@link #traced} request, and precedes the version. No version is this large, so a member that does not
+     * know the marker rejects the request as an unknown version, without executing it.
      */
     private static final int TRACED = 0x80;
 
-    /** Precedes the version in the same way, for an {@link Envelope}. */
+    /** Marks an {@link Envelope} in the same way. */
     private static final int ENVELOPED = 0x81;
 
     private static final int SMALL = 128;
@@ -68,9 +68,9 @@ public final class RequestCodec {
     private RequestCodec() {}
 
     /**
-     * A request as it came, with the name of the cluster that it is meant for.
+     * A decoded request with its headers.
      *
-     * @param trace where in a trace the caller is, null if it does not say
+     * @param trace the caller's trace context, null if there is none
      * @param envelope null from a caller of release 0.2.0 or older
      */
     public record Addressed(
@@ -79,7 +79,7 @@ public final class RequestCodec {
             @Nullable String trace,
             @Nullable Envelope envelope) {}
 
-    /** Without an envelope, as release 0.2.0 reads it. */
+    /** Encodes a request without an envelope, as release 0.2.0 expects it. */
     public static ByteBuffer encode(String cluster, Request request) {
         return encode(cluster, null, request);
     }
@@ -179,7 +179,7 @@ public final class RequestCodec {
             Tags.write(out, RequestTag.TOKEN);
             out.writeString(token.text());
         } else {
-            throw new IllegalStateException("a request without a codec: " + request.getClass());
+            throw new IllegalStateException("no codec for request " + request.getClass());
         }
         return out.written();
     }
@@ -191,7 +191,7 @@ public final class RequestCodec {
         return request instanceof Request.Forward forward ? CommandCodec.capacity(forward.entry()) : 0;
     }
 
-    /** The same request, which says where in a trace the caller is. */
+    /** Prefixes an encoded request with the caller's trace context. */
     public static ByteBuffer traced(ByteBuffer request, String context) {
         ByteWriter out = new ByteWriter(SMALL + request.remaining());
         out.writeByte(TRACED);
@@ -201,9 +201,9 @@ public final class RequestCodec {
     }
 
     /**
-     * Reads a request.
+     * Decodes a request.
      *
-     * @throws CorruptDataException if these are not the bytes of a request, or of another version
+     * @throws CorruptDataException if the bytes are malformed or have another protocol version
      */
     public static Addressed decode(ByteBuffer bytes) {
         ByteReader in = new ByteReader(bytes);

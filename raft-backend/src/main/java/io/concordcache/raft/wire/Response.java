@@ -19,28 +19,28 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** What a member answers. */
+/** A member's response to a {@link Request}. */
 public sealed interface Response {
-    /** The same for a caller that sent no {@link Envelope}, without the fields that it cannot read. */
+    /** Returns this response without the fields that a caller without an {@link Envelope} cannot decode. */
     default Response older() {
         return this;
     }
 
-    /** Done, nothing to tell. */
+    /** Success, without a result. */
     record Done() implements Response {}
 
-    /** Not applied: this member does not lead. The leader's address as far as known, else null. */
+    /** Not applied, because this member is not the leader. Names the leader if it is known. */
     record NotLeader(@Nullable Member leader) implements Response {}
 
     /**
-     * It failed.
+     * A failure.
      *
-     * @param reason name of a {@link io.concordcache.raft.store.RequestRejectedException.Reason} for a refusal
+     * @param reason for a rejection, the name of a {@link io.concordcache.raft.store.RequestRejectedException.Reason}
      */
     record Failed(Kind kind, String reason, String message) implements Response {
-        /** What the caller may do about it. */
+        /** Tells whether the request was applied, and whether it can be retried. */
         public enum Kind {
-            /** Not applied; try again later. */
+            /** Not applied; may be retried later. */
             UNAVAILABLE,
             OUTCOME_UNKNOWN,
             REJECTED
@@ -48,17 +48,17 @@ public sealed interface Response {
     }
 
     /**
-     * How far this member is.
+     * The response to a {@link Request.Probe}: a member's identity, log position and configuration.
      *
-     * @param status of this member
-     * @param incarnation its own
-     * @param knows the incarnation under which it knows the one that asked, 0 for none
-     * @param hasGroup whether it is part of a group, be it one that waits to be joined
-     * @param configurationIndex of the newest configuration in its log, committed or not
-     * @param members of that configuration
-     * @param leader as far as known
-     * @param list the members that it was started with
-     * @param replicas members that do not vote; empty also if the request does not want them apart
+     * @param status the responding member's status
+     * @param incarnation the responding member's incarnation
+     * @param knows the incarnation that it has recorded for the caller, 0 for none
+     * @param hasGroup whether it has a Raft group, even if it is still waiting to join
+     * @param configurationIndex the index of the latest configuration in its log, committed or not
+     * @param members the members of that configuration
+     * @param leader the leader's id, null if unknown
+     * @param list the member list that it was started with
+     * @param replicas the learners; empty if the request did not ask to distinguish them
      * @param details null from a member of release 0.2.0 or older
      */
     record Here(
@@ -79,7 +79,7 @@ public sealed interface Response {
             replicas = List.copyOf(replicas);
         }
 
-        /** One without details. */
+        /** Creates a response without details. */
         public Here(
                 ClusterStatus.MemberStatus status,
                 long incarnation,
@@ -93,7 +93,7 @@ public sealed interface Response {
             this(status, incarnation, knows, hasGroup, configurationIndex, members, leader, list, replicas, null);
         }
 
-        /** One of a group in which all vote. */
+        /** Creates a response for a group without learners. */
         public Here(
                 ClusterStatus.MemberStatus status,
                 long incarnation,
@@ -106,24 +106,24 @@ public sealed interface Response {
             this(status, incarnation, knows, hasGroup, configurationIndex, members, leader, list, List.of());
         }
 
-        /** Those that vote, and the replicas. */
+        /** Returns the voters and the learners. */
         public List<Member> all() {
             return replicas.isEmpty()
                     ? members
                     : Stream.concat(members.stream(), replicas.stream()).toList();
         }
 
-        /** The member that answers. */
+        /** Returns the responding member. */
         public Member member() {
             return status.member();
         }
 
-        /** 0 if it is not known. */
+        /** Returns the term of the last log entry, 0 if unknown. */
         public long lastTerm() {
             return details == null ? 0 : details.lastTerm();
         }
 
-        /** The highest feature level that the member supports. */
+        /** Returns the highest feature level that the member supports. */
         public int maxLevel() {
             return details == null ? FeatureLevel.INITIAL : details.maxLevel();
         }
@@ -139,36 +139,37 @@ public sealed interface Response {
     }
 
     /**
-     * What a {@link Here} says since release 0.3.0.
+     * The fields added to {@link Here} in release 0.3.0.
      *
-     * @param lastTerm term of the last log entry, 0 for none
+     * @param lastTerm the term of the last log entry, 0 for none
      * @param maxLevel the highest feature level that the member supports
      * @param loadStamp as in {@link Entries}
      */
     record Details(ClusterId clusterId, long lastTerm, int maxLevel, long loadStamp) {
-        /** Of a member without feature levels. */
+        /** Creates the details of a member without feature levels. */
         public Details(ClusterId clusterId, long lastTerm) {
             this(clusterId, lastTerm, FeatureLevel.INITIAL, Stamp.ZERO);
         }
     }
 
-    /** Last index of this member's log, and that of the newest configuration in it, whether committed or not. */
+    /** The index of a member's last log entry, and that of its latest configuration, committed or not. */
     record Position(long lastIndex, long configurationIndex) implements Response {}
 
     /**
-     * An entry was applied at this index of the log. Brings no changes.
+     * An entry was applied at this log index. The changes are not transmitted.
      *
-     * @param term of the entry, 0 if nobody asked for it
+     * @param term the entry's term, 0 if it was not requested
      */
     record Appended(Applied applied, long index, long term) implements Response {}
 
     /**
-     * Entries in the order of the keys, null for none.
+     * The entries in key order, with null for a miss.
      *
-     * @param index what was applied before the read: nothing up to there is missing
-     * @param upTo what was being applied after the read: nothing is from beyond
+     * @param index the applied index before the read; the result includes all changes up to it
+     * @param upTo the index being applied after the read; the result includes no later change
      * @param nowMillis the replicated clock
-     * @param loadStamp for loads that begin after this answer; 0 if the feature level has no guarded loads
+     * @param loadStamp the timestamp for loads that start after this response; 0 if the feature level has no guarded
+     *     loads
      */
     record Entries(List<@Nullable Entry> entries, long index, long upTo, long nowMillis, long loadStamp)
             implements Response {
@@ -176,7 +177,7 @@ public sealed interface Response {
             entries = Collections.unmodifiableList(new ArrayList<>(entries));
         }
 
-        /** Without a load stamp. */
+        /** Creates a response without a load timestamp. */
         public Entries(List<@Nullable Entry> entries, long index, long upTo, long nowMillis) {
             this(entries, index, upTo, nowMillis, Stamp.ZERO);
         }
@@ -205,8 +206,8 @@ public sealed interface Response {
     /**
      * Changes in log order.
      *
-     * @param missed whether there were others before these that cannot be told
-     * @param index all changes up to this index of the log have been told
+     * @param missed whether earlier changes were missed and cannot be delivered
+     * @param index all changes up to this log index have been sent
      */
     record Changes(boolean missed, List<Change> changes, long index, long nowMillis) implements Response {
         public Changes {
@@ -215,18 +216,18 @@ public sealed interface Response {
     }
 
     /**
-     * What a client gets that has asked for a {@link Request.Lease}.
+     * The response to a {@link Request.Lease}.
      *
-     * @param lease its number; 0 for none
-     * @param nanos how long it lasts, from when the client asked; without a lease, when to ask again
-     * @param surplus what the client is to drop, null for nothing
+     * @param lease the lease number; 0 if none was granted
+     * @param nanos its duration from when the client sent the request; without a lease, the delay before retrying
+     * @param surplus entries that the client must invalidate, null for none
      */
     record Granted(long lease, long nanos, @Nullable Drop surplus) implements Response {}
 
     /**
-     * As {@link Entries}.
+     * The response to a {@link Request.ReadToKeep}.
      *
-     * @param kept whether each of them may be kept under the lease
+     * @param kept for each entry, whether the client may cache it under its lease
      */
     record Kept(Entries entries, List<Boolean> kept) implements Response {
         public Kept {
@@ -240,12 +241,13 @@ public sealed interface Response {
     }
 
     /**
-     * Said without being asked: the client is to drop these copies, and to answer when it has.
+     * An invalidation that the member pushes to a client, which must remove these near-cache entries and then
+     * acknowledge it.
      *
-     * @param number of this, by which it is confirmed
-     * @param keys whose copies go
-     * @param caches ids of caches of which all copies go
-     * @param everything whether the lease ends, with all copies under it
+     * @param number identifies this invalidation in the acknowledgement
+     * @param keys the keys to invalidate
+     * @param caches the ids of the caches to invalidate entirely
+     * @param everything whether the lease is revoked, with all entries cached under it
      */
     record Drop(long lease, long number, List<Slot> keys, List<Long> caches, boolean everything) implements Response {
         public Drop {
@@ -267,20 +269,20 @@ public sealed interface Response {
         }
     }
 
-    /** The memory budget of the member that was asked. */
+    /** The responding member's memory use and limits. */
     record Memory(MemoryUse use, DataBounds bounds) implements Response {}
 
-    /** What the settings of the member that was asked give a cache. */
+    /** The definition that the responding member's settings give a cache. */
     record ServerDefinition(CacheDefinition definition) implements Response {}
 
-    /** Bytes of a {@link SnapshotCodec snapshot} in their order. */
+    /** The next chunk of a streamed {@link SnapshotCodec snapshot}. */
     record Chunk(Bytes bytes) implements Response {}
 
     /**
-     * A piece of a snapshot.
+     * The response to a {@link Request.Fetch}: one chunk of a snapshot file.
      *
-     * @param length of the whole snapshot in bytes
-     * @param members the newest configuration that was committed, as Raft writes it
+     * @param length the size of the whole snapshot in bytes
+     * @param members the latest committed configuration, as Ratis encodes it
      */
     record Piece(long term, long index, long length, Bytes members, Bytes content) implements Response {}
 }

@@ -30,7 +30,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Bytes of a {@link Response}. */
+/** Encodes and decodes a {@link Response}. */
 public final class ResponseCodec {
     private static final int SMALL = 128;
     private static final int ENTRY_OVERHEAD = 32;
@@ -71,7 +71,7 @@ public final class ResponseCodec {
 
     private ResponseCodec() {}
 
-    /** An upper bound of the encoded bytes of a response that carries entries or changes; 0 for any other. */
+    /** Returns an upper bound on the encoded size of a response that carries entries or changes; 0 for any other. */
     public static long sizeBound(Response response) {
         long bytes = SMALL;
         if (response instanceof Response.Kept kept) {
@@ -90,7 +90,7 @@ public final class ResponseCodec {
         return 0;
     }
 
-    /** An upper bound of the encoded bytes of a change, which is also about its size on the heap. */
+    /** Returns an upper bound on the encoded size of a change, which also approximates its heap use. */
     public static long sizeBound(Change change) {
         return CHANGE_OVERHEAD + change.key().length() + sizeBound(change.before()) + sizeBound(change.after());
     }
@@ -212,15 +212,15 @@ public final class ResponseCodec {
             out.writeBytes(piece.members());
             out.writeBytes(piece.content());
         } else {
-            throw new IllegalStateException("a response without a codec: " + response.getClass());
+            throw new IllegalStateException("no codec for response " + response.getClass());
         }
         return out.written();
     }
 
     /**
-     * Reads a response.
+     * Decodes a response.
      *
-     * @throws CorruptDataException if these are not the bytes of a response
+     * @throws CorruptDataException if the bytes are malformed
      */
     public static Response decode(ByteBuffer bytes) {
         ByteReader in = new ByteReader(bytes);
@@ -373,7 +373,7 @@ public final class ResponseCodec {
         return new Applied(result, readList(in, from -> readList(from, OutcomeCodec::read)), List.of());
     }
 
-    /** A prefix of the status, in the order of its members; nothing if no member's use is known. */
+    /** Writes the members' memory use, in member order, as a prefix of the status; omitted if none is known. */
     private static void writeMemoryOfMembers(ByteWriter out, List<MemberStatus> members) {
         if (members.stream().anyMatch(member -> member.memory() != null)) {
             Tags.write(out, ResponseTag.STATUS_WITH_MEMORY);
@@ -388,7 +388,7 @@ public final class ResponseCodec {
                 readCluster(in, Tags.read(in, ResponseTag.values(), "response")).status();
         if (uses.size() != status.members().size()) {
             throw new CorruptDataException(
-                    "a status has " + status.members().size() + " members and the memory use of " + uses.size());
+                    "status has " + status.members().size() + " members but memory use for " + uses.size());
         }
         List<MemberStatus> members = new ArrayList<>();
         for (int i = 0; i < uses.size(); i++) {
@@ -453,7 +453,7 @@ public final class ResponseCodec {
 
     private static void writeStatus(ByteWriter out, MemberStatus status) {
         writeStatus(
-                out, status, status.role() == Role.REPLICA ? Role.FOLLOWER : status.role()); // as older ones know it
+                out, status, status.role() == Role.REPLICA ? Role.FOLLOWER : status.role()); // older releases have no learners
     }
 
     private static void writeStatus(ByteWriter out, MemberStatus status, Role role) {
@@ -468,11 +468,11 @@ public final class ResponseCodec {
         writeOptional(out, status.problem(), ByteWriter::writeString);
     }
 
-    /** The form for peers that know no replicas. */
+    /** Reads the form for peers that do not support learners. */
     private static MemberStatus readStatus(ByteReader in) {
         MemberStatus status = readAnyStatus(in);
         if (status.role() == Role.REPLICA) {
-            throw new CorruptDataException("a replica in a form of status that has none");
+            throw new CorruptDataException("role REPLICA is not valid in this status format");
         }
         return status;
     }

@@ -31,20 +31,20 @@ import java.util.List;
 import java.util.function.ToLongBiFunction;
 
 /**
- * Bytes of a snapshot: "CONCORD\n", 1 byte version, then records, each a length and its bytes, then 32 bytes SHA-256 of
- * all before. The first record names the cluster and the clock; each other one begins with a tag. The order is that of
- * {@link StateView}, so replicas with equal state write equal snapshots.
+ * Encodes and decodes snapshots. The format is "CONCORD\n", 1 byte version, length-prefixed records, and a 32-byte
+ * SHA-256 digest of everything before it. The first record holds the cluster name and the clock; every other starts
+ * with a tag. Records follow the order of {@link StateView}, so replicas with equal state write identical snapshots.
  */
 public final class SnapshotCodec {
     static final byte[] MAGIC = "CONCORD\n".getBytes(StandardCharsets.US_ASCII);
-    /** The newest version; a snapshot has that of its {@link FeatureLevel}. */
+    /** The newest format version. A snapshot's version is its {@link FeatureLevel}. */
     static final int VERSION = FeatureLevel.LATEST;
 
     private static final int DIGEST_LENGTH = 32;
     private static final int BUFFER = 1 << 16;
     private static final int LONGEST_NAME = 100;
 
-    /** Length, tag, cache id, version, deadline and two more lengths, at their smallest. */
+    /** The minimum size of an entry record's length, tag, cache id, version, deadline, and key and value lengths. */
     private static final int ENTRY_FRAMING_BYTES = 21;
 
     private enum Tag {
@@ -67,10 +67,10 @@ public final class SnapshotCodec {
 
     private SnapshotCodec() {}
 
-    /** Where a snapshot comes from. */
+    /** The cluster and timestamp of a snapshot. */
     public record Origin(String cluster, long lastStamp) {}
 
-    /** About how many bytes the cache entries of this state take in a snapshot; never more than they do. */
+    /** Returns a close lower bound on the bytes that the cache entries of this state take in a snapshot. */
     public static long entryBytes(CacheState state) {
         return state.definitions().stream()
                 .mapToLong(cache -> state.bytes(cache.id()) + (long) state.size(cache.id()) * ENTRY_FRAMING_BYTES)
@@ -82,7 +82,10 @@ public final class SnapshotCodec {
         return write(view, cluster, view.level(), out);
     }
 
-    /** As {@link #write(StateView, String, OutputStream)}, in version 1 at any level: all releases read it, and it has all entries. */
+    /**
+     * Like {@link #write(StateView, String, OutputStream)}, but always in version 1, which all releases read and which
+     * contains all entries.
+     */
     public static long writeBackup(StateView view, String cluster, OutputStream out) throws IOException {
         return write(view, cluster, FeatureLevel.INITIAL, out);
     }
@@ -98,9 +101,10 @@ public final class SnapshotCodec {
     }
 
     /**
-     * Reads a snapshot that is whole; what it says is trusted only once the digest of the file has been checked.
+     * Verifies a snapshot's digest, then reads it.
      *
-     * @throws CorruptDataException if the file is damaged, of another format version or of another cluster
+     * @throws CorruptDataException if the file is corrupt, has an unsupported format version or belongs to another
+     *     cluster
      */
     public static CacheMachine read(Path file, String cluster) throws IOException {
         return verify(file, cluster).read();
@@ -109,12 +113,13 @@ public final class SnapshotCodec {
     /**
      * Checks the digest and the header of a file, in constant memory.
      *
-     * @throws CorruptDataException if the file is damaged, of another format version or of another cluster
+     * @throws CorruptDataException if the file is corrupt, has an unsupported format version or belongs to another
+     *     cluster
      */
     public static Verified verify(Path file, String cluster) throws IOException {
         long size = Files.size(file);
         if (size < MAGIC.length + 1 + DIGEST_LENGTH) {
-            throw corrupt(file, "cut off: " + size + " bytes");
+            throw corrupt(file, "truncated: " + size + " bytes");
         }
         checkDigest(file, size);
         try (InputStream in = Files.newInputStream(file)) {
@@ -129,7 +134,9 @@ public final class SnapshotCodec {
         }
     }
 
-    /** A file whose digest and header are right. Its methods throw {@link CorruptDataException} for a record that is not. */
+    /**
+     * A file whose digest and header are valid. Its methods throw {@link CorruptDataException} for a malformed record.
+     */
     public static final class Verified {
         private final Path file;
         private final long size;
@@ -148,7 +155,7 @@ public final class SnapshotCodec {
             return machine;
         }
 
-        /** Adds a measure up over all cache entries, without building the state. */
+        /** Sums a function over all cache entries, without building the state. */
         public long sum(ToLongBiFunction<Bytes, Entry> measure) throws IOException {
             EntrySum sum = new EntrySum(measure);
             visit(sum);
@@ -161,7 +168,7 @@ public final class SnapshotCodec {
                 var unused = reader.origin();
                 reader.visit(visitor);
                 if (in.readNBytes(DIGEST_LENGTH + 1).length != DIGEST_LENGTH) {
-                    throw new CorruptDataException("it goes on after its end");
+                    throw new CorruptDataException("unexpected data after the end of the snapshot");
                 }
             } catch (CorruptDataException | IllegalStateException e) {
                 throw corrupt(file, String.valueOf(e.getMessage()));
@@ -170,10 +177,10 @@ public final class SnapshotCodec {
     }
 
     /**
-     * Reads a snapshot of any cluster as it comes. What the visitor was told is trusted only when this has returned: the
-     * digest stands at the end.
+     * Streams a snapshot of any cluster to a visitor. The digest comes last, so the visited data can be trusted only
+     * after this method returns.
      *
-     * @throws CorruptDataException if it is damaged, cut off, or of another format version
+     * @throws CorruptDataException if it is corrupt, truncated, or has an unsupported format version
      */
     public static <X extends Exception> Origin read(InputStream in, StateView.Visitor<X> visitor)
             throws IOException, X {
@@ -186,12 +193,15 @@ public final class SnapshotCodec {
             throw new CorruptDataException("its SHA-256 does not match its content");
         }
         if (in.read() >= 0) {
-            throw new CorruptDataException("it goes on after its end");
+            throw new CorruptDataException("unexpected data after the end of the snapshot");
         }
         return origin;
     }
 
-    /** Whether this is an undamaged snapshot that a newer release wrote, at a feature level that this one does not support. */
+    /**
+     * Returns whether the file is an intact snapshot from a newer release, at a feature level that this one does not
+     * support.
+     */
     public static boolean isTooNew(Path file) throws IOException {
         byte[] start;
         try (InputStream in = Files.newInputStream(file)) {
@@ -216,7 +226,7 @@ public final class SnapshotCodec {
             while (left > 0) {
                 int read = in.read(buffer, 0, (int) Math.min(buffer.length, left));
                 if (read < 0) {
-                    throw corrupt(file, "cut off while being read");
+                    throw corrupt(file, "truncated while being read");
                 }
                 digest.update(buffer, 0, read);
                 left -= read;
@@ -422,7 +432,7 @@ public final class SnapshotCodec {
         private final InputStream in;
         private final long size;
 
-        /** @param size of the whole file, if it is known */
+        /** @param size the size of the file, or {@link Long#MAX_VALUE} if unknown */
         Reader(InputStream in, long size) {
             this.in = in;
             this.size = size;
@@ -434,7 +444,7 @@ public final class SnapshotCodec {
             }
             int version = in.read();
             if (version < FeatureLevel.INITIAL || version > VERSION) {
-                throw new CorruptDataException("format version " + version + ", this program reads 1 to " + VERSION);
+                throw new CorruptDataException("format version " + version + ", this release reads 1 to " + VERSION);
             }
             ByteReader header = record();
             return new Origin(header.readString(), header.readLong());
@@ -442,16 +452,16 @@ public final class SnapshotCodec {
 
         <X extends Exception> void visit(StateView.Visitor<X> visitor) throws IOException, X {
             while (readRecord(record(), visitor)) {
-                // each one is told
+                // readRecord passes each record to the visitor
             }
         }
 
-        /** Fit for a line of a log, whoever chose the name. */
+        /** Truncates and sanitizes an untrusted name for logging. */
         private static String shown(String name) {
             return name.substring(0, Math.min(name.length(), LONGEST_NAME)).replaceAll("\\p{Cc}", "?");
         }
 
-        /** Returns whether more follow. */
+        /** Reads one record, and returns whether more follow. */
         private <X extends Exception> boolean readRecord(ByteReader record, StateView.Visitor<X> into) throws X {
             switch (Tags.read(record, Tag.values(), "snapshot record")) {
                 case SESSION -> into.session(readClient(record), record.readVarLong(), record.readVarLong());
@@ -497,7 +507,7 @@ public final class SnapshotCodec {
             int level = record.readByte();
             if (level <= FeatureLevel.INITIAL || level > FeatureLevel.LATEST) {
                 throw new CorruptDataException(
-                        "feature level " + level + ", this program knows 1 to " + FeatureLevel.LATEST);
+                        "feature level " + level + ", this release supports 1 to " + FeatureLevel.LATEST);
             }
             return level;
         }
@@ -525,7 +535,7 @@ public final class SnapshotCodec {
             for (int shift = 0; ; shift += 7) {
                 int next = in.read();
                 if (next < 0 || shift > 28) {
-                    throw new CorruptDataException("a record without an end");
+                    throw new CorruptDataException("record length is truncated or malformed");
                 }
                 length |= (next & 0x7f) << shift;
                 if (next < 0x80) {
@@ -533,11 +543,11 @@ public final class SnapshotCodec {
                 }
             }
             if (length < 0 || length > size) {
-                throw new CorruptDataException("a record of " + length + " bytes in a file of " + size);
+                throw new CorruptDataException("invalid record length " + length + " in a file of " + size + " bytes");
             }
             byte[] bytes = in.readNBytes(length);
             if (bytes.length < length) {
-                throw new CorruptDataException("a record is cut off");
+                throw new CorruptDataException("record is truncated");
             }
             return new ByteReader(ByteBuffer.wrap(bytes));
         }

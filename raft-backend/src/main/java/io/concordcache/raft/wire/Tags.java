@@ -1,8 +1,8 @@
 package io.concordcache.raft.wire;
 
 /**
- * One byte for a constant of an enum: its place. So the order of these enums is on disk: constants are added at the end,
- * never moved or removed; the golden bytes of the tests hold it.
+ * Encodes an enum constant as one byte, its ordinal. The order of these enums is therefore part of the stored format:
+ * add constants at the end, and never move or remove one. The golden-bytes tests enforce this.
  */
 final class Tags {
     private Tags() {}

@@ -1,6 +1,8 @@
 /**
- * The bytes of log entries and snapshots. Every shape has a tag and every stream a version; old shapes stay readable, and
- * what cannot be read is refused, never skipped.
+ * The binary formats of log entries, snapshots, requests and responses. Every type has a tag and every stream a
+ * version. Old formats stay readable, and unknown data is rejected, never skipped.
+ *
+ * <p>Internal: not part of the public API.
  */
 @NullMarked
 package io.concordcache.raft.wire;
