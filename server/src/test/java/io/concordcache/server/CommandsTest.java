@@ -230,10 +230,10 @@ class CommandsTest {
         assertThat(run("backup " + file + " --output json")).isZero();
         assertThat(out()).contains("\"cluster\": \"concord\"", "\"cache\": \"kept\", \"entries\": 1}");
         assertThat(run("backup " + file)).isEqualTo(1);
-        assertThat(err.toString()).contains("exists already").hasLineCount(1);
+        assertThat(err.toString()).contains("already exists").hasLineCount(1);
         assertThat(run("restore " + file)).isEqualTo(1);
         assertThat(err.toString())
-                .contains("the cluster has a cache 'kept' already", "concord restore --replace")
+                .contains("the cluster already has a cache 'kept'", "concord restore --replace")
                 .hasLineCount(1);
         assertThat(run("put kept k newer")).isZero();
         assertThat(run("restore " + file + " --check --replace")).isZero();
@@ -306,7 +306,7 @@ class CommandsTest {
             value = {
                 "nonsense | 2 | Unmatched",
                 "cache | 2 | a command is required",
-                "members add x | 2 | is no member",
+                "members add x | 2 | is not a valid member address",
                 "cache create x --ttl 5 | 2 | is no duration",
                 "cache create x --ttl PT-5M | 2 | is no duration",
                 "get | 2 | Missing required parameter",

@@ -303,7 +303,7 @@ public sealed interface Command {
     record LockKey(long cacheId, Bytes key, long ttlMillis) implements Command {
         public LockKey {
             if (ttlMillis < 0) {
-                throw new IllegalArgumentException("lock TTL must not be negative:" + ttlMillis + " ms");
+                throw new IllegalArgumentException("lock TTL must not be negative: " + ttlMillis + " ms");
             }
         }
 
@@ -361,7 +361,7 @@ public sealed interface Command {
     record RenewLease(String holder, long nonce, long millis) implements Command {
         public RenewLease {
             if (millis < 0) {
-                throw new IllegalArgumentException("lease duration must not be negative:" + millis + " ms");
+                throw new IllegalArgumentException("lease duration must not be negative: " + millis + " ms");
             }
         }
 
@@ -394,7 +394,7 @@ public sealed interface Command {
             slots = List.copyOf(slots);
             caches = List.copyOf(caches);
             if (ttlMillis < 0) {
-                throw new IllegalArgumentException("lock TTL must not be negative:" + ttlMillis + " ms");
+                throw new IllegalArgumentException("lock TTL must not be negative: " + ttlMillis + " ms");
             }
         }
 

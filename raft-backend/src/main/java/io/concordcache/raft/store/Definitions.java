@@ -129,7 +129,7 @@ public final class Definitions {
         CacheInfo info = store.cache(name);
         if (info == null) {
             throw new RequestRejectedException(
-                    RequestRejectedException.Reason.NO_SUCH_CACHE, "cache '" + name + "' does not exist");
+                    RequestRejectedException.Reason.NO_SUCH_CACHE, "there is no cache '" + name + "'");
         }
         return info;
     }

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Restores into a store that has the caches of the backup, or gets them meanwhile. */
+/** Tests restoring into a store in which the backup's caches exist or are created concurrently. */
 @Timeout(120)
 class ReplaceTest {
     private static final int ENTRIES = 20;
@@ -56,7 +56,7 @@ class ReplaceTest {
                 .afterVersion();
     }
 
-    /** The caches a and b; the bound of a was raised after its creation. */
+    /** Backs up caches a and b; the bound of a was raised after its creation. */
     @BeforeAll
     static void takeBackup() {
         backup = directory.resolve("all.concord.gz");
@@ -111,7 +111,7 @@ class ReplaceTest {
     @Test
     void aLockedKeyIsRestoredWhenItsLockEnds() {
         long a = create(store, "a", "text", BOUND);
-        var unused = store.execute(new Command.SetLevel(2)); // from this level on locks outlast a clear
+        var unused = store.execute(new Command.SetLevel(2)); // from this level on, locks survive a clear
         unused = store.execute(new Command.LockKey(a, Texts.bytes("k7"), 400));
         assertThat(Backup.replace(store, backup, entries -> {}).entries()).isEqualTo(ENTRIES + 1);
         assertRestored(store);
@@ -131,7 +131,7 @@ class ReplaceTest {
     void aPlainRestoreDoesNotFillACacheThatWasCreatedMeanwhile() {
         assertThatThrownBy(() -> Backup.restore(store, backup, entries -> create(store, "b", "number", 7)))
                 .isInstanceOf(BackupException.class)
-                .hasMessageContainingAll("only 20 of 21", "created the cache 'b' meanwhile", "--replace");
+                .hasMessageContainingAll("only 20 of 21", "concurrently created the cache 'b'", "--replace");
         assertThat(store.size(Objects.requireNonNull(store.cache("b")).id())).isZero();
     }
 

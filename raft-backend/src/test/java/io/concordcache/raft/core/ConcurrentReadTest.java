@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 @Tag("sampled") // -Pfull repeats it with the optimizing JIT compiler, which reorders more
 class ConcurrentReadTest {
-    /** A reader that paused between entry and clock must not take an entry that lives on for expired. */
+    /** A reader that pauses between reading the entry and the clock must not see a refreshed entry as expired. */
     @Test
     void anEntryThatIsAlwaysThereIsAlwaysRead() throws Exception {
         OneClient client = new OneClient();

@@ -8,7 +8,7 @@ import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Commands that follow others of the same log entry, as a leader lets them in. */
+/** Tests how the leader resolves writes that depend on earlier commands of the same log entry. */
 class ForecastTest {
     private static final Bytes KEY = Bytes.wrap(new byte[] {1});
     private static final Bytes OTHER_KEY = Bytes.wrap(new byte[] {2});
@@ -58,7 +58,7 @@ class ForecastTest {
 
     @Test
     void aWriteFollowsOneOfTheSameEntry() {
-        for (int i = 0; i < 3; i++) { // also in the same millisecond as the entry before
+        for (int i = 0; i < 3; i++) { // even in the same millisecond as the previous entry
             assertThat(held(write(
                             put(KEY, Condition.ANY, 1),
                             put(KEY, before(1), 2),
@@ -100,7 +100,7 @@ class ForecastTest {
                 .containsExactly(true, true);
     }
 
-    /** Then the forecast is ahead, and would take the stamp of the command between for that of the first. */
+    /** The prediction is then too high, and would match the timestamp of the intervening command. */
     @Test
     void noWriteFollowsOneThatAnotherHasReplaced() {
         for (int ahead = 0; ahead < 5; ahead++) {
@@ -121,7 +121,7 @@ class ForecastTest {
         }
     }
 
-    /** The one before had a clock that was ahead. */
+    /** The previous leader's clock was ahead. */
     @Test
     void whoBeginsToLeadIsNotBehind() {
         millis += 1_000;

@@ -51,7 +51,7 @@ class GuardedLoadTest {
         }
     }
 
-    /** Sound and exact: a load is stored if and only if a plain model has seen no write of its key since it began. */
+    /** A load is stored if and only if a reference model has seen no write of its key since the load started. */
     @Test
     void agreesWithAModelOverSnapshots(@TempDir Path directory) throws IOException {
         for (int seed = 0; seed < 20; seed++) {

@@ -21,7 +21,7 @@ import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 import org.jspecify.annotations.Nullable;
 
-/** What holds for every log. */
+/** Properties of the state machine that hold for every log. */
 class MachineLawsTest {
     @Provide
     Arbitrary<List<LogEntry>> logs() {
@@ -183,7 +183,7 @@ class MachineLawsTest {
         }
     }
 
-    /** However late an entry comes again, and however far the clock went meanwhile. */
+    /** Holds however late a duplicate arrives, and however far the clock has advanced. */
     @Property(tries = 500)
     void noEntryIsAppliedTwiceNorAnyOfAForgottenClient(@ForAll("logsWithRepeats") List<LogEntry> log) {
         CacheMachine machine = new CacheMachine(CommandCodec::decodeCommand);

@@ -8,8 +8,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * The replicated caches written down a second time, as plainly as can be: sorted maps, everything searched from end to
- * end, of the sessions no more than who has one. What {@link CacheMachine} does must agree with this.
+ * A naive reference model of the replicated caches, which {@link CacheMachine} must agree with. It uses sorted maps and
+ * linear searches, and tracks only which sessions exist.
  */
 final class Model {
     record Held(long token, long until) {}
@@ -32,7 +32,7 @@ final class Model {
     final TreeMap<Long, Cache> caches = new TreeMap<>();
     private final TreeMap<LockId, Soft> soft = new TreeMap<>();
     private final TreeMap<LockId, Long> ended = new TreeMap<>();
-    /** When each client wrote last, in milliseconds. */
+    /** The time of each client's last write, in milliseconds. */
     private final TreeMap<ClientId, Long> clients = new TreeMap<>();
 
     long last;

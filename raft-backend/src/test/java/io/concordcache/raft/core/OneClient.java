@@ -5,7 +5,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 
-/** One client of one machine: numbers the entries and holds the leader's clock, which tests move by hand. */
+/**
+ * Drives a state machine as a single client: numbers the entries and holds the leader's clock, which tests advance
+ * manually.
+ */
 final class OneClient {
     final CacheMachine machine;
     final ClientId id;

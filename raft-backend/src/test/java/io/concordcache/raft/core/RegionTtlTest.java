@@ -9,7 +9,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Replicas apply a region's changed TTL from the feature level on at which all of them can. */
+/** Replicas apply a region's changed TTL only at a feature level at which all of them support it. */
 class RegionTtlTest {
     private final OneClient client = new OneClient();
 

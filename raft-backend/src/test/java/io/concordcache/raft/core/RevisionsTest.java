@@ -10,7 +10,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class RevisionsTest {
-    /** Before the new entry can be seen the number differs, and it is odd: whoever reads just then remembers nothing. */
+    /** The revision turns odd before the new entry is visible, so a concurrent read is never reused. */
     @Test
     void aNumberIsOddWhileItsKeyIsBeingChanged() {
         Revisions revisions = new Revisions();

@@ -146,13 +146,13 @@ class SoftLockTest {
                 .isEqualTo(last.afterVersion());
     }
 
-    /** Else one version would stand for two values, and copies are told apart by their versions. */
+    /** Otherwise two values would share a version, and near caches tell values apart by version. */
     @Test
     void anUnlockNamesASlotOnce() {
         Command.Fill fill = new Command.Fill(slot, bytes("v"));
         assertThatThrownBy(() -> new Command.SoftUnlock(ONE, List.of(fill), List.of(slot)))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining("names a slot once");
+                .hasMessageContaining("duplicate slot");
         assertThatThrownBy(() -> new Command.SoftUnlock(ONE, List.of(fill, fill), List.of()))
                 .isInstanceOf(IllegalArgumentException.class);
     }

@@ -15,14 +15,14 @@ import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 import org.junit.jupiter.api.Test;
 
-/** A view shows one moment, though the writer goes on between any two things it visits. */
+/** A view stays consistent although the writer runs between any two visited items. */
 class StateViewTest {
     @Provide
     Arbitrary<List<LogEntry>> logs() {
         return Steps.logs(true);
     }
 
-    /** Notes what it visits, and lets the writer work after each visit. */
+    /** Records the visited items, and lets the writer run after each. */
     private static final class Notes implements StateView.Visitor<RuntimeException> {
         private final List<String> lines = new ArrayList<>();
         private final Runnable writer;
@@ -156,7 +156,7 @@ class StateViewTest {
         void run(OneClient client, long cache);
     }
 
-    /** Each kind of change, at each place where a writer could come between. */
+    /** Tries each kind of change at each point where the writer could interleave. */
     @Test
     void noKindOfChangeShowsThrough() {
         List<Disturbance> all = List.of(
@@ -196,7 +196,7 @@ class StateViewTest {
         }
     }
 
-    /** The check above can fail: nothing kept aside, and the writer shows through. */
+    /** Shows that the test above can fail: without retained entries, the change is visible. */
     @Test
     void withoutKeepingAsideTheChangeWouldShow() {
         long[] cache = new long[1];

@@ -11,9 +11,9 @@ import net.jqwik.api.Arbitrary;
 import net.jqwik.api.RandomDistribution;
 
 /**
- * Log entries that do something: a few caches and keys, versions and lock tokens that were really given out, small steps
- * of a clock that now and then jumps back, and at times so far ahead that clients are forgotten. Each step is drawn from a number of its own, so that a failing sequence
- * shrinks to the steps that matter.
+ * Generates meaningful log entries: a few caches and keys, real versions and lock tokens, and a clock that mostly
+ * advances in small steps, but sometimes jumps back, or so far ahead that sessions expire. Each step has its own seed,
+ * so that a failing sequence shrinks to the steps that matter.
  */
 final class Steps {
     private static final List<Expiry> EXPIRIES = List.of(
@@ -68,7 +68,7 @@ final class Steps {
         add(random, commands);
     }
 
-    /** In a millisecond of its own, so that the session has the same id in a log where entries come twice. */
+    /** Registers in a separate millisecond, so that the session has the same id in a log with duplicates. */
     private void register(int client) {
         clock = Math.max(clock, Stamp.millis(driver.state().lastStamp())) + 1;
         LogEntry entry = LogEntry.registration(clock);

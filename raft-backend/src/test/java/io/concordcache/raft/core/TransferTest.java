@@ -18,7 +18,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Commands that come in parts are applied whole, with the last part, or not at all. */
+/** A chunked command is applied atomically with its last chunk, or not at all. */
 class TransferTest {
     private final OneClient client = new OneClient();
     private long cache;
@@ -115,9 +115,9 @@ class TransferTest {
         assertThatThrownBy(() -> state.completedBy(garbage)).isInstanceOf(CorruptDataException.class);
 
         assertThat(client.apply(part(id, 2, 3)).outcomes().get(0)).allMatch(Outcome::held);
-        // Sent again: the transfer is over, and no other will have its id.
+        // A duplicate: the transfer is complete, and its id is never reused.
         assertThat(state.completedBy(part(id, 2, 3))).isNull();
-        // One that may begin before this is applied.
+        // A transfer that may start before this chunk is applied.
         assertThatThrownBy(() -> state.completedBy(part(state.lastStamp() + 1, 2, 3)))
                 .isInstanceOf(IllegalStateException.class);
         assertThatThrownBy(() -> state.completedBy(part(state.lastStamp(), 2, 3)))

@@ -8,7 +8,7 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Condition × mutation, batches, and the caches themselves, by example. */
+/** Example-based tests of conditions, mutations, batches and the cache lifecycle. */
 class WriteTest {
     private final OneClient client = new OneClient();
     private long cache;
@@ -130,7 +130,7 @@ class WriteTest {
                 .containsExactly(Outcome.Status.NO_CACHE, Outcome.Status.NO_CACHE);
     }
 
-    /** Else a reader between the two would meet two values of one version. */
+    /** Otherwise a concurrent reader could see two values with the same version. */
     @Test
     void aBatchNamesAKeyOnce() {
         Command.Write write = new Command.Write(cache, bytes("a"), Condition.ANY, Mutation.REMOVE);

@@ -12,8 +12,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Histories of the {@link LeaseSimulation}, judged by a checker that knows nothing of logs and leases. It says the same as
- * the simulation, which knows the order of the writes.
+ * Checks histories of the {@link LeaseSimulation} with a black-box linearizability checker. Its verdict must agree with
+ * that of the simulation, which knows the order of the writes.
  */
 @Tag("sampled")
 class LeaseHistoryTest {
@@ -22,7 +22,7 @@ class LeaseHistoryTest {
 
     private int ops;
 
-    /** What is wrong in the history of this seed, empty if nothing. */
+    /** Returns the violation in this seed's history, or an empty string. */
     private String judge(long seed, LeaseSimulation simulation) {
         simulation.recorder = new Recorder();
         String violation = simulation.run();

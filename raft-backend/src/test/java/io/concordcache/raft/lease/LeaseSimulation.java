@@ -17,15 +17,15 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Members with {@link ReadLeases} over a small Raft, all driven by one seed: logs that diverge and are cut off, elections,
- * leaders that do not know that they are none any more, messages that are late or lost, pauses between any two steps of a
- * read, cuts, restarts from a snapshot, snapshots of another, and clocks whose rates differ by one percent either way.
+ * A deterministic simulation of members with {@link ReadLeases} on a minimal Raft. One seed drives log divergence and
+ * truncation, elections, stale leaders, delayed and lost messages, pauses between any two steps of a read, partitions,
+ * restarts from a snapshot, snapshot installation, and clock drift of one percent either way.
  *
- * <p>The registers are written with their log index, and the order of the log is that of the writes. So a history is
- * linearizable if and only if no read returns an older index than any read or write of the register that had ended when it
- * began, and nothing that was never committed: both are checked at the end of each read.
+ * <p>Each write stores its log index in a register, so log order is write order. A history is therefore linearizable if
+ * and only if no read returns an uncommitted value, or an older index than any read or write of that register that
+ * completed before it started. Both are checked at the end of each read.
  *
- * <p>The methods that can be overridden are what a member must do; each canary leaves one out.
+ * <p>The overridable methods are the steps of the protocol; each canary omits one.
  */
 class LeaseSimulation {
     static final long LEASE_MILLIS = 100;
@@ -33,25 +33,25 @@ class LeaseSimulation {
     private static final long MICRO = 1_000;
     static final long MILLI = 1_000_000;
     static final int KEYS = 2;
-    /** In place of a key: all of them. */
+    /** A pseudo key that stands for all keys. */
     static final int ALL = KEYS;
 
     static final long CACHE = 1;
     static final Bytes[] KEY = {Bytes.wrap(new byte[] {1}), Bytes.wrap(new byte[] {2})};
     private static final List<Command> NOTHING = List.of();
 
-    /** What is to be written: a key, for how long by the replicated clock, and the commands that say so. */
+    /** A write: its key, its TTL on the replicated clock, and its commands. */
     record Written(int key, long lifeMillis, List<Command> commands) {}
 
-    /** What stands in a log, with the time of the leader who wrote it. */
+    /** A log entry, with the time of the leader that appended it. */
     record Entry(int term, int key, long lifeMillis, List<Command> commands, long millis) {
-        /** When what it writes ends, if it is applied at this time of the replicated clock. */
+        /** Returns the expiry time of the written value, if it is applied at this time of the replicated clock. */
         long deadline(long appliedMillis) {
             return lifeMillis == Expiry.NEVER ? Expiry.NEVER : appliedMillis + lifeMillis;
         }
     }
 
-    /** A read: what had been shown when it began, and when that was. */
+    /** A read in flight: its start time, and what had been observed by then. */
     record Asked(int key, int expected, long began) {}
 
     private record Event(long time, long number, Runnable action) implements Comparable<Event> {
@@ -62,16 +62,16 @@ class LeaseSimulation {
         }
     }
 
-    /** What the callers saw, written down if somebody wants to judge it himself. */
+    /** The operations as callers saw them, recorded on request for an external checker. */
     @Nullable
     Recorder recorder;
 
     private final Random random;
     private final PriorityQueue<Event> events = new PriorityQueue<>();
     final List<Member> members = new ArrayList<>();
-    /** For each register the newest index that a write or read which has ended showed. */
+    /** Per register, the highest index observed by a completed write or read. */
     private final int[] shown = new int[KEYS];
-    /** Entries as they were first committed, for the check that nothing else is shown. */
+    /** Entries as first committed, to check that reads return nothing else. */
     final List<Entry> committed = new ArrayList<>();
 
     long now;
@@ -98,24 +98,24 @@ class LeaseSimulation {
         }
     }
 
-    // What members must do
+    // Protocol steps
 
-    /** Where a leader knows the log of another to be equal to its own. */
+    /** Returns a follower's match index as the leader uses it. */
     long matching(long known) {
         return known;
     }
 
-    /** Whether a follower looks at entries before it says that it has them. */
+    /** Returns whether a follower tracks entries before acknowledging them. */
     boolean looksAtEntries() {
         return true;
     }
 
-    /** One that has a new leader says so. */
+    /** Notifies the leases of the leader's term. */
     void follows(ReadLeases leases, int of) {
         leases.follows(of);
     }
 
-    /** How far a leader tells followers to commit. */
+    /** Returns the commit index that a leader sends to followers. */
     int tells(int commit, long stable) {
         return (int) Math.min(commit, stable);
     }
@@ -138,17 +138,17 @@ class LeaseSimulation {
         return false;
     }
 
-    /** A member has taken over the log of a snapshot, and is about to say so; it loads the state later. */
+    /** A member has installed a snapshot and is about to acknowledge it; it loads the state later. */
     void taken(ReadLeases leases) {
         leases.revoke();
     }
 
-    /** What a member knows of leases when it starts from a snapshot. */
+    /** Returns the leases that a member restores from a snapshot. */
     Map<String, Long> leasesOf(Map<String, Long> snapshot) {
         return snapshot;
     }
 
-    // What else may be looked at, or change what happens
+    // Hooks for subclasses
 
     long end() {
         return 2_500 * MILLI;
@@ -158,20 +158,20 @@ class LeaseSimulation {
         return 160 * MILLI;
     }
 
-    /** An entry is about to be taken into the log of a member. */
+    /** An entry is about to be appended to a member's log. */
     void appending(Member member, int index, Entry entry) {}
 
-    /** A follower tells its leader of this term up to where their logs match; returns what it says. */
+    /** Returns the match index that a follower reports to the leader of this term. */
     int answers(Member member, Member leader, int of, int matched) {
         return matched;
     }
 
-    /** Up to where a leader may call its log stable, as far as it is concerned itself. */
+    /** Returns the leader's own limit on the stable index. */
     int stableHere(Member member) {
         return member.applied;
     }
 
-    /** The log of a member was replaced by that of a snapshot. */
+    /** A snapshot has replaced a member's log. */
     void replaced(Member member, int last) {}
 
     void restarted(Member member) {}
@@ -180,7 +180,7 @@ class LeaseSimulation {
         return true;
     }
 
-    /** The wall clock of a member. */
+    /** Returns a member's wall clock. */
     long millis(Member member) {
         return 0;
     }
@@ -194,7 +194,7 @@ class LeaseSimulation {
         member.read(key);
     }
 
-    /** Whether what was found is what the log says. */
+    /** Returns whether a read's result agrees with the log. */
     boolean isCommitted(int key, int found) {
         return found <= committed.size() && committed.get(found - 1).key == key;
     }
@@ -206,7 +206,7 @@ class LeaseSimulation {
         final List<Entry> log = new ArrayList<>();
         ReadLeases leases;
         int currentTerm;
-        /** The term in which it believes to lead, 0 for none. */
+        /** The term in which it believes itself leader, 0 for none. */
         int leads;
 
         private int[] match = new int[0];
@@ -214,7 +214,7 @@ class LeaseSimulation {
         int commit;
         int applied;
         int[] registers = new int[KEYS];
-        /** When the values of the registers end by the replicated clock. */
+        /** The registers' expiry times on the replicated clock. */
         long[] deadlines = never();
 
         private long millis;
@@ -223,7 +223,7 @@ class LeaseSimulation {
         private long pausedUntil;
         private long cutUntil;
         private boolean applying;
-        /** The state is still that of before the snapshot that was taken over. */
+        /** Whether a snapshot was installed but its state is not loaded yet. */
         private boolean loading;
 
         private final List<int[]> waiting = new ArrayList<>();
@@ -255,7 +255,7 @@ class LeaseSimulation {
             return pausedUntil > now;
         }
 
-        /** Runs the action of this process then, later if it is paused, never if it has ended meanwhile. */
+        /** Schedules an action of this process. A pause delays it, and a crash cancels it. */
         void at(long time, Runnable action) {
             int of = incarnation;
             LeaseSimulation.this.at(time, () -> {
@@ -382,7 +382,7 @@ class LeaseSimulation {
 
         private void mismatch(Member other, int of) {
             if (leads == of) {
-                // All of the log, in place of going back step by step.
+                // Resends the whole log instead of backtracking step by step.
                 match[other.id] = 0;
                 sentUpTo[other.id] = -1;
             }
@@ -422,7 +422,7 @@ class LeaseSimulation {
             }
         }
 
-        /** Answers the writes that are stable. */
+        /** Acknowledges the writes that are stable. */
         private void acknowledge() {
             waiting.removeIf(write -> {
                 if (write[0] > leases.stable()) {
@@ -467,7 +467,7 @@ class LeaseSimulation {
                     registers[key] = index;
                     deadlines[key] = entry.deadline(millis);
                 } else if (deadlines[key] <= millis) {
-                    registers[key] = index; // nothing is there from now on
+                    registers[key] = index; // the key is absent from now on
                     deadlines[key] = Expiry.NEVER;
                 }
             }
@@ -607,7 +607,7 @@ class LeaseSimulation {
             }
         }
 
-        /** All other members but a minority answer at once; then it waits until it has applied what they have. */
+        /** Queries a quorum, which responds immediately, and waits until it has applied their last index. */
         void readByQuorum(Runnable then) {
             if (isCut()) {
                 return;
@@ -665,12 +665,12 @@ class LeaseSimulation {
         return deadlines;
     }
 
-    /** A read begins. */
+    /** Starts a read. */
     Asked asked(int key) {
         return new Asked(key, shown[key], now);
     }
 
-    /** A read ends. */
+    /** Completes a read. */
     void returned(String name, Asked asked, int found) {
         int expected = asked.expected;
         if (found < expected) {
@@ -686,7 +686,9 @@ class LeaseSimulation {
         events.add(new Event(time, number++, action));
     }
 
-    /** A message between processes that are not cut off; late at times, lost when the receiver has ended. */
+    /**
+     * Sends a message unless the processes are partitioned. It may be delayed, and is lost if the receiver has crashed.
+     */
     void message(Member from, Member to, Runnable action) {
         if (from.isCut() || to.isCut() || random.nextInt(50) == 0) {
             return;
@@ -722,7 +724,7 @@ class LeaseSimulation {
         return newest;
     }
 
-    /** One whose log is as new as those of a majority wins, if they hear it. */
+    /** A member wins if a quorum can reach it and its log is at least as up to date as theirs. */
     void elect() {
         Member candidate = any();
         if (candidate.isCut() || candidate.isPaused()) {
@@ -787,7 +789,7 @@ class LeaseSimulation {
         at(now + random.nextInt((int) faultsWithin()), this::fault);
     }
 
-    /** Runs to the end, or the first violation; returns what was violated, empty if nothing. */
+    /** Runs to the end or the first violation; returns the violation, or an empty string. */
     String run() {
         term = 1;
         members.get(0).lead(1);
@@ -799,7 +801,7 @@ class LeaseSimulation {
         return violation;
     }
 
-    /** Also for a pause in the middle of something, during which all else goes on. */
+    /** Also simulates a pause in the middle of a step, during which everything else continues. */
     void runUntil(long time) {
         while (now < time && violation.isEmpty()) {
             Event event = events.poll();

@@ -11,9 +11,9 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Reads by lease are linearizable, whatever goes wrong; and each part of the protocol is needed for that. */
+/** Lease reads are linearizable under faults, and each step of the protocol is necessary for that. */
 class LeaseSimulationTest {
-    /** A million of them take about half an hour of two cores. */
+    /** A million seeds take about half an hour on two cores. */
     private static final long SEEDS = SampleSize.of("concord.lease.seeds", 10_000);
 
     private static final long CANARY_SEEDS = 3_000;

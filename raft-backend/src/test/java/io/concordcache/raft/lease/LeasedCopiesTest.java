@@ -12,7 +12,7 @@ import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** A client around a cache of Caffeine; {@link SubLeaseSimulationTest} proves that it serves nothing old. */
+/** Tests the client side with a Caffeine map; {@link SubLeaseSimulationTest} checks that it never serves stale data. */
 class LeasedCopiesTest {
     private static final long CACHE = 7;
     private static final long PATIENCE = 400;
@@ -74,7 +74,7 @@ class LeasedCopiesTest {
         assertThat(leased.ask(1)).isEqualTo(new LeasedCopies.Ask(SubLeases.NONE, 1));
     }
 
-    /** A read that was under way when the cache was cleared, or the member changed. */
+    /** Covers a read that was in flight when the cache was cleared or the client switched members. */
     @Test
     void keepsNothingThatWasAskedForBefore() {
         grant(1, 0);
@@ -107,7 +107,10 @@ class LeasedCopiesTest {
         assertThat(asked).isBetween(28, 30);
     }
 
-    /** The member may think that the lease goes on because its clock stood still; what it overslept, it told nobody. */
+    /**
+     * A member whose clock was suspended may consider the lease valid, but has sent no invalidations for the writes
+     * that it missed.
+     */
     @Test
     void aLeaseThatHasEndedTakesItsCopiesAlong() {
         grant(1, 0);
@@ -130,7 +133,7 @@ class LeasedCopiesTest {
         assertThat(copies.begin(KEY)).isNull();
     }
 
-    /** Another thread has its answer while the key is being dropped, or the key is dropped while it keeps the answer. */
+    /** Races a load against an invalidation of the same key, in both orders. */
     @Test
     void aDropAndALoadThatMeetLeaveNothingOld() {
         Meeting map = new Meeting();

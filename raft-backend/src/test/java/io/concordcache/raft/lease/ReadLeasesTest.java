@@ -6,13 +6,13 @@ import io.concordcache.raft.core.Bytes;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What is not in the protocol, which {@link LeaseSimulationTest} proves. */
+/** Tests behavior outside the protocol, which {@link LeaseSimulationTest} covers. */
 class ReadLeasesTest {
     private static final Bytes KEY = Bytes.wrap(new byte[1]);
 
     private final ReadLeases leases = new ReadLeases("m1");
 
-    /** Also those that no lease answers: they are why one is asked for. */
+    /** Includes reads that no lease serves, since they are the reason to request one. */
     @Test
     void eachKindOfReadLeavesAMarkUntilItIsTaken() {
         assertThat(leases.takeReads()).isFalse();

@@ -10,7 +10,10 @@ class RenewalsTest {
 
     private final Renewals renewals = new Renewals(LEASE, 0);
 
-    /** How often it is asked for in the time of 32 leases, each answered after so long, if so much is applied here with each look. */
+    /**
+     * Counts the lease requests in 32 lease periods, for a given response time and a given progress of the log per
+     * check.
+     */
     private int asked(long answer, long appliedEach) {
         int asked = 0;
         long applied = 7;
@@ -44,7 +47,7 @@ class RenewalsTest {
         assertThat(asked(LEASE, 1)).isBetween(3, 8);
     }
 
-    /** Its requests arrive, but what is logged does not come back: each lease would hold up all writes until its end. */
+    /** Its requests arrive but it receives no entries, so each lease would block all writes until it expires. */
     @Test
     void whoGetsNoEntriesAsksHardlyEver() {
         assertThat(asked(10, 0)).isEqualTo(3);

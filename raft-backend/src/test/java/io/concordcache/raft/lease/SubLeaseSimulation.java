@@ -15,12 +15,12 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Clients with {@link LeasedCopies} beside the members of the {@link LeaseSimulation}, which have {@link SubLeases}. Clients
- * are paused between any two steps, cut off, restarted, and change their member; what they and members tell each other is late,
- * lost, and overtakes. A quarter of the seeds has one member that is alone. Entries expire by a replicated clock that leaders
- * drive whose clocks differ, and some commands touch all keys.
+ * Extends the {@link LeaseSimulation} with {@link SubLeases} on the members, and clients with {@link LeasedCopies}.
+ * Clients pause between any two steps, are partitioned, restart and switch members; their messages are delayed, lost
+ * and reordered. A quarter of the seeds simulate a single node. Entries expire by a replicated clock driven by leaders
+ * with skewed clocks, and some commands write all keys.
  *
- * <p>What expires ends with the index of the entry that lets it: so reads that find nothing are in order with all others, too.
+ * <p>An expiration has the index of the log entry that causes it, so misses are ordered with all other reads.
  */
 class SubLeaseSimulation extends LeaseSimulation {
     private static final int CLIENTS = 3;
@@ -37,7 +37,7 @@ class SubLeaseSimulation extends LeaseSimulation {
     int memberReads;
     int drops;
 
-    // What was committed, by the replicated clock
+    // Committed state, by the replicated clock
     private int looked;
     private long millis;
     private final long[] deadlines = never();
@@ -70,20 +70,20 @@ class SubLeaseSimulation extends LeaseSimulation {
         return 1_200 * MILLI;
     }
 
-    /** Fewer, so that clients have leases at times; they have faults of their own. */
+    /** Fewer member faults, so that clients sometimes hold leases; they have faults of their own. */
     @Override
     long faultsWithin() {
         return 250 * MILLI;
     }
 
-    // What members and clients must do
+    // Protocol steps of members and clients
 
-    /** Up to where a member may say that it has the log. */
+    /** Returns the highest index that a member may acknowledge. */
     long confirmed(Server server, int matched) {
         return server.subLeases.confirmed(server.member.clock());
     }
 
-    /** For how long clients may count on a member. */
+    /** Returns how long clients may rely on a member's lease. */
     long left(Member member, long at) {
         return alone ? Long.MAX_VALUE : member.leases.left(at);
     }
@@ -112,17 +112,17 @@ class SubLeaseSimulation extends LeaseSimulation {
         return server.subLeases.areOver(server.member.clock());
     }
 
-    /** A member starts again, and may have granted leases before. */
+    /** A member restarts, and may have granted leases before. */
     void forgot(SubLeases subLeases, long at) {
         subLeases.forgot(longest, at);
     }
 
-    /** Whether a client may keep what was found. */
+    /** Returns whether a client may cache the result of a read. */
     boolean keep(Server server, long lease, int key, int applied, long expiresAtMillis) {
         return server.subLeases.keep(lease, new Slot(CACHE, KEY[key]), applied, expiresAtMillis, server.member.clock());
     }
 
-    /** The copy from which a client answers a read that began then; null for none. */
+    /** Returns the near-cache entry that serves a read started at this time, or null. */
     LeasedCopies.@Nullable Copy<Integer> copy(Client client, int key, long began) {
         return client.cache.get(KEY[key], began);
     }
@@ -135,7 +135,7 @@ class SubLeaseSimulation extends LeaseSimulation {
         client.cache.loaded(load, found);
     }
 
-    /** A client drops something, and then says so. */
+    /** A client applies an invalidation, and then acknowledges it. */
     void drop(Client client, Invalidation drop, Consumer<Boolean> answer) {
         boolean served = client.copies.drop(drop);
         answer.accept(served);
@@ -150,9 +150,9 @@ class SubLeaseSimulation extends LeaseSimulation {
     final class Server {
         final Member member;
         final SubLeases subLeases;
-        /** Whether a life of this member may have granted leases: on disk. */
+        /** The marker on disk: whether this member may have granted leases. */
         private boolean hasGranted;
-        /** The newest time that stands in the log, applied or not. */
+        /** The latest leader time in the log, applied or not. */
         private long seenMillis;
 
         private @Nullable Member leader;
@@ -194,7 +194,7 @@ class SubLeaseSimulation extends LeaseSimulation {
             }
         }
 
-        /** What was held back may be said now. */
+        /** Acknowledges the indexes that are no longer held back. */
         private void saysMore() {
             Member to = leader;
             if (member.leads > 0) {
@@ -215,7 +215,7 @@ class SubLeaseSimulation extends LeaseSimulation {
             }
         }
 
-        // Reads of clients
+        // Client reads
 
         private void grant(Client client, LeasedCopies.Ask ask) {
             SubLeases.Granted granted = subLeases.renew(client.name(), ask.lease(), member.clock());
@@ -232,7 +232,7 @@ class SubLeaseSimulation extends LeaseSimulation {
                     : member.leases.mayRead(CACHE, KEY[key], member.clock());
         }
 
-        /** Reads a key for somebody; for a client that wants to keep it, under this lease. */
+        /** Reads a key for a caller; under this lease if a client wants to cache it. */
         void read(int key, long lease, Answer answer) {
             after(member, pause(), () -> {
                 if (mayRead(key)) {
@@ -265,7 +265,7 @@ class SubLeaseSimulation extends LeaseSimulation {
         }
     }
 
-    /** Whether a value is there, not only the index at which one ended. */
+    /** Returns whether the key has a value, rather than only the index at which one expired. */
     private static boolean isWritten(Member member, int key, int value) {
         int written = value == 0 ? -1 : member.log.get(value - 1).key();
         return written == key || written == ALL;
@@ -319,7 +319,7 @@ class SubLeaseSimulation extends LeaseSimulation {
         before.readyIn = 0;
         before.leader = null;
         if (chance.nextBoolean()) {
-            return; // only what is in the process was started again, and it remembers its leases
+            return; // only the server within the process restarted, so it remembers its leases
         }
         Server server = new Server(member, before.hasGranted);
         server.gaveBack = before.gaveBack;
@@ -327,7 +327,7 @@ class SubLeaseSimulation extends LeaseSimulation {
         for (Client client : clients) {
             if (client.server == before) {
                 client.server = server;
-                if (chance.nextBoolean()) { // else it does not notice
+                if (chance.nextBoolean()) { // otherwise it does not notice
                     client.at(now + pause(), client::reconnect);
                 }
             }
@@ -352,7 +352,7 @@ class SubLeaseSimulation extends LeaseSimulation {
     @Override
     Written writes(int key) {
         if (recorder != null) {
-            return super.writes(key); // who judges by himself knows nothing that ends without a write of its own
+            return super.writes(key); // the external checker does not model expiry
         }
         int kind = chance.nextInt(20);
         if (kind == 0) {
@@ -430,7 +430,7 @@ class SubLeaseSimulation extends LeaseSimulation {
             this.server = servers.get(id % servers.size());
         }
 
-        /** Another each time: else one that was slow would get no lease for most of the run. */
+        /** Varies, because a slow client would otherwise get no lease for most of the run. */
         String name() {
             return "c" + id + "." + names++;
         }
@@ -457,7 +457,7 @@ class SubLeaseSimulation extends LeaseSimulation {
             return chance.nextInt(chance.nextInt(20) == 0 ? (int) (40 * MILLI) : (int) (MILLI / 2));
         }
 
-        /** The member tells it something, over the connection of now. */
+        /** Delivers an invalidation from the member over the current connection. */
         void hears(Server from, Runnable action) {
             int over = connection;
             long delay = delay(from);
@@ -508,8 +508,8 @@ class SubLeaseSimulation extends LeaseSimulation {
         }
     }
 
-    /** Its readers stand still at times just before they look. */
-    @SuppressWarnings("serial") // it never is
+    /** A map whose readers sometimes pause just before a lookup. */
+    @SuppressWarnings("serial") // never serialized
     final class PausingMap extends ConcurrentHashMap<Bytes, LeasedCopies.Copy<Integer>> {
         private final Client client;
 
@@ -524,7 +524,7 @@ class SubLeaseSimulation extends LeaseSimulation {
         }
     }
 
-    /** Stands still in the middle of a step, alone or with the whole client, while all else goes on. */
+    /** Pauses this thread or the whole client in the middle of a step, while everything else continues. */
     void rest(Client client) {
         if (!inPause && chance.nextInt(30) == 0) {
             inPause = true;
@@ -590,7 +590,7 @@ class SubLeaseSimulation extends LeaseSimulation {
             case 5, 6 -> client.at(now, () -> client.connect(servers.get(chance.nextInt(servers.size()))));
             default -> client.restart();
         }
-        // More of what cuts off the end of a log, or replaces it
+        // Additional faults that truncate or replace a log
         if (chance.nextInt(3) == 0) {
             elect();
         } else if (chance.nextBoolean()) {

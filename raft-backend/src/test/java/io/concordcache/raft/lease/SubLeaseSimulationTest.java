@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Reads from copies of clients are linearizable, whatever goes wrong; and each part of the protocol is needed for that. */
+/** Near-cache reads of clients are linearizable under faults, and each step of the protocol is necessary for that. */
 class SubLeaseSimulationTest {
     private static final long SEEDS = SampleSize.of("concord.sublease.seeds", 10_000);
     private static final long CANARY_SEEDS = 3_000;
@@ -70,7 +70,7 @@ class SubLeaseSimulationTest {
         });
     }
 
-    /** Only the answer for the entry itself is held back, not those that follow. */
+    /** Holds back only the acknowledgement of the entry itself, not of later entries. */
     @Test
     void anAnswerForALaterEntryIsCaught() {
         assertCaught(seed -> new SubLeaseSimulation(seed) {
@@ -102,7 +102,7 @@ class SubLeaseSimulationTest {
         });
     }
 
-    /** How far the log was applied is looked up after the read. */
+    /** Takes the applied index after the read instead of before it. */
     @Test
     void aCopyThatPassesForNewerIsCaught() {
         assertCaught(seed -> new SubLeaseSimulation(seed) {

@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
-/** What is not needed for linearizable reads, which {@link SubLeaseSimulationTest} proves, but for a good life with them. */
+/** Tests liveness and resource use; {@link SubLeaseSimulationTest} covers linearizability. */
 class SubLeasesTest {
     private static final long LEASE = 3_000;
     private static final int MOST = 4;
@@ -110,10 +110,10 @@ class SubLeasesTest {
                     least,
                     threads.getThreadAllocatedBytes(Thread.currentThread().getId()) - before);
         }
-        assertThat(least).isLessThan(1_000); // the bean itself takes some
+        assertThat(least).isLessThan(1_000); // the MXBean itself allocates
     }
 
-    /** Others wait for it until its lease ends, and not again soon. */
+    /** Writes wait until its lease expires, and probation keeps that from recurring soon. */
     @Test
     void aClientThatDoesNotAnswerGetsNoLeaseUntilItHasAskedForAWhile() {
         long lease = open("one", 0);
@@ -151,7 +151,7 @@ class SubLeasesTest {
         assertThat(keeps(lease, 1, 0)).isTrue();
     }
 
-    /** A client that reads ever more keys, and evicts what it read first, without a word. */
+    /** The client keeps reading new keys, and silently evicts the oldest. */
     @Test
     void whatAClientHoldsNoMoreIsForgotten() {
         long lease = open("one", 0);
@@ -176,7 +176,7 @@ class SubLeasesTest {
         assertThat(held).isBetween(1, 2 * MOST);
     }
 
-    /** Until it says so, the client may hold it yet. */
+    /** The client may hold the entry until it acknowledges the invalidation. */
     @Test
     void whatIsToBeForgottenIsRememberedUntilTheClientHasDroppedIt() {
         long lease = open("one", 0);
@@ -202,7 +202,9 @@ class SubLeasesTest {
         assertThat(append(0, 0)).hasSize(1);
     }
 
-    /** A new leader cuts the log off before an entry for which a client has not answered, and writes the key there again. */
+    /**
+     * A new leader truncates the log before an entry whose invalidation is unacknowledged, and writes the key again.
+     */
     @Test
     void whatIsHeldBackStaysSoInALogThatIsWrittenAnew() {
         long lease = open("one", 0);

@@ -162,13 +162,13 @@ class BackupIT {
             assertThatThrownBy(() -> Backup.restore(store, file(), entries -> {}))
                     .isInstanceOf(BackupException.class)
                     .hasMessageContaining("nothing was restored")
-                    .hasMessageContaining("the cluster has a cache 'c' already");
+                    .hasMessageContaining("the cluster already has a cache 'c'");
             assertThat(amount(Objects.requireNonNull(store.get(cache, account(0), ReadLevel.LINEARIZABLE))))
                     .isEqualTo(7);
             assertThat(contents.totalEntries()).isEqualTo(ACCOUNTS);
             assertThatThrownBy(() -> Backup.take(store, file(), bytes -> {}))
                     .isInstanceOf(BackupException.class)
-                    .hasMessageContaining("exists already");
+                    .hasMessageContaining("already exists");
         }
     }
 

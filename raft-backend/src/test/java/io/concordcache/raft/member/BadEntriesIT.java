@@ -129,7 +129,7 @@ class BadEntriesIT {
                     nested = CommandCodec.encodeCommand(new Command.Part(0, 0, 1, Bytes.wrap(nested)))
                             .unwrap();
                 }
-                isRefused(speaker.part(0, 0, 1, nested), "never comes in parts");
+                isRefused(speaker.part(0, 0, 1, nested), "must not be chunked");
             }
             Texts.put(follower, cache, "k", "v");
             for (String id : List.of("m1", "m2", "m3")) {

@@ -174,7 +174,7 @@ class BadInputIT extends BadInputFixture {
             assertThat(refused.message()).contains("unknown request tag 99");
             assertThat(peer.frame(Link.Kind.CALL, command).refusal().message()).contains("unknown command tag 98");
             assertThat(peer.frame(Link.Kind.CALL, new byte[0]).refusal().message())
-                    .contains("cut off");
+                    .contains("truncated");
         }
     }
 
@@ -372,7 +372,7 @@ class BadInputIT extends BadInputFixture {
             assertThat(peer.call(append(2, client, new Command.Part(0, 0, 1, nested)))
                             .refusal()
                             .message())
-                    .contains("never comes in parts");
+                    .contains("must not be chunked");
         }
     }
 

@@ -41,8 +41,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * What every {@link CacheStore} does, after its Javadoc. Subclasses say how to open one; it may share its data with
- * stores opened before (cache names are new for each test), and its clock runs.
+ * The contract tests of {@link CacheStore}. Subclasses open the store. It may share data with earlier stores (each test
+ * uses new cache names), and its clock must run.
  */
 @Timeout(60)
 public abstract class CacheStoreContract {
@@ -53,10 +53,10 @@ public abstract class CacheStoreContract {
     protected String name;
     protected long cache;
 
-    /** A store that is ready; the test closes it. */
+    /** Opens a store that is ready to serve; the test closes it. */
     protected abstract CacheStore open() throws Exception;
 
-    /** What makes time pass in a store that has no clockwork of its own; nothing for those that have. */
+    /** Advances time in a store that has no timer of its own; does nothing in others. */
     protected void passTime() {}
 
     @BeforeEach
@@ -99,7 +99,7 @@ public abstract class CacheStoreContract {
 
     // Commands
 
-    /** Sends so many writes without waiting; returns how many of them held, which must be the first ones. */
+    /** Pipelines writes, and returns how many succeeded. Those must be the first ones. */
     private int heldInSuccession(int writes) {
         Succession succession = new Succession();
         List<CompletableFuture<List<Outcome>>> sent = new ArrayList<>();
@@ -510,7 +510,7 @@ public abstract class CacheStoreContract {
         assertThat(health.lastError()).isNotNull();
     }
 
-    // Many threads
+    // Concurrency
 
     @Test
     void theChangesLeadToTheFinalState() throws Exception {

@@ -21,7 +21,7 @@ import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Definitions that change while a cache is in use. */
+/** Tests changing the definition of a cache that is in use. */
 class DefinitionsTest {
     private static final String NAME = "orders";
     private static final Bytes KEY = Bytes.wrap(new byte[] {1});
@@ -100,7 +100,7 @@ class DefinitionsTest {
                 .hasMessageContaining("there is no cache 'orders'");
     }
 
-    /** All replicas have to come to the same, and older ones know the first definition alone. */
+    /** All replicas must agree, and older releases know only the original definition. */
     @Test
     void replicasEvaluateTheFirstRuleAndWritersSayTheNewOne() {
         say(100, 20);
@@ -111,7 +111,7 @@ class DefinitionsTest {
         assertThat(entry().expiresAtMillis()).isEqualTo(1_000 + 20 * MINUTE);
     }
 
-    /** What stands in logs and snapshots; releases to come have to read it. */
+    /** Pins the format in logs and snapshots, which future releases must read. */
     @Test
     void aChangeStandsInTheLogAsACacheOfItsOwn() {
         CacheDefinition change =

@@ -32,7 +32,7 @@ class HealthTest {
         assertThat(Health.of(status, null, null)).isEqualTo(new Health(true, null, "a", 2, true, null, null));
     }
 
-    /** Its metrics tell the name, the log another id; and the life before may still be a member. */
+    /** Its metrics report the name while the log has a new id, and the previous incarnation may still be a member. */
     @Test
     void aMemberThatCameBackIsKnownByItsName() {
         ClusterStatus status = status(

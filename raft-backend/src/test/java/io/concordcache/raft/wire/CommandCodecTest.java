@@ -78,7 +78,7 @@ class CommandCodecTest {
         assertThat((long) CommandCodec.encode(entry).remaining()).isLessThanOrEqualTo(bound);
     }
 
-    /** A new command cannot be forgotten here: the round trips above draw from these. */
+    /** Ensures that the round-trip properties above cover every new command. */
     @Test
     void everyShapeHasAnArbitraryThatMakesIt() {
         covers(Command.class, Shapes.commands());
@@ -91,7 +91,7 @@ class CommandCodecTest {
         byType.forEach((type, arbitrary) -> assertThat(arbitrary.sample()).isInstanceOf(type));
     }
 
-    /** A new command must be written by the codec, not only be drawn. */
+    /** The codec must also be able to encode every new command. */
     @Test
     void everyCommandHasACodec() {
         for (Arbitrary<? extends Command> ofType : Shapes.commands().values()) {
@@ -122,7 +122,7 @@ class CommandCodecTest {
 
     @Provide
     Arbitrary<byte[]> hostile() {
-        // A right version byte and a small count let the bytes reach the commands.
+        // A valid version byte and a small count let the decoder reach the commands.
         return Arbitraries.bytes()
                 .array(byte[].class)
                 .ofMinSize(0)
@@ -154,7 +154,7 @@ class CommandCodecTest {
         }
     }
 
-    /** What is read must also be writable and mean the same. */
+    /** Whatever decodes must also encode, and round-trip unchanged. */
     private static void readOrRefuse(byte[] bytes) {
         LogEntry entry;
         try {
@@ -203,12 +203,12 @@ class CommandCodecTest {
         bytes[bytes.length - 1] = (byte) 5; // a tick
         assertThatThrownBy(() -> CommandCodec.decode(ByteBuffer.wrap(bytes)))
                 .isInstanceOf(CorruptDataException.class)
-                .hasMessageContaining("registers before all else");
+                .hasMessageContaining("Register is the only command allowed");
         byte[] ofASession = array(CommandCodec.encode(entryOf(new Command.Tick())));
         ofASession[ofASession.length - 1] = (byte) 9; // a registration
         assertThatThrownBy(() -> CommandCodec.decode(ByteBuffer.wrap(ofASession)))
                 .isInstanceOf(CorruptDataException.class)
-                .hasMessageContaining("registers before all else");
+                .hasMessageContaining("Register is the only command allowed");
     }
 
     @Test

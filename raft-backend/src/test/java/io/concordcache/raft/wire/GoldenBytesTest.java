@@ -25,8 +25,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Bytes that were written once and must stay readable. The files are only added to: a line that has to change is a
- * change of the format, which needs a new version.
+ * Checks that bytes written by earlier releases stay readable. The files are append-only: changing a line changes the
+ * format, which needs a new version.
  *
  * <p>{@code messages.txt} was written by 0.1.0. {@code messages-0.2.0.txt} holds the samples of {@link RpcCodecTest},
  * encoded by commit 09af6111, each request also with a trace context. Both releases write the same log entries and
@@ -102,7 +102,7 @@ class GoldenBytesTest {
                 .allMatch(command -> command.level() > 1 || command instanceof Command.SetLevel);
     }
 
-    /** Also the other way about: what is sent now is what was sent, so that an old member or client reads it. */
+    /** Also checks that encoding gives the same bytes, so that older members and clients can read them. */
     @Test
     void oldMessagesAreReadAndWrittenAsEver() throws IOException {
         Set<Object> samples =
@@ -133,7 +133,7 @@ class GoldenBytesTest {
                 .hasSize(MESSAGE_TYPES_OF_0_1_0);
     }
 
-    /** The messages of one kind: {@code request}, {@code traced} or {@code response}. */
+    /** Returns the messages of one kind: {@code request}, {@code traced} or {@code response}. */
     private static List<byte[]> messages(String kind) throws IOException {
         return messages(kind, "messages-0.2.0.txt");
     }
@@ -209,7 +209,7 @@ class GoldenBytesTest {
                 .contains(tags);
     }
 
-    /** The bytes mean what they meant: the first lines spelled out. */
+    /** Compares the first lines with their expected decoded values. */
     @Test
     void oldLogEntriesMeanWhatTheyMeant() throws IOException {
         assertThat(goldenEntries()).startsWith(GoldenSamples.ENTRIES.toArray(new LogEntry[0]));

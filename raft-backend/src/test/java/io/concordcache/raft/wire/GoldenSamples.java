@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** The log entries whose bytes are the first golden lines, in their order. Only added to. */
+/** The log entries of the first golden lines, in order. Append-only. */
 final class GoldenSamples {
     private static final long CACHE = 0x0102_0304_0506_0708L;
     private static final Bytes KEY = Bytes.wrap(new byte[] {'k', 'e', 'y'});

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Messages survive the way, and bytes that are none are refused. */
+/** Requests and responses round-trip, and malformed bytes are rejected. */
 class RpcCodecTest {
     private static final Bytes KEY = Bytes.wrap(new byte[] {1, 2});
     private static final Entry ENTRY = Entry.of(Bytes.wrap(new byte[] {3}), 77, 99);
@@ -177,7 +177,7 @@ class RpcCodecTest {
         assertThat(RequestCodec.decode(plain)).isEqualTo(new RequestCodec.Addressed("cluster", request, null, null));
     }
 
-    /** Members that do not know of traces take the first byte for a version, and refuse it. */
+    /** Members without tracing support read the first byte as an unknown version, and reject the request. */
     @Test
     void whereInATraceIsSaidBeforeTheVersion() {
         ByteBuffer plain = RequestCodec.encode("c", new Request.Status());

@@ -21,7 +21,7 @@ import net.jqwik.api.Arbitrary;
 import net.jqwik.api.Combinators;
 import net.jqwik.api.Tuple;
 
-/** Arbitrary values of everything that has a wire shape, by type. */
+/** Generators for every type that has a wire format. */
 final class Shapes {
     private Shapes() {}
 

@@ -32,7 +32,7 @@ class SnapshotCodecTest {
     @TempDir
     private Path directory;
 
-    /** Something of everything that a snapshot holds. */
+    /** Returns a state with every kind of snapshot record. */
     static CacheMachine sample() {
         CacheMachine machine = new CacheMachine(CommandCodec::decodeCommand);
         ClientId client = new ClientId(1, 2);
@@ -148,7 +148,7 @@ class SnapshotCodecTest {
         refuses(Arrays.copyOf(bytes, bytes.length + 1), "SHA-256");
     }
 
-    /** Behind a digest that is right, each flipped bit is read or refused, never anything else. */
+    /** With a valid digest, every bit flip either decodes or is reported as corrupt. */
     @Test
     void behindARightDigestNothingElseEscapes() throws Exception {
         byte[] good = write(sample());
@@ -223,7 +223,7 @@ class SnapshotCodecTest {
     void aSnapshotWithoutAnEndIsRefused() throws Exception {
         byte[] bytes = write(sample());
         byte[] cut = Arrays.copyOf(bytes, bytes.length - 2);
-        refuses(withDigest(cut), "a record");
+        refuses(withDigest(cut), "record");
     }
 
     @Test
@@ -231,7 +231,7 @@ class SnapshotCodecTest {
         byte[] bytes = write(sample());
         byte[] longer = Arrays.copyOf(bytes, bytes.length + 3);
         longer[bytes.length - DIGEST] = 7;
-        refuses(withDigest(longer), "after its end");
+        refuses(withDigest(longer), "after the end of the snapshot");
     }
 
     @Test

@@ -9,13 +9,13 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 
-/** Snapshots that are whole, and yet not what a member should read. */
+/** Creates snapshots that have a valid digest but that a member must reject. */
 public final class SnapshotFiles {
     public static final int DIGEST_LENGTH = 32;
 
     private SnapshotFiles() {}
 
-    /** An empty one of that cluster. */
+    /** Creates an empty snapshot of the given cluster. */
     public static byte[] ofCluster(String name) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         try (StateView view = new CacheMachine(CommandCodec::decodeCommand).view()) {
@@ -26,14 +26,14 @@ public final class SnapshotFiles {
         return out.toByteArray();
     }
 
-    /** The same in a format that is not known yet. */
+    /** Creates an empty snapshot in a future format version. */
     public static byte[] ofNewerFormat(byte[] snapshot) {
         byte[] newer = snapshot.clone();
         newer[SnapshotCodec.MAGIC.length]++;
         return withDigest(newer);
     }
 
-    /** With the digest that belongs to what stands before it. */
+    /** Sets the digest to match the content. */
     static byte[] withDigest(byte[] snapshot) {
         int length = snapshot.length - DIGEST_LENGTH;
         try {

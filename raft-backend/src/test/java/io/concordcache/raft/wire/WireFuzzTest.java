@@ -21,11 +21,11 @@ import java.util.stream.Stream;
 import net.jqwik.api.Property;
 import net.jqwik.api.Tag;
 
-/** Whatever comes from a network or a disk is decoded or refused, without harm. */
+/** Arbitrary bytes from the network or disk are decoded or rejected safely. */
 @Tag("sampled")
 class WireFuzzTest {
     private static final int SAMPLES = 400;
-    /** Fixes the generated samples, so that the number of an input repeats a failure. */
+    /** Fixes the generated samples, so that an input's number reproduces a failure. */
     private static final String SEED = "1";
 
     private static byte[] bytes(ByteBuffer buffer) {
@@ -123,7 +123,7 @@ class WireFuzzTest {
                 .run();
     }
 
-    /** Something of everything, and what {@link SnapshotCodecTest#sample} lacks. */
+    /** Returns {@link SnapshotCodecTest#sample} plus the records that it lacks. */
     private static CacheMachine full() {
         CacheMachine machine = SnapshotCodecTest.sample();
         ClientId client = new ClientId(1, 2);
@@ -143,7 +143,7 @@ class WireFuzzTest {
         return machine;
     }
 
-    /** Behind a digest that is right; that a wrong one is noticed is tested elsewhere. */
+    /** Uses a valid digest; other tests cover an invalid one. */
     @Property(tries = 1, seed = SEED)
     void snapshots() throws Exception {
         Path file = Files.createTempFile("concord-fuzz-", ".snapshot");
@@ -154,7 +154,7 @@ class WireFuzzTest {
                     SnapshotCodecTest.write(new CacheMachine(CommandCodec::decodeCommand)));
             new Fuzz<>("snapshots", valid, bytes -> read(file, bytes))
                     .refusing(CorruptDataException.class)
-                    .allocating(200, 1_000_000) // among it the buffers for files
+                    .allocating(200, 1_000_000) // includes the file buffers
                     .then(machine -> {
                         byte[] again = SnapshotCodecTest.write(machine);
                         assertThat(SnapshotCodecTest.write(read(file, again))).isEqualTo(again);
