@@ -1,13 +1,12 @@
 package io.concordcache.raft.lease;
 
+import static io.concordcache.raft.lease.SimulationRunner.assertCaught;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordcache.raft.fuzz.SampleSize;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.function.LongFunction;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -15,8 +14,6 @@ import org.junit.jupiter.api.Test;
 class LeaseSimulationTest {
     /** A million seeds take about half an hour on two cores. */
     private static final long SEEDS = SampleSize.of("concord.lease.seeds", 10_000);
-
-    private static final long CANARY_SEEDS = 3_000;
 
     @Test
     @Tag("sampled")
@@ -26,18 +23,12 @@ class LeaseSimulationTest {
         LongAdder writes = new LongAdder();
         LongAdder elections = new LongAdder();
         long first = Long.getLong("concord.lease.first", 1);
-        String violations = LongStream.range(first, first + SEEDS)
-                .parallel()
-                .mapToObj(seed -> {
-                    LeaseSimulation simulation = new LeaseSimulation(seed);
-                    String violation = simulation.run();
-                    byLease.add(simulation.leaseReads);
-                    byQuorum.add(simulation.barrierReads);
-                    writes.add(simulation.acknowledged);
-                    elections.add(simulation.elections);
-                    return violation.isEmpty() ? "" : "seed " + seed + ": " + violation + "\n";
-                })
-                .reduce("", String::concat);
+        String violations = SimulationRunner.violations(first, SEEDS, LeaseSimulation::new, simulation -> {
+            byLease.add(simulation.leaseReads);
+            byQuorum.add(simulation.barrierReads);
+            writes.add(simulation.acknowledged);
+            elections.add(simulation.elections);
+        });
         System.out.println(SEEDS + " seeds: " + byLease + " reads by lease, " + byQuorum + " by quorum, " + writes
                 + " writes, " + elections + " leaders");
         assertThat(violations).isEmpty();
@@ -45,15 +36,6 @@ class LeaseSimulationTest {
         assertThat(byQuorum.sum()).isGreaterThan(SEEDS);
         assertThat(writes.sum()).isGreaterThan(20 * SEEDS);
         assertThat(elections.sum()).isGreaterThan(SEEDS);
-    }
-
-    private static void assertCaught(LongFunction<LeaseSimulation> broken) {
-        long caught = LongStream.rangeClosed(1, CANARY_SEEDS)
-                .filter(seed -> !broken.apply(seed).run().isEmpty())
-                .findFirst()
-                .orElse(0);
-        System.out.println("caught by seed " + caught);
-        assertThat(caught).isPositive();
     }
 
     @Test

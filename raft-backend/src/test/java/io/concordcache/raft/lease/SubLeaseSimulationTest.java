@@ -1,5 +1,6 @@
 package io.concordcache.raft.lease;
 
+import static io.concordcache.raft.lease.SimulationRunner.assertCaught;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordcache.raft.core.Command;
@@ -7,8 +8,6 @@ import io.concordcache.raft.fuzz.SampleSize;
 import java.util.List;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
-import java.util.function.LongFunction;
-import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -16,7 +15,6 @@ import org.junit.jupiter.api.Test;
 /** Near-cache reads of clients are linearizable under faults, and each step of the protocol is necessary for that. */
 class SubLeaseSimulationTest {
     private static final long SEEDS = SampleSize.of("concord.sublease.seeds", 10_000);
-    private static final long CANARY_SEEDS = 3_000;
 
     @Test
     @Tag("sampled")
@@ -27,19 +25,13 @@ class SubLeaseSimulationTest {
         LongAdder drops = new LongAdder();
         LongAdder elections = new LongAdder();
         long first = Long.getLong("concord.sublease.first", 1);
-        String violations = LongStream.range(first, first + SEEDS)
-                .parallel()
-                .mapToObj(seed -> {
-                    SubLeaseSimulation simulation = new SubLeaseSimulation(seed);
-                    String violation = simulation.run();
-                    copies.add(simulation.copyReads);
-                    members.add(simulation.memberReads);
-                    writes.add(simulation.acknowledged);
-                    drops.add(simulation.drops);
-                    elections.add(simulation.elections);
-                    return violation.isEmpty() ? "" : "seed " + seed + ": " + violation + "\n";
-                })
-                .reduce("", String::concat);
+        String violations = SimulationRunner.violations(first, SEEDS, SubLeaseSimulation::new, simulation -> {
+            copies.add(simulation.copyReads);
+            members.add(simulation.memberReads);
+            writes.add(simulation.acknowledged);
+            drops.add(simulation.drops);
+            elections.add(simulation.elections);
+        });
         System.out.println(SEEDS + " seeds: " + copies + " reads of copies, " + members + " at members, " + writes
                 + " writes, " + drops + " drops, " + elections + " leaders");
         assertThat(violations).isEmpty();
@@ -47,15 +39,6 @@ class SubLeaseSimulationTest {
         assertThat(members.sum()).isGreaterThan(100 * SEEDS);
         assertThat(writes.sum()).isGreaterThan(20 * SEEDS);
         assertThat(drops.sum()).isGreaterThan(20 * SEEDS);
-    }
-
-    private static void assertCaught(LongFunction<SubLeaseSimulation> broken) {
-        long caught = LongStream.rangeClosed(1, CANARY_SEEDS)
-                .filter(seed -> !broken.apply(seed).run().isEmpty())
-                .findFirst()
-                .orElse(0);
-        System.out.println("caught by seed " + caught);
-        assertThat(caught).isPositive();
     }
 
     // The member
