@@ -73,10 +73,6 @@ final class ByteReader implements Varint.Input {
         }
     }
 
-    int remaining() {
-        return buffer.remaining();
-    }
-
     void expectEnd() {
         if (buffer.hasRemaining()) {
             throw new CorruptDataException(buffer.remaining() + " unexpected trailing bytes at byte " + buffer.position());
