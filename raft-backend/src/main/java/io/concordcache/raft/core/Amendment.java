@@ -18,7 +18,10 @@ import org.jspecify.annotations.Nullable;
  * <p>Replicas keep evaluating {@link Expiry#BY_RULE} by the original definition, as older releases do. A writer to an
  * {@link #isIn amended} cache sends the TTL explicitly, see {@link #life}. Hibernate regions are the exception, see
  * {@link FeatureLevel#REGION_TTL}.
+ *
+ * @deprecated Internal to Concord; not for use by applications.
  */
+@Deprecated(since = "0.3.0")
 public final class Amendment {
     private static final String OWN = "amendment.";
     private static final String CACHE = OWN + "cache";

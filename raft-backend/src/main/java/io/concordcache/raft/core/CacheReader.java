@@ -5,7 +5,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Reads one cache of a {@link CacheState} without looking it up each time. Stays valid when the cache is cleared, and
  * returns no entries once it is destroyed. Thread-safe.
+ *
+ * @deprecated Internal to Concord; not for use by applications.
  */
+@Deprecated(since = "0.3.0")
 public final class CacheReader {
     private final CacheState state;
     private final Revisions revisions;

@@ -4,7 +4,10 @@ package io.concordcache.raft.store;
  * The share of a member's buffer budget that is used for its clients: change streams, responses and the sub-lease
  * index. Each has an account and may use what the others leave free. The pool only counts; the owner of an account
  * enforces its limit. Thread-safe.
+ *
+ * @deprecated Internal to Concord; not for use by applications.
  */
+@Deprecated(since = "0.3.0")
 public final class BufferPool implements AutoCloseable {
     private static final double SHARE_OF_BUFFERS = 0.4;
 

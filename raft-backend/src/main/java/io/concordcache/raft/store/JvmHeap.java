@@ -4,7 +4,12 @@ import com.sun.management.HotSpotDiagnosticMXBean;
 import io.concordcache.raft.core.HeapLayout;
 import java.lang.management.ManagementFactory;
 
-/** Describes the heap of this JVM. Thread-safe. */
+/**
+ * Describes the heap of this JVM. Thread-safe.
+ *
+ * @deprecated Internal to Concord; not for use by applications.
+ */
+@Deprecated(since = "0.3.0")
 public final class JvmHeap {
     private static final long COMPRESSED_REFERENCES_LIMIT = 32L << 30;
 

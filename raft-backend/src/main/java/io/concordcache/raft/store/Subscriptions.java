@@ -6,7 +6,12 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/** Registry of a store's change listeners, by cache id. Thread-safe; changes are published by one thread. */
+/**
+ * Registry of a store's change listeners, by cache id. Thread-safe; changes are published by one thread.
+ *
+ * @deprecated Internal to Concord; not for use by applications.
+ */
+@Deprecated(since = "0.3.0")
 public final class Subscriptions {
     /** Compared by identity, to distinguish two subscriptions of one listener. */
     private static final class Listener {

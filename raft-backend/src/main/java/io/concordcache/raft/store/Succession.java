@@ -12,7 +12,10 @@ import java.util.function.Function;
  * that its predecessor stored. When one fails, all later ones fail too.
  *
  * <p>Only one thread at a time may submit; see {@link CacheStore#submit(Command.Write, Succession)}.
+ *
+ * @deprecated Internal to Concord; not for use by applications.
  */
+@Deprecated(since = "0.3.0")
 public final class Succession {
     /** A version that no entry has. */
     private static final long NONE = 0;

@@ -4,7 +4,12 @@ import java.util.ServiceConfigurationError;
 import java.util.ServiceLoader;
 import org.jspecify.annotations.Nullable;
 
-/** Holds the optional {@link Tracing} of one store; calls create no spans if there is none. Thread-safe. */
+/**
+ * Holds the optional {@link Tracing} of one store; calls create no spans if there is none. Thread-safe.
+ *
+ * @deprecated Internal to Concord; not for use by applications.
+ */
+@Deprecated(since = "0.3.0")
 public final class Traces {
     private volatile @Nullable Tracing tracing;
 
