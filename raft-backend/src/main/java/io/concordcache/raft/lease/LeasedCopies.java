@@ -114,8 +114,8 @@ public final class LeasedCopies {
     private volatile long nextAsk;
 
     /** @param timeoutNanos the time after which a lease request without a response is retried */
-    public LeasedCopies(long patienceNanos) {
-        this.timeout = patienceNanos;
+    public LeasedCopies(long timeoutNanos) {
+        this.timeout = timeoutNanos;
     }
 
     // The lease

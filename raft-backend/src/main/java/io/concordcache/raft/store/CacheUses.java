@@ -24,19 +24,19 @@ public final class CacheUses {
         }
     }
 
-    private final List<Registration> users = new CopyOnWriteArrayList<>();
+    private final List<Registration> registrations = new CopyOnWriteArrayList<>();
 
     /** Registers a source of statistics; {@code counts} is called from any thread and must not block. */
     public CacheStore.Subscription add(String cache, Supplier<CacheUse> counts) {
         Registration registration = new Registration(cache, counts);
-        users.add(registration);
-        return () -> users.remove(registration);
+        registrations.add(registration);
+        return () -> registrations.remove(registration);
     }
 
     /** Returns the summed statistics per cache. */
     public Map<String, CacheUse> now() {
         Map<String, CacheUse> sums = new TreeMap<>();
-        users.forEach(registration -> sums.merge(registration.cache, registration.counts.get(), CacheUse::plus));
+        registrations.forEach(registration -> sums.merge(registration.cache, registration.counts.get(), CacheUse::plus));
         return sums;
     }
 }
