@@ -9,7 +9,7 @@ import org.hibernate.metamodel.spi.MappingMetamodelImplementor;
 import org.hibernate.persister.collection.CollectionPersister;
 import org.jspecify.annotations.Nullable;
 
-/** Identifiers or values of the elements of collections; whoever changes one removes it. */
+/** Caches the element identifiers or values of collections. A change removes the collection's entry. */
 final class CollectionAccess extends DomainAccess implements CollectionDataAccess {
     CollectionAccess(DomainRegion region, NavigableRole role, AccessType type) {
         super(region, role, type);

@@ -13,11 +13,11 @@ import org.hibernate.service.spi.ServiceRegistryImplementor;
 import org.hibernate.service.spi.SessionFactoryServiceRegistry;
 
 /**
- * Adds the listeners of the cache, and has the session factory wait until its {@link ConcordRegionFactory} is
- * ready; found by {@code ServiceLoader}.
+ * Registers the cache's event listeners, and makes the session factory wait until its {@link ConcordRegionFactory} is
+ * ready. Loaded by {@code ServiceLoader}.
  */
 public final class ConcordIntegrator implements Integrator {
-    /** For {@code ServiceLoader}. */
+    /** Called by {@code ServiceLoader}. */
     public ConcordIntegrator() {}
 
     @Override
@@ -48,7 +48,8 @@ public final class ConcordIntegrator implements Integrator {
         }
         if (StatelessSpaces.ARE_HEARD_OF
                 && (hasNaturalIds || sessionFactory.getSessionFactoryOptions().isQueryCacheEnabled())) {
-            // Where somebody hears of deletions, Hibernate loads each entity before it deletes it, cached or not.
+            // Deferred: once a delete listener is registered, Hibernate loads every entity before deleting it, cached
+            // or not.
             regions.beforeStatelessSessions(() -> {
                 events.appendListeners(EventType.PRE_DELETE, listener);
                 events.appendListeners(EventType.POST_DELETE, listener);
@@ -56,9 +57,9 @@ public final class ConcordIntegrator implements Integrator {
         }
     }
 
-    /** In 6.6 it has no body of its own. */
+    /** Hibernate 6.6 has no default implementation. */
     @Override
     public void disintegrate(SessionFactoryImplementor sessionFactory, SessionFactoryServiceRegistry serviceRegistry) {
-        // the listeners go with the session factory
+        // the listeners are discarded with the session factory
     }
 }

@@ -22,12 +22,12 @@ import org.hibernate.metamodel.spi.MappingMetamodelImplementor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The second-level cache of Hibernate on the replicated store ({@link RegionFactory}): {@code
- * hibernate.cache.region.factory_class=concord}. For one session factory. Settings begin with {@code
- * hibernate.cache.concord.}; see {@code docs/hibernate.md}.
+ * Hibernate's second-level cache ({@link RegionFactory}) on the replicated store. Enable it with
+ * {@code hibernate.cache.region.factory_class=concord}. An instance serves one session factory. Its settings start with
+ * {@code hibernate.cache.concord.}; see {@code docs/hibernate.md}.
  *
- * <p>Whatever a session reads from it is what the database had committed at some moment between the begin and the end of
- * the read, on every node, as long as those who write the database write it by Hibernate.
+ * <p>On every node, a read from the cache returns the state that was committed in the database at some moment during
+ * that read, provided that all writes to the database go through Hibernate.
  */
 public final class ConcordRegionFactory implements RegionFactory {
     private static final long serialVersionUID = 1;
@@ -37,7 +37,7 @@ public final class ConcordRegionFactory implements RegionFactory {
     private transient boolean isReady;
     private transient volatile @Nullable Runnable beforeStateless;
 
-    /** What there is between start and stop. */
+    /** The state between {@link #start} and {@link #stop}. */
     private record Started(
             SessionFactoryOptions options,
             RegionSettings settings,
@@ -46,13 +46,14 @@ public final class ConcordRegionFactory implements RegionFactory {
             Keys keys,
             SharedTransaction.OfJta ofJta) {}
 
-    /** For Hibernate. */
+    /** Called by Hibernate. */
     public ConcordRegionFactory() {}
 
     /**
-     * Begins to open the store, while Hibernate goes on. The session factory is ready when the store serves.
+     * Opens the store in the background while Hibernate continues to start. The session factory is ready once the store
+     * is.
      *
-     * @throws CacheException if a setting is wrong; the message says what to do
+     * @throws CacheException if a setting is invalid
      */
     @Override
     public void start(SessionFactoryOptions options, Map<String, Object> configValues) {
@@ -64,8 +65,7 @@ public final class ConcordRegionFactory implements RegionFactory {
         RegionSettings settings = RegionSettings.of(configValues);
         if (settings.onUnavailable() == FailurePolicy.OUTBOX && options.isMultiTenancyEnabled()) {
             throw new CacheException(
-                    RegionSettings.PREFIX + "on-unavailable=outbox writes to one database, but each tenant has"
-                            + " one of its own here; use fail or degrade");
+                    RegionSettings.PREFIX + "on-unavailable=outbox needs a single database, but each tenant has its own; use fail or degrade");
         }
         CompletableFuture<RegionStore> store = new CompletableFuture<>();
         Thread opening = new Thread(() -> open(settings, store), "concord-hibernate-open");
@@ -86,10 +86,10 @@ public final class ConcordRegionFactory implements RegionFactory {
     }
 
     /**
-     * The session factory is ready but for the store and its regions: waits for them. Regions open later if the store is in an
-     * outage.
+     * Completes the session factory's startup: waits for the store and opens the regions. During an outage, the regions
+     * are opened later.
      *
-     * @throws CacheException if the store or a region cannot be opened, or a table is missing that the settings need
+     * @throws CacheException if the store or a region cannot be opened, or the outbox table is required but missing
      */
     void ready(SessionFactoryImplementor factory) {
         RegionStore store = store();
@@ -103,7 +103,7 @@ public final class ConcordRegionFactory implements RegionFactory {
         }
     }
 
-    /** What is to be done once, before the first stateless session is there. */
+    /** Sets a task to run once, before the first stateless session is created. */
     void beforeStatelessSessions(Runnable task) {
         beforeStateless = task;
     }
@@ -118,7 +118,7 @@ public final class ConcordRegionFactory implements RegionFactory {
         }
     }
 
-    /** Hibernate makes some of the regions when it is asked for a query that uses them first. */
+    /** Opens the region now or at the end of startup. Hibernate creates some query regions lazily, on first use. */
     private <R extends StoreRegion> R added(R region) {
         synchronized (unopened) {
             if (isReady) {
@@ -135,7 +135,7 @@ public final class ConcordRegionFactory implements RegionFactory {
     private SessionFactoryImplementor sessionFactory() {
         SessionFactoryImplementor known = sessionFactory;
         if (known == null) {
-            throw new IllegalStateException("no region was built yet");
+            throw new IllegalStateException("no cache region has been built yet");
         }
         return known;
     }
@@ -156,7 +156,7 @@ public final class ConcordRegionFactory implements RegionFactory {
         return started().settings;
     }
 
-    /** Waits until it serves. */
+    /** Returns the store, waiting until it is open. */
     RegionStore store() {
         CompletableFuture<RegionStore> store = started().store;
         try {
@@ -174,7 +174,7 @@ public final class ConcordRegionFactory implements RegionFactory {
         return started().keys;
     }
 
-    /** A put is an entry of the log at each member, a look at what is there is none. */
+    /** Returns true: a put costs a log entry on every member, whereas checking for an entry costs none. */
     @Override
     public boolean isMinimalPutsEnabledByDefault() {
         return true;
@@ -199,13 +199,13 @@ public final class ConcordRegionFactory implements RegionFactory {
         return new TransactionSync(session, store(), started().ofJta);
     }
 
-    /** The replicated clock as far as this node has seen it; costs no message. */
+    /** Returns the replicated clock as last seen by this node, without a network call. */
     @Override
     public long nextTimestamp() {
         return store().now();
     }
 
-    /** How long a soft lock lasts, in milliseconds. */
+    /** Returns the soft lock timeout in milliseconds. */
     @Override
     public long getTimeout() {
         return settings().lockTimeout().toMillis();
@@ -230,13 +230,13 @@ public final class ConcordRegionFactory implements RegionFactory {
         return added(new SpacesRegion(this, regionName));
     }
 
-    /** Closes the store, if this opened it and nobody else in the JVM uses it. */
+    /** Closes the store if this factory opened it and nothing else in the JVM uses it. */
     @Override
     public void stop() {
         Started ending = started;
         started = null;
         if (ending != null) {
-            // Not before it is open: the directory and the port are free when this returns.
+            // Wait for a pending open, so that the directory and the port are free on return.
             var unused = ending.store
                     .thenAccept(RegionStore::close)
                     .exceptionally(failure -> null)

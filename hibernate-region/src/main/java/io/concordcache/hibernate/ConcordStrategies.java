@@ -6,9 +6,9 @@ import org.hibernate.boot.registry.selector.StrategyRegistration;
 import org.hibernate.boot.registry.selector.StrategyRegistrationProvider;
 import org.hibernate.cache.spi.RegionFactory;
 
-/** The short name {@code concord}; found by {@code ServiceLoader}. */
+/** Registers {@code concord} as the short name of {@link ConcordRegionFactory}. Loaded by {@code ServiceLoader}. */
 public final class ConcordStrategies implements StrategyRegistrationProvider {
-    /** For {@code ServiceLoader}. */
+    /** Called by {@code ServiceLoader}. */
     public ConcordStrategies() {}
 
     @Override

@@ -9,16 +9,16 @@ import org.hibernate.event.spi.PostDeleteEventListener;
 import org.hibernate.persister.entity.EntityPersister;
 
 /**
- * Locks the natural id of what an ordinary session deletes: Hibernate evicts it, but what is loaded before the commit gets
- * in again, and what it does after the commit may fail.
+ * Locks the natural id of an entity that a stateful session deletes. Hibernate only evicts it, but a load before the
+ * commit would cache it again, and the eviction after the commit may fail.
  *
- * <p>It takes the place of Hibernate's own listener, whose class it extends: with any other Hibernate loads each entity
- * before it deletes it.
+ * <p>Extends and replaces Hibernate's standard listener, because any other listener makes Hibernate load each entity
+ * before deleting it.
  */
 final class DeletedNaturalIds extends PostDeleteEventListenerStandardImpl {
     private static final long serialVersionUID = 1;
 
-    /** Whether it stands in the place of Hibernate's own, which calls entities and their listeners back. */
+    /** Whether this replaced the standard listener, and so must run the entity lifecycle callbacks. */
     private boolean callsBack;
 
     static void listen(EventListenerGroup<PostDeleteEventListener> group) {

@@ -13,7 +13,7 @@ import org.hibernate.metamodel.model.domain.NavigableRole;
 import org.hibernate.metamodel.spi.MappingMetamodelImplementor;
 import org.jspecify.annotations.Nullable;
 
-/** What the three kinds of domain data have in common. Keys are {@link RegionKey}s. */
+/** Base class of the access strategies for entities, collections and natural ids. Keys are {@link RegionKey}s. */
 abstract class DomainAccess implements CachedDomainDataAccess {
     private final DomainRegion region;
     private final NavigableRole role;
@@ -26,13 +26,13 @@ abstract class DomainAccess implements CachedDomainDataAccess {
         this.type = type;
     }
 
-    /** What the state of {@code role} is made of, as {@link Shapes} says it. */
+    /** Returns the signature of the role's cached state; see {@link Shapes}. */
     abstract String shape(MappingMetamodelImplementor model, String roleName);
 
-    /** The tables that hold what {@code role} names. */
+    /** Returns the role's query spaces, that is, its tables. */
     abstract Serializable[] spaces(MappingMetamodelImplementor model, String roleName);
 
-    /** Known when all entities are, which is when it is first asked for. */
+    /** Returns the tag of this role's values. Computed on first use, when all entities are known. */
     private int tag() {
         Integer known = tag;
         if (known == null) {
@@ -50,7 +50,7 @@ abstract class DomainAccess implements CachedDomainDataAccess {
         return !factory().settings().invalidateOnly();
     }
 
-    /** Locks what a bulk statement changes with what {@code roleName} names, though Hibernate does not say so. */
+    /** Locks the regions that a bulk statement on the role also changes, but that Hibernate does not report. */
     void lockOwned(SharedSessionContractImplementor session, String roleName) {}
 
     static Bytes bytes(Object key) {
@@ -75,7 +75,7 @@ abstract class DomainAccess implements CachedDomainDataAccess {
         return type == AccessType.READ_ONLY;
     }
 
-    /** Whether a writer stores what it has written. */
+    /** Returns whether a writer caches the state that it wrote. */
     final boolean fills() {
         return stores() && type != AccessType.NONSTRICT_READ_WRITE;
     }
@@ -97,7 +97,9 @@ abstract class DomainAccess implements CachedDomainDataAccess {
         return putFromLoad(session, key, value, version, false);
     }
 
-    /** Does not wait. Whether the value is on its way; it does not get in if the store knows that it may be old. */
+    /**
+     * Returns whether the value was sent, without waiting for the outcome. The store rejects a value that may be stale.
+     */
     @Override
     public final boolean putFromLoad(
             SharedSessionContractImplementor session,
@@ -113,7 +115,7 @@ abstract class DomainAccess implements CachedDomainDataAccess {
         if (session.getCacheMode().getJpaStoreMode() == CacheStoreMode.REFRESH) {
             return refresh(transaction, bytes(key), value);
         }
-        // Hibernate 6.6 does not pass its setting when it loads entities.
+        // Hibernate 6.6 does not pass the minimal-puts setting when it loads entities.
         boolean isMinimal = minimalPutOverride
                 || session.getFactory().getSessionFactoryOptions().isMinimalPutsEnabled();
         if (transaction.hasPending() || (isMinimal && region.holds(bytes(key), tag()))) {
@@ -154,13 +156,13 @@ abstract class DomainAccess implements CachedDomainDataAccess {
         TransactionSync.of(session).lockAll(region);
     }
 
-    /** The value that the transaction has written; whether it is stored unless somebody else wrote meanwhile. */
+    /** Records the value that the transaction wrote. Returns whether it will be cached, barring a concurrent write. */
     final boolean fill(SharedSessionContractImplementor session, Object key, @Nullable Object value) {
         Bytes bytes = value == null || !fills() ? null : factory().values().write(region.getName(), tag(), value);
         return TransactionSync.of(session).fill(region, bytes(key), bytes);
     }
 
-    /** What the database has made of a row that the transaction has inserted. */
+    /** Records the refreshed state of a row that the transaction inserted. */
     final void refreshed(SharedSessionContractImplementor session, Object key, Object value) {
         Bytes bytes = fills() ? factory().values().write(region.getName(), tag(), value) : null;
         if (bytes != null) {
@@ -175,7 +177,7 @@ abstract class DomainAccess implements CachedDomainDataAccess {
 
     @Override
     public final void remove(SharedSessionContractImplementor session, Object key) {
-        lock(session, key); // as a rule it is by now
+        lock(session, key); // usually already locked
     }
 
     @Override
@@ -183,7 +185,7 @@ abstract class DomainAccess implements CachedDomainDataAccess {
         lockAll(session);
         lockOwned(session, role.getFullPath());
         if (!session.isEventSource()) {
-            // A stateless session does not say which tables a bulk statement changes.
+            // A stateless session does not report the tables that a bulk statement changes.
             String[] tables = Arrays.stream(spaces(session.getFactory().getMappingMetamodel(), role.getFullPath()))
                     .map(String::valueOf)
                     .toArray(String[]::new);
@@ -191,7 +193,7 @@ abstract class DomainAccess implements CachedDomainDataAccess {
         }
     }
 
-    /** The lock is taken by {@link #removeAll}, which Hibernate calls next and which knows the session. */
+    /** Does not lock. Hibernate calls {@link #removeAll} next, which has the session and takes the lock. */
     @Override
     public final SoftLock lockRegion() {
         return ItemLock.OF_TRANSACTION;
@@ -199,7 +201,7 @@ abstract class DomainAccess implements CachedDomainDataAccess {
 
     @Override
     public final void unlockRegion(@Nullable SoftLock lock) {
-        // with the transaction
+        // released when the transaction completes
     }
 
     @Override

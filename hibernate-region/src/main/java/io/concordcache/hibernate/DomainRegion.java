@@ -18,7 +18,7 @@ import org.hibernate.metamodel.model.domain.NavigableRole;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
-/** A region of entities, collections and natural ids, of any mixture and of any access types. */
+/** A region for any mix of entities, collections, natural ids and access types. */
 final class DomainRegion extends StoreRegion implements DomainDataRegion {
     private static final Logger LOG = Log.of(DomainRegion.class);
 
@@ -53,11 +53,11 @@ final class DomainRegion extends StoreRegion implements DomainDataRegion {
             return config.getAccessType();
         }
         String what = config.getNavigableRole().getFullPath()
-                + " is cached as TRANSACTIONAL, which would need the cache to" + " take part in XA transactions";
+                + " is cached as TRANSACTIONAL, which is not supported: the cache does not take part in XA transactions";
         if (factory().settings().transactional() == RegionSettings.Transactional.REJECT) {
             throw new CacheException(what + "; use READ_WRITE");
         }
-        LOG.warn("{}; it is taken as READ_WRITE, which is never stale either", what);
+        LOG.warn("{}; using READ_WRITE, which also never returns stale data", what);
         return AccessType.READ_WRITE;
     }
 
@@ -78,7 +78,7 @@ final class DomainRegion extends StoreRegion implements DomainDataRegion {
 
     private <T> T existing(@Nullable T access, NavigableRole role) {
         if (access == null) {
-            throw new IllegalArgumentException("region " + getName() + " has no " + role.getFullPath());
+            throw new IllegalArgumentException("region " + getName() + " does not cache " + role.getFullPath());
         }
         return access;
     }

@@ -11,7 +11,7 @@ import org.hibernate.metamodel.spi.MappingMetamodelImplementor;
 import org.hibernate.persister.entity.EntityPersister;
 import org.jspecify.annotations.Nullable;
 
-/** State of entities. */
+/** Caches the state of entities. */
 final class EntityAccess extends DomainAccess implements EntityDataAccess {
     EntityAccess(DomainRegion region, NavigableRole role, AccessType type) {
         super(region, role, type);
@@ -27,7 +27,7 @@ final class EntityAccess extends DomainAccess implements EntityDataAccess {
         return model.getEntityDescriptor(roleName).getQuerySpaces();
     }
 
-    /** The collections that the entity owns: a bulk statement that deletes it deletes them too. */
+    /** Locks the entity's collections, which a bulk delete of the entity also deletes. */
     @Override
     void lockOwned(SharedSessionContractImplementor session, String roleName) {
         session.getFactory().getMappingMetamodel().forEachCollectionDescriptor(collection -> {
@@ -52,7 +52,7 @@ final class EntityAccess extends DomainAccess implements EntityDataAccess {
         return ((RegionKey) cacheKey).origin();
     }
 
-    /** Locks the key, so that a delete which overtakes {@link #afterInsert} is not undone by it. */
+    /** Locks the key, so that a late {@link #afterInsert} cannot undo a concurrent delete. */
     @Override
     public boolean insert(
             SharedSessionContractImplementor session, Object key, Object value, @Nullable Object version) {
@@ -93,8 +93,7 @@ final class EntityAccess extends DomainAccess implements EntityDataAccess {
 
     private void refuseIfReadOnly() {
         if (isReadOnly()) {
-            throw new UnsupportedOperationException("an entity of region "
-                    + getRegion().getName() + " is updated, but it is cached as read-only; make it read-write");
+            throw new UnsupportedOperationException("cannot update an entity that is cached as read-only in region " + getRegion().getName() + "; make it read-write");
         }
     }
 }

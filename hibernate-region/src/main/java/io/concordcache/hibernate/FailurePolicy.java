@@ -1,18 +1,21 @@
 package io.concordcache.hibernate;
 
-/** What becomes of a transaction whose soft lock the store does not acknowledge, so that other nodes may go on reading old data. */
+/**
+ * Decides what happens to a transaction whose soft lock the store does not acknowledge. Without the lock, other nodes
+ * may read stale data.
+ */
 enum FailurePolicy {
-    /** It is rolled back: the default, and the one that is never stale. */
+    /** Rolls the transaction back. This is the default, and the only policy without stale reads. */
     FAIL,
     /**
-     * It commits, and with it, in a table of the same database, what it changed. Any node of this policy that has the
-     * store makes that known there, so others may read it as it was before for {@code outbox-poll}, and as long as no such node
-     * runs.
+     * Commits, and records the changed keys in an outbox table within the same transaction. Any node with this policy
+     * that can reach the store invalidates them. Other nodes may read stale data for {@code outbox-poll}, and for as
+     * long as no such node runs.
      */
     OUTBOX,
     /**
-     * It commits. Others may read what it changed as it was before, until their entries expire or the store is back and
-     * what was touched is cleared; if this JVM ends before, until they expire. So every region must have a time to live.
+     * Commits. Other nodes may read stale data until it expires, or until the store is back and this node has cleared
+     * the affected regions. If this JVM exits first, only expiry removes the data, so every region must have a TTL.
      */
     DEGRADE
 }

@@ -2,7 +2,7 @@ package io.concordcache.hibernate;
 
 import org.hibernate.cache.spi.access.SoftLock;
 
-/** Stands for a lock that {@link TransactionSync} keeps. */
+/** A placeholder for Hibernate; {@link TransactionSync} tracks the actual locks. */
 enum ItemLock implements SoftLock {
     OF_TRANSACTION
 }

@@ -24,8 +24,8 @@ import org.hibernate.type.Type;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Bytes of keys: what it is a key of, the role, the tenant, and the parts of the disassembled identifier. Without hash
- * codes, which differ from JVM to JVM and would make equal keys different ones.
+ * Encodes cache keys: the kind of data, the role, the tenant and the disassembled identifier. Hash codes are omitted,
+ * because they differ between JVMs and would give equal keys different bytes.
  */
 final class Keys {
     private final Supplier<Marshaller> marshaller;
@@ -39,7 +39,7 @@ final class Keys {
         return ofIdentifier('E', persister.getRootEntityName(), id, persister.getIdentifierType(), factory, tenant);
     }
 
-    @SuppressWarnings("removal") // 6.6 has no other way
+    @SuppressWarnings("removal") // Hibernate 6.6 has no alternative
     RegionKey ofCollection(
             Object id, CollectionPersister persister, SessionFactoryImplementor factory, @Nullable String tenant) {
         return ofIdentifier('C', persister.getRole(), id, persister.getKeyType(), factory, tenant);
@@ -51,7 +51,9 @@ final class Keys {
         return new RegionKey(bytes(kind, role, tenant, type.disassemble(typed, factory)), typed);
     }
 
-    /** Users name an entity by an {@code Integer} too where its identifier is a {@code Long}. */
+    /**
+     * Converts the id to the identifier's type; callers may pass an {@code Integer} for a {@code Long}, for example.
+     */
     private static Object typed(Object id, Type type, SessionFactoryImplementor factory) {
         if (!(type instanceof BasicType<?> basic)
                 || basic.getJavaTypeDescriptor().getJavaTypeClass().isInstance(id)) {
@@ -68,14 +70,14 @@ final class Keys {
                 values);
     }
 
-    /** The name of a table, as the key of its timestamp. */
+    /** Returns the key of a table's timestamp. */
     static Bytes ofSpace(Object space) {
         return Bytes.wrap(String.valueOf(space).getBytes(StandardCharsets.UTF_8));
     }
 
     /**
-     * A query with its parameters. Hibernate gives no access to what a {@link QueryKey} is made of, and what it writes when
-     * it is serialized has hash codes in it; so its fields are read.
+     * Returns the key of a query and its parameters. Reads the fields of {@link QueryKey} by reflection, because it has
+     * no accessors and its serialized form contains hash codes.
      */
     Bytes ofQuery(Object key, String namespace, SharedSessionContractImplementor session) {
         EncodingWriter out = new EncodingWriter(256);
@@ -104,7 +106,7 @@ final class Keys {
                     part(out, value);
                 }
             } catch (IllegalAccessException e) {
-                throw new IllegalStateException("just made accessible: " + field, e);
+                throw new IllegalStateException("cannot read " + field + " although it was made accessible", e);
             }
         }
     }
@@ -125,8 +127,7 @@ final class Keys {
             return FIELDS.get(type);
         } catch (RuntimeException e) {
             throw new CacheException(
-                    "the fields of " + type.getName() + " cannot be read, which the query cache needs"
-                            + " to tell queries apart; open the module of Hibernate, or switch off hibernate.cache.use_query_cache",
+                    "cannot read the fields of " + type.getName() + ", which the query cache needs for its keys;" + " open Hibernate's module, or disable hibernate.cache.use_query_cache",
                     e);
         }
     }
@@ -145,20 +146,20 @@ final class Keys {
             Parts.write(out, marshaller.get(), plain(part));
         } catch (MarshalException e) {
             throw new CacheException(
-                    "an id, natural id or query parameter cannot be part of a key of the second-level cache: "
+                    "an id, natural id or query parameter cannot be used in a second-level cache key: "
                             + e.getMessage(),
                     e);
         }
     }
 
-    /** Arrays as arrays of objects, whatever they were of: Java serialization of the others would tell them apart. */
+    /** Converts reference arrays to {@code Object[]}, so that the component type does not affect the key's bytes. */
     private static @Nullable Object plain(@Nullable Object part) {
         return part instanceof Object[] elements
                 ? Arrays.stream(elements).map(Keys::plain).toArray()
                 : part;
     }
 
-    /** Takes the parts of a natural id, and no hash code. */
+    /** Collects the values of a natural id and ignores its hash code. */
     private static final class Collected implements MutableCacheKeyBuilder {
         private static final long serialVersionUID = 1;
 

@@ -13,7 +13,7 @@ import org.hibernate.persister.entity.EntityPersister;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
-/** Identifiers of entities by their natural ids. */
+/** Caches the mapping from natural ids to entity identifiers. */
 final class NaturalIdAccess extends DomainAccess implements NaturalIdDataAccess {
     private static final Logger LOG = Log.of(NaturalIdAccess.class);
 
@@ -67,8 +67,8 @@ final class NaturalIdAccess extends DomainAccess implements NaturalIdDataAccess 
     }
 
     /**
-     * Hibernate evicts here, for no user, what a delete is about to remove. {@link DeletedNaturalIds} locks it, so unless
-     * such a transaction is to fail it may go on without.
+     * Evicts the entry. Hibernate calls this internally before a delete. {@link DeletedNaturalIds} also locks the key,
+     * so a failure is ignored unless the policy is {@link FailurePolicy#FAIL}.
      */
     @Override
     public void evict(Object key) {
@@ -78,7 +78,7 @@ final class NaturalIdAccess extends DomainAccess implements NaturalIdDataAccess 
             if (factory().settings().onUnavailable() == FailurePolicy.FAIL) {
                 throw e;
             }
-            LOG.debug("left to the lock of the transaction", e);
+            LOG.debug("Evicting a natural id failed; relying on the transaction's soft lock", e);
         }
     }
 }

@@ -27,21 +27,22 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * What transactions changed while the store did not acknowledge their locks, written to the database in the same
- * transaction, so that it is known if and only if they committed. Any node that has the store looks there again and again,
- * locks and unlocks in the store what a row names, and deletes it. Doing it twice only costs a miss.
+ * A transactional outbox for changes whose soft locks the store did not acknowledge. The rows are written in the
+ * transaction that makes the changes, so they exist if and only if it committed. Every node that can reach the store
+ * polls the table, locks and unlocks the listed keys to invalidate them, and deletes the rows. Replaying a row twice
+ * only costs a miss.
  *
- * <p>On JDBC alone: nothing of it goes through a session, and so through the cache.
+ * <p>Uses plain JDBC, so that nothing goes through a session and hence the cache.
  */
 final class Outbox implements AutoCloseable {
     private static final Logger LOG = Log.of(Outbox.class);
-    private static final int AT_A_TIME = 500;
-    private static final int QUERY_SECONDS = 10;
+    private static final int BATCH_SIZE = 500;
+    private static final int QUERY_TIMEOUT_SECONDS = 10;
 
     /**
-     * What a transaction changed.
+     * A changed key or query space.
      *
-     * @param key null for all of the cache
+     * @param key null for the whole cache
      */
     record Item(String cacheName, @Nullable Bytes key, boolean isSpace) {}
 
@@ -54,7 +55,7 @@ final class Outbox implements AutoCloseable {
     private final String select;
     private final String delete;
     private final ScheduledThreadPoolExecutor timer;
-    /** On the timer's thread: said once, until it works again. */
+    /** Whether the last poll failed, so that a failure is logged once. Confined to the timer thread. */
     private boolean fails;
 
     private Outbox(SessionFactoryImplementor factory, RegionStore store, RegionSettings settings) {
@@ -82,9 +83,9 @@ final class Outbox implements AutoCloseable {
     }
 
     /**
-     * Begins to look for rows.
+     * Starts polling the table.
      *
-     * @throws CacheException if there is no such table
+     * @throws CacheException if the table cannot be read
      */
     static Outbox start(SessionFactoryImplementor factory, RegionStore store, RegionSettings settings) {
         Outbox outbox = new Outbox(factory, store, settings);
@@ -93,8 +94,7 @@ final class Outbox implements AutoCloseable {
         } catch (SQLException e) {
             outbox.close();
             throw new CacheException(
-                    RegionSettings.PREFIX + "on-unavailable=outbox needs its table in the database, as "
-                            + "hibernate.hbm2ddl.auto or docs/hibernate.md create it: " + e.getMessage(),
+                    RegionSettings.PREFIX + "on-unavailable=outbox needs its table in the database; create it with " + "hibernate.hbm2ddl.auto or as shown in docs/hibernate.md: " + e.getMessage(),
                     e);
         }
         long poll = settings.outboxPoll().toMillis();
@@ -102,7 +102,7 @@ final class Outbox implements AutoCloseable {
         return outbox;
     }
 
-    /** Writes, in the transaction of a session, what it changes. */
+    /** Inserts the items within the session's transaction. */
     void write(SharedSessionContractImplementor session, List<Item> items) {
         Connection connection =
                 session.getJdbcCoordinator().getLogicalConnection().getPhysicalConnection();
@@ -117,8 +117,7 @@ final class Outbox implements AutoCloseable {
             var unused = statement.executeBatch();
         } catch (SQLException e) {
             throw new CacheException(
-                    "the second-level cache did not acknowledge what this transaction changes, nor could that be written to"
-                            + " the database, so it has to be rolled back: " + e.getMessage(),
+                    "the second-level cache did not acknowledge this transaction's changes, and writing them to the outbox" + " table failed, so it must be rolled back: " + e.getMessage(),
                     e);
         }
     }
@@ -132,18 +131,18 @@ final class Outbox implements AutoCloseable {
         } catch (SQLException | RuntimeException e) {
             if (!fails) {
                 LOG.warn(
-                        "What transactions changed without a lock is not known to all nodes yet; tried again until it is: {}",
+                        "Replaying the outbox failed, so other nodes may read stale entries; retrying until it succeeds: {}",
                         e.getMessage());
-                LOG.debug("the outbox was not read", e);
+                LOG.debug("Replaying the outbox failed", e);
             }
             fails = true;
         }
     }
 
     /**
-     * Makes known what was committed so far.
+     * Invalidates and deletes all rows committed so far.
      *
-     * @throws StoreException if the store does not acknowledge it; it stays written
+     * @throws StoreException if the store does not acknowledge the invalidation; the rows are kept
      */
     synchronized void replay() throws SQLException {
         List<Row> rows;
@@ -152,9 +151,9 @@ final class Outbox implements AutoCloseable {
             if (!rows.isEmpty()) {
                 makeKnown(rows.stream().map(Row::item).toList());
                 delete(rows);
-                LOG.info("Made known {} changes of transactions without a lock", rows.size());
+                LOG.info("Replayed {} changes from the outbox", rows.size());
             }
-        } while (rows.size() == AT_A_TIME);
+        } while (rows.size() == BATCH_SIZE);
     }
 
     private void makeKnown(List<Item> items) {
@@ -179,11 +178,11 @@ final class Outbox implements AutoCloseable {
                 store.lock(new Command.SoftLock(lock, lockMillis, List.copyOf(slots), List.copyOf(caches)));
         if (locked == RegionStore.Locked.TOO_LARGE) {
             slots.forEach(slot -> caches.add(slot.cacheId()));
-            spaces.clear(); // a space without an entry counts as changed
+            spaces.clear(); // a query space without an entry is treated as changed
             locked = store.lock(new Command.SoftLock(lock, lockMillis, List.of(), List.copyOf(caches)));
         }
         if (locked != RegionStore.Locked.YES) {
-            throw new CacheException("a region was destroyed meanwhile");
+            throw new CacheException("a region was destroyed during the outbox replay");
         }
         store.unlock(lock, List.of(), List.copyOf(spaces));
     }
@@ -191,8 +190,8 @@ final class Outbox implements AutoCloseable {
     private List<Row> read() throws SQLException {
         return withConnection(connection -> {
             try (PreparedStatement statement = connection.prepareStatement(select)) {
-                statement.setMaxRows(AT_A_TIME);
-                statement.setQueryTimeout(QUERY_SECONDS);
+                statement.setMaxRows(BATCH_SIZE);
+                statement.setQueryTimeout(QUERY_TIMEOUT_SECONDS);
                 List<Row> rows = new ArrayList<>();
                 try (ResultSet found = statement.executeQuery()) {
                     while (found.next()) {
@@ -209,7 +208,7 @@ final class Outbox implements AutoCloseable {
     private void delete(List<Row> rows) throws SQLException {
         var unused = withConnection(connection -> {
             try (PreparedStatement statement = connection.prepareStatement(delete)) {
-                statement.setQueryTimeout(QUERY_SECONDS);
+                statement.setQueryTimeout(QUERY_TIMEOUT_SECONDS);
                 for (Row row : rows) {
                     statement.setString(1, row.id());
                     statement.addBatch();

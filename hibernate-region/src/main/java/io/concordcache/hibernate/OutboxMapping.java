@@ -8,9 +8,12 @@ import org.hibernate.boot.spi.InFlightMetadataCollector;
 import org.hibernate.boot.spi.MetadataBuildingContext;
 import org.hibernate.engine.config.spi.ConfigurationService;
 
-/** Adds the table of the {@link Outbox} to the mapping where the settings ask for it; found by {@code ServiceLoader}. */
+/**
+ * Maps the outbox table if {@code hibernate.cache.concord.on-unavailable} is {@code outbox}. Loaded by
+ * {@code ServiceLoader}.
+ */
 public final class OutboxMapping implements AdditionalMappingContributor {
-    /** For {@code ServiceLoader}. */
+    /** Called by {@code ServiceLoader}. */
     public OutboxMapping() {}
 
     @Override

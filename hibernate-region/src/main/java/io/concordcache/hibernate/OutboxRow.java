@@ -7,7 +7,11 @@ import jakarta.persistence.Table;
 import org.hibernate.Length;
 import org.jspecify.annotations.Nullable;
 
-/** A row of the {@link Outbox}, mapped so that Hibernate's tools create and check its table; it is read and written by JDBC. */
+/**
+ * Maps the outbox table, so that Hibernate's schema tools create and validate it. Rows are read and written with JDBC.
+ *
+ * <p>Do not move or rename: the class name is Hibernate's entity name, and names a region if all entities are cached.
+ */
 @Entity(name = OutboxRow.ENTITY)
 @Table(name = "concord_outbox")
 class OutboxRow {
@@ -18,7 +22,7 @@ class OutboxRow {
     @Nullable
     String id;
 
-    /** The name in the store of the cache of a region. */
+    /** The name of the region's cache in the store. */
     @Column(name = "cache_name", nullable = false, length = 512)
     @Nullable
     String cacheName;

@@ -10,23 +10,24 @@ import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Parts of keys and values one after the other, each a null, an array of parts, or what the marshaller makes of it: many small
- * built-in encodings in place of one stream of Java serialization. Written here, and read again for values only.
+ * Encodes the elements of keys and values, each of which is null, a nested array or a marshalled object. This uses many
+ * small built-in encodings instead of one Java serialization stream. Only values are ever decoded.
  */
 final class Parts {
     private static final byte NULL = 0;
     private static final byte VALUE = 1;
     private static final byte ARRAY = 2;
     private static final byte SERIALIZABLES = 3;
-    /** Larger arrays grow as their elements are read, so that a damaged length allocates little. */
+    /** Larger arrays grow as their elements are read, so that a corrupt length allocates little. */
     private static final int INITIAL_ELEMENTS = 1 << 10;
-    /** Arrays in arrays: identifiers and components are nested a few deep. */
+    /** The limit on array nesting. Identifiers and components need only a few levels. */
     private static final int MAX_DEPTH = 50;
 
     private Parts() {}
 
     /**
-     * An array of {@code Object} or {@code Serializable} is read as what it was; others are left to the marshaller.
+     * Writes an element. {@code Object[]} and {@code Serializable[]} keep their type; other arrays go to the
+     * marshaller.
      *
      * @throws MarshalException if arrays are nested too deeply
      */
@@ -36,7 +37,7 @@ final class Parts {
 
     private static void write(EncodingWriter out, Marshaller marshaller, @Nullable Object part, int depth) {
         if (depth > MAX_DEPTH) {
-            throw new MarshalException("more than " + MAX_DEPTH + " arrays are nested in each other");
+            throw new MarshalException("arrays are nested more than " + MAX_DEPTH + " levels deep");
         }
         if (part == null) {
             out.writeByte(NULL);
@@ -52,14 +53,18 @@ final class Parts {
         }
     }
 
-    /** @throws MarshalException if the bytes are damaged */
+    /**
+     * Reads an element.
+     *
+     * @throws MarshalException if the bytes are corrupt
+     */
     static @Nullable Object read(EncodingReader in, Marshaller marshaller) {
         return read(in, marshaller, 0);
     }
 
     private static @Nullable Object read(EncodingReader in, Marshaller marshaller, int depth) {
         if (depth > MAX_DEPTH) {
-            throw new MarshalException("the bytes are damaged: arrays in arrays without end");
+            throw new MarshalException("corrupt data: arrays are nested too deeply");
         }
         try {
             byte kind = in.readByte();
@@ -68,16 +73,16 @@ final class Parts {
                 case ARRAY -> readArray(Object[]::new, in, marshaller, depth);
                 case SERIALIZABLES -> readArray(Serializable[]::new, in, marshaller, depth);
                 case VALUE -> marshaller.unmarshal(in.readBytes(in.readNestedLength()));
-                default -> throw new MarshalException("the bytes are damaged: an unknown kind of part");
+                default -> throw new MarshalException("corrupt data: unknown element kind");
             };
         } catch (ArrayStoreException e) {
-            throw new MarshalException("the bytes are damaged: an array holds what it cannot", e);
+            throw new MarshalException("corrupt data: an array element has the wrong type", e);
         }
     }
 
     private static Object[] readArray(
             IntFunction<Object[]> create, EncodingReader in, Marshaller marshaller, int depth) {
-        int count = in.readNestedLength(); // each element takes a byte at least
+        int count = in.readNestedLength(); // each element takes at least one byte
         Object[] elements = create.apply(Math.min(count, INITIAL_ELEMENTS));
         for (int i = 0; i < count; i++) {
             if (i == elements.length) {

@@ -9,8 +9,8 @@ import org.hibernate.event.spi.RefreshEventListener;
 import org.hibernate.persister.entity.EntityPersister;
 
 /**
- * Has the cache keep what the database made of an entity that is inserted and refreshed in one transaction: Hibernate tells
- * it of what was inserted only, which triggers and defaults may have changed.
+ * Caches the refreshed state of an entity that is inserted and refreshed in one transaction. Hibernate reports only the
+ * inserted state, which triggers and column defaults may have changed.
  */
 final class RefreshedInserts implements RefreshEventListener {
     private static final long serialVersionUID = 1;

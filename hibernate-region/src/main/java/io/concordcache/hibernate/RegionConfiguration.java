@@ -13,17 +13,19 @@ import java.util.stream.Stream;
 import org.hibernate.cache.CacheException;
 
 /**
- * The settings of one region on this node: its Hibernate properties, and below them the store's {@code caches.*}.
+ * The settings of one region on this node. Hibernate properties take precedence over the store's {@code caches.*}.
  *
- * @param nearEntries how many decoded values this node keeps; 0 for none
- * @param ignoredKeys keys under {@code caches} that match the region's name, but have no meaning for it
+ * @param nearEntries the maximum number of decoded values that this node keeps; 0 for none
+ * @param ignoredKeys keys under {@code caches} that match the region's name but do not apply to it
  */
 record RegionConfiguration(DefinitionRequest request, long nearEntries, List<String> ignoredKeys) {
     private static final List<String> NEAR_CACHE_KEYS = List.of(".near-cache", ".near-cache-max-entries");
 
     /**
+     * Resolves the settings of a region.
+     *
      * @param name the region's name without {@code hibernate.cache.region_prefix}
-     * @throws CacheException if the failure policy needs a TTL, and the region has none
+     * @throws CacheException if the failure policy needs a TTL and the region has none
      */
     static RegionConfiguration resolve(
             RegionSettings hibernate, ConcordSettings store, String qualified, String name, RegionSettings.Kind kind) {
@@ -37,7 +39,7 @@ record RegionConfiguration(DefinitionRequest request, long nearEntries, List<Str
                 && !isTimestamps
                 && definition.expiry().equals(ExpiryRule.ETERNAL)) {
             throw new CacheException("region " + qualified + " has no time to live, but with " + RegionSettings.PREFIX
-                    + "on-unavailable=degrade old data may stay there until it expires; set " + RegionSettings.PREFIX
+                    + "on-unavailable=degrade stale entries may remain until they expire; set " + RegionSettings.PREFIX
                     + qualified + ".time-to-live, or " + RegionSettings.PREFIX + "time-to-live for all regions");
         }
 

@@ -13,9 +13,9 @@ import org.hibernate.service.spi.ServiceContributor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the second-level cache that an application had before Concord joined its class path; found by {@code ServiceLoader}.
- * Hibernate uses an unnamed region factory, and {@code hibernate-jcache} an unnamed JCache provider, only if it is the only one. So
- * this names the one that would be the only one without Concord's.
+ * Keeps an application's existing second-level cache in use when Concord is added to its class path. Hibernate picks a
+ * region factory automatically, and {@code hibernate-jcache} a JCache provider, only if there is exactly one. This
+ * class therefore configures the one that would be picked without Concord. Loaded by {@code ServiceLoader}.
  */
 public final class RegionFactorySelector implements ServiceContributor {
     private static final String FACTORY = "hibernate.cache.region.factory_class";
@@ -23,13 +23,16 @@ public final class RegionFactorySelector implements ServiceContributor {
     private static final String JCACHE_PROVIDER = "hibernate.javax.cache.provider";
     private static final String JCACHE_MANAGER = "hibernate.javax.cache.cache_manager";
 
-    /** The service, and the system property that overrides it. */
+    /** The name of the service, and of the system property that overrides it. */
     private static final String CACHING_PROVIDER = "javax.cache.spi.CachingProvider";
 
-    /** A resource of libraries, such as the Spring Boot starter, that bring this module to applications that may not want it. */
+    /**
+     * A marker resource in libraries, such as the Spring Boot starter, that add this module to applications that may
+     * not want it.
+     */
     private static final String OPT_IN = "META-INF/concord/hibernate-opt-in";
 
-    /** For {@code ServiceLoader}. */
+    /** Called by {@code ServiceLoader}. */
     public RegionFactorySelector() {}
 
     @Override
@@ -51,7 +54,7 @@ public final class RegionFactorySelector implements ServiceContributor {
         }
     }
 
-    /** The class name of the factory; null leaves the choice to Hibernate. */
+    /** Returns the class name of the factory, or null to leave the choice to Hibernate. */
     private static @Nullable String select(Map<String, Object> settings, ServiceRegistry services) {
         if (settings.get(RegionSettings.PREFIX + "uri") != null
                 || settings.get(RegionSettings.PREFIX + "store") != null) {
@@ -74,14 +77,15 @@ public final class RegionFactorySelector implements ServiceContributor {
             return null;
         }
         String other = others.get(0);
-        // With Concord's provider alone, hibernate-jcache would open a store that nobody has asked for.
+        // If Concord's were the only provider, hibernate-jcache would open a store that the application did not
+        // request.
         boolean lacksProvider = isJCache(other)
                 && !namesJCacheProvider(settings)
                 && otherJCacheProviders(services).isEmpty();
         return lacksProvider ? null : other;
     }
 
-    /** By its short name or its class name. */
+    /** Returns whether a short name or class name denotes the JCache region factory. */
     private static boolean isJCache(String factory) {
         return factory.toLowerCase(Locale.ROOT).contains("jcache");
     }
@@ -92,7 +96,7 @@ public final class RegionFactorySelector implements ServiceContributor {
                 || System.getProperty(CACHING_PROVIDER) != null;
     }
 
-    /** Class names; no provider is instantiated. */
+    /** Returns the class names of the other providers, without instantiating them. */
     private static List<String> otherJCacheProviders(ServiceRegistry services) {
         return services.requireService(ClassLoaderService.class).workWithClassLoader(loader -> {
             try {

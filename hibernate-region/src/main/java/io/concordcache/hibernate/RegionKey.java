@@ -3,8 +3,8 @@ package io.concordcache.hibernate;
 import io.concordcache.raft.core.Bytes;
 
 /**
- * A cache key as Hibernate hands it around: the bytes that the store knows, and the identifier or the natural id that it
- * was made of, for whoever asks. Two are equal if their bytes are.
+ * The cache key object given to Hibernate: the encoded key, and the identifier or natural id that it encodes. Keys are
+ * equal if their bytes are.
  */
 final class RegionKey {
     private final Bytes bytes;

@@ -17,8 +17,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Invalidates what transactions changed without a soft lock, and keeps this node from reading the cache until that is done. It clears
- * their regions, or replays the {@link Outbox}. Outages are detected by the store, not here. Thread-safe.
+ * Invalidates changes that were committed without a soft lock, by clearing their regions or replaying the
+ * {@link Outbox}. This node does not read the cache until that is done. Outages are detected by the store, not here.
+ * Thread-safe.
  */
 final class RegionRecovery {
     private static final Logger LOG = Log.of(RegionRecovery.class);
@@ -27,10 +28,10 @@ final class RegionRecovery {
     private final RetryTimer timer;
     private final Duration lockTimeout;
 
-    /** Transactions without a lock that may commit at any moment. */
+    /** The number of transactions without a lock that may commit at any moment. */
     private final AtomicInteger inFlight = new AtomicInteger();
 
-    /** Caches to clear, by name. A new value marks a change that a clear under way may not cover. */
+    /** Caches to clear, by name. A new value marks a change that a clear in flight may not cover. */
     private final Map<String, Object> dirty = new ConcurrentHashMap<>();
 
     /** A recovery covers the requests that were counted before it began. */
@@ -49,7 +50,10 @@ final class RegionRecovery {
         this.lockTimeout = lockTimeout;
     }
 
-    /** Whether the cache may be read. A transaction requests a recovery before it leaves {@link #inFlight}, hence the order. */
+    /**
+     * Returns whether the cache may be read. The order of the checks matters: a transaction requests a recovery before
+     * it leaves {@link #inFlight}.
+     */
     boolean isComplete() {
         return store.outage() == null && inFlight.get() == 0 && covered == requested.get();
     }
@@ -62,11 +66,11 @@ final class RegionRecovery {
     void use(Outbox table) {
         outbox = table;
         if (requested.get() > 0) {
-            request(); // an outage during the start may have ended without a replay
+            request(); // an outage during startup may have ended without a replay
         }
     }
 
-    /** Stops reads until a recovery that begins after this call has succeeded. Does not block. */
+    /** Suspends reads until a recovery that starts after this call has succeeded. Does not block. */
     void request() {
         requested.incrementAndGet();
         schedule(Duration.ZERO);
@@ -86,7 +90,7 @@ final class RegionRecovery {
     private synchronized void recover() {
         long target = requested.get();
         if (covered == target || store.outage() != null) {
-            return; // the end of an outage requests another
+            return; // the end of an outage triggers another request
         }
         try {
             Map.copyOf(dirty).forEach(this::clear);
@@ -99,8 +103,7 @@ final class RegionRecovery {
         } catch (SQLException | RuntimeException e) {
             if (!failing) {
                 LOG.warn(
-                        "Changes made without a lock are not invalidated yet; this node retries, and reads from the"
-                                + " database meanwhile: {}",
+                        "Changes made without a lock are not invalidated yet; retrying, and reading from the database meanwhile: {}",
                         e.getMessage());
             }
             failing = true;
@@ -108,35 +111,40 @@ final class RegionRecovery {
         }
     }
 
-    /** By name, because the region may have been recreated. One that is created later refuses loads that began earlier. */
+    /**
+     * Clears a cache by name, because the region may have been recreated. A cache created later rejects loads that
+     * started before it.
+     */
     private void clear(String cacheName, Object change) {
         CacheInfo cache = store.cache(cacheName);
         if (cache != null) {
             var unused = store.execute(new Command.Clear(cache.id()));
-            LOG.warn("Cleared {}, in which transactions wrote without a lock", cacheName);
+            LOG.warn("Cleared {}, which transactions changed without a lock", cacheName);
         }
         dirty.remove(cacheName, change);
     }
 
-    /** A last attempt to clear, after the timer has stopped. Blocks for calls to the store, unless there is an outage. */
+    /** Makes a last attempt to clear, after the timer has stopped. Blocks on the store unless there is an outage. */
     void close() {
         if (!dirty.isEmpty()) {
             recover();
         }
         if (!dirty.isEmpty()) {
             LOG.warn(
-                    "The session factory closes before it could clear {}, in which transactions wrote without a lock."
-                            + " Other nodes may read old entries until these expire; clear the caches to prevent that",
+                    "The session factory is closing before it could clear {}, which transactions changed without a lock." + " Other nodes may read stale entries until they expire; clear these caches to prevent that",
                     dirty.keySet());
         }
     }
 
-    /** To be called before a transaction commits without a lock. */
+    /** Registers a transaction that is about to commit without a lock. */
     UnlockedWrite begin() {
         return new UnlockedWrite();
     }
 
-    /** One transaction without a lock. Like a soft lock it ends by itself after the lock timeout, in case nobody reports its end. */
+    /**
+     * A transaction without a lock. Like a soft lock, it expires after the lock timeout in case its completion is never
+     * reported.
+     */
     final class UnlockedWrite {
         private final Set<String> cacheNames = ConcurrentHashMap.newKeySet();
         private final AtomicBoolean counted = new AtomicBoolean(true);
@@ -151,7 +159,7 @@ final class RegionRecovery {
             regions.forEach(region -> cacheNames.add(region.cacheName()));
         }
 
-        /** The transaction has committed or rolled back. */
+        /** Reports that the transaction has committed or rolled back. */
         void end() {
             timeout.cancel(false);
             invalidate();

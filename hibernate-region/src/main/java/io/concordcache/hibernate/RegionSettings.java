@@ -26,30 +26,29 @@ import org.hibernate.cache.CacheException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The settings {@code hibernate.cache.concord.*} of one session factory, parsed once. Unknown ones are refused.
+ * The parsed {@code hibernate.cache.concord.*} settings of one session factory. Unknown settings are rejected.
  *
- * @param uri of the store: {@code concord:local} (the default) for a member alone, {@code concord:local?members=…} for one
- *     of a cluster, {@code concord://host:port,…} for a client, {@code concord:file:…}; as for JCache, with which it is
- *     shared if both name the same
- * @param namesUri false if the URI is the default: then the store is of this session factory alone, unless the environment
- *     has it be a member of a cluster or gives it a directory
- * @param store a running store in place of the URI, given itself or as a {@link StoreHolder}; it is not closed
+ * @param uri the store's URI: {@code concord:local} (the default) for a single node, {@code concord:local?members=…}
+ *     for a cluster member, {@code concord://host:port,…} for a client, or {@code concord:file:…}. A JCache manager
+ *     with the same URI shares the store
+ * @param namesUri false if the URI is the default. The store is then private to this session factory, unless the
+ *     environment makes it a cluster member or gives it a directory
+ * @param store a running store to use instead of the URI, given directly or as a {@link StoreHolder}; it is not closed
  * @param storeSettings the settings of the cache manager that was given as the store; null for any other store
- * @param missingRegion what to do if the store has no region of the name
- * @param onUnavailable what becomes of a transaction whose locks are not acknowledged
- * @param lockTimeout when a soft lock ends by itself, because whoever holds it is gone; for as long again nothing is loaded
- *     there. Too short: a transaction that takes longer between its flush and its commit is rolled back. Too long: after a
- *     crash its rows are read from the database for so long. 1 s to 1 h, default 60 s
- * @param outboxPoll how often a node looks for what others committed without locks, with {@link FailurePolicy#OUTBOX}. 50 ms to 1 m,
- *     default 1 s
- * @param namespace tells versions of an application apart that run side by side: values of others are misses, what they
- *     change is noticed. Empty by default
- * @param invalidateOnly true to tell others of what is written, but neither read nor store anything: for the nodes that go
- *     first when caching comes to entities of a running application
- * @param transactional what becomes of access type {@code TRANSACTIONAL}, which no replicated cache can give
- * @param filter which classes values may be of; null for what the settings of the URI say
- * @param allowedClasses patterns of classes that values may be of, beyond those that the entities have
- * @param ofRegions the settings of regions as they were given, without the prefix
+ * @param missingRegion what to do if a region does not exist in the store
+ * @param onUnavailable what happens to a transaction whose locks are not acknowledged
+ * @param lockTimeout the time after which a soft lock expires, in case its holder has crashed; loads are rejected for
+ *     the same time again. If too short, a transaction that takes longer from flush to commit is rolled back. If too
+ *     long, a crashed transaction's rows stay uncached for that long. 1 s to 1 h, default 60 s
+ * @param outboxPoll how often a node polls the outbox under {@link FailurePolicy#OUTBOX}. 50 ms to 1 m, default 1 s
+ * @param namespace separates application versions that run side by side: values from another namespace are misses, but
+ *     its writes still invalidate. Empty by default
+ * @param invalidateOnly true to invalidate on writes, but neither read nor store values. For the first phase of a
+ *     rolling upgrade that enables caching for existing entities
+ * @param transactional how to treat the access type {@code TRANSACTIONAL}, which a replicated cache cannot provide
+ * @param filter the deserialization filter mode; null to use that of the store's settings
+ * @param allowedClasses patterns of classes allowed in values, in addition to the entities' attribute types
+ * @param ofRegions the unparsed per-region settings, without the prefix
  */
 record RegionSettings(
         URI uri,
@@ -67,21 +66,21 @@ record RegionSettings(
         List<String> allowedClasses,
         Map<String, String> ofRegions) {
 
-    /** {@code missing-region}. */
+    /** The values of {@code missing-region}. */
     enum MissingRegion {
         CREATE,
         CREATE_WARN,
         FAIL
     }
 
-    /** {@code transactional}. */
+    /** The values of {@code transactional}. */
     enum Transactional {
-        /** It is taken as {@code READ_WRITE}, with a warning. */
+        /** Uses {@code READ_WRITE} instead, and logs a warning. */
         READ_WRITE,
         REJECT
     }
 
-    /** What a region holds, by which settings may be given to all of a kind. */
+    /** The kind of data in a region. A setting can apply to all regions of a kind. */
     enum Kind {
         ENTITY,
         COLLECTION,
@@ -130,7 +129,11 @@ record RegionSettings(
     private static final Duration SHORTEST_POLL = Duration.ofMillis(50);
     private static final Duration LONGEST_POLL = Duration.ofMinutes(1);
 
-    /** @throws CacheException that names the setting, its value and what it may be */
+    /**
+     * Parses the settings from Hibernate's properties.
+     *
+     * @throws CacheException if a setting is unknown or invalid; the message names it and the allowed values
+     */
     static RegionSettings of(Map<String, Object> all) {
         Map<String, Object> ours = new TreeMap<>();
         all.forEach((key, value) -> {
@@ -143,7 +146,7 @@ record RegionSettings(
             String last = key.substring(key.lastIndexOf('.') + 1);
             if (!GLOBAL.contains(key)) {
                 if (!OF_REGION.contains(last)) {
-                    throw new CacheException("unknown setting " + PREFIX + key + "; known are "
+                    throw new CacheException("unknown setting " + PREFIX + key + "; known settings are "
                             + String.join(", ", GLOBAL) + ", and for regions " + String.join(", ", OF_REGION)
                             + " (" + PREFIX + "<region>.time-to-live)");
                 }
@@ -168,7 +171,7 @@ record RegionSettings(
                         ALLOW,
                         List.of(),
                         RegionSettings::list,
-                        "class names, com.acme.* or com.acme.**, with commas"),
+                        "class names, com.acme.* or com.acme.**, separated by commas"),
                 ofRegions);
         ofRegions.keySet().forEach(key -> settings.check(key));
         return settings;
@@ -209,9 +212,7 @@ record RegionSettings(
                 throw new CacheException(PREFIX + STORE + ": " + e.getMessage(), e);
             }
         }
-        throw new CacheException(PREFIX + STORE + " is of " + value.getClass()
-                + "; it takes a running store, or what holds one: a cache manager of Concord (not a wrapper of it; "
-                + "unwrap it), or an object that is a " + CacheStore.class.getName() + "; else give the URI as "
+        throw new CacheException(PREFIX + STORE + " is a " + value.getClass().getName() + "; it must be a Concord cache manager (unwrap it if it is wrapped) or a running " + CacheStore.class.getName() + ". Alternatively, set "
                 + PREFIX + URI_KEY);
     }
 
@@ -225,7 +226,7 @@ record RegionSettings(
         };
     }
 
-    /** Whether these settings name {@link FailurePolicy#OUTBOX}; looks at nothing else of them. */
+    /** Returns whether the properties select {@link FailurePolicy#OUTBOX}. Does not validate them. */
     static boolean asksForOutbox(Map<String, Object> all) {
         Object policy = all.get(PREFIX + ON_UNAVAILABLE);
         return policy != null && String.valueOf(policy).strip().equalsIgnoreCase(FailurePolicy.OUTBOX.name());
@@ -273,11 +274,14 @@ record RegionSettings(
         try {
             return Objects.requireNonNull(parser.apply(String.valueOf(value)));
         } catch (IllegalArgumentException e) {
-            throw new CacheException(PREFIX + key + " is '" + value + "'; it takes " + what, e);
+            throw new CacheException(PREFIX + key + " is '" + value + "'; expected " + what, e);
         }
     }
 
-    /** Where the value for a region is: at its full name, else its name without prefix, else the kind, else for all. */
+    /**
+     * Returns the most specific key that is set for a region, or null: by qualified name, by unprefixed name, by kind,
+     * then global.
+     */
     private @Nullable String keyOf(String qualified, String name, Kind kind, String last) {
         return Stream.of(qualified + ".", name + ".", kind.word() + ".", "")
                 .map(prefix -> prefix + last)
@@ -286,14 +290,15 @@ record RegionSettings(
                 .orElse(null);
     }
 
-    /** Null if no Hibernate property sets it. */
+    /** Returns the region's value of a setting, or null if no Hibernate property sets it. */
     private @Nullable String valueOf(String qualified, String name, Kind kind, String last) {
         String key = keyOf(qualified, name, kind, last);
         return key == null ? null : ofRegions.get(key);
     }
 
     /**
-     * What the Hibernate properties give a region's cache, with the origin of each value. Timestamps never expire and are never evicted.
+     * Returns the cache definition that the Hibernate properties give a region, with the origin of each value.
+     * Timestamps never expire and are never evicted.
      */
     CacheDefinition definition(String qualified, String name, Kind kind) {
         boolean isTimestamps = kind == Kind.TIMESTAMPS;
@@ -316,7 +321,7 @@ record RegionSettings(
         return definition;
     }
 
-    /** How many decoded values a node keeps, 0 for none; null if no Hibernate property sets it. */
+    /** Returns the near-cache size, 0 if disabled, or null if no Hibernate property sets it. */
     @Nullable
     Long nearEntries(String qualified, String name, Kind kind) {
         String entries = valueOf(qualified, name, kind, NEAR_CACHE);

@@ -38,18 +38,18 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * The store as the regions of one session factory see it. What cannot be read is a miss, and so is everything during an
- * outage of the store and until the {@link RegionRecovery} is complete. Thread-safe.
+ * The connection to the store that the regions of one session factory share. A failed read is a miss, as is every read
+ * during an outage and until the {@link RegionRecovery} is complete. Thread-safe.
  */
 final class RegionStore implements AutoCloseable {
     private static final Logger LOG = Log.of(RegionStore.class);
 
-    /** So many loads may be on their way; more are dropped. */
+    /** The maximum number of loads in flight; further loads are dropped. */
     private static final int MAX_OFFERED = 4_096;
 
     private static final long WARNING_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
 
-    /** Between attempts to create regions in a full store. */
+    /** The delay between attempts to create regions in a full store. */
     private static final Duration FULL_RETRY_DELAY = Duration.ofSeconds(2);
 
     private final CacheStore store;
@@ -72,7 +72,7 @@ final class RegionStore implements AutoCloseable {
     private final RegionRecovery recovery;
     private final CacheStore.Subscription outages;
 
-    /** Which classes values may be of. */
+    /** The classes allowed in values. */
     private record Admitted(FilterMode mode, List<String> patterns) {}
 
     private RegionStore(
@@ -93,13 +93,17 @@ final class RegionStore implements AutoCloseable {
         }
     }
 
-    /** At the begin too, so that no read gets between the end of an outage and this call. */
+    /** Also requests a recovery when an outage starts, so that no read slips in between its end and this callback. */
     private void outageChanged() {
         var unused = timer.schedule(this::reopenAll, Duration.ZERO);
         recovery.request();
     }
 
-    /** @throws CacheException if the store cannot be opened; the message says why and what to do */
+    /**
+     * Opens the store that the settings name, or uses the one that they supply.
+     *
+     * @throws CacheException if the store cannot be opened
+     */
     static RegionStore open(RegionSettings settings) {
         CacheStore given = settings.store();
         FilterMode filter = settings.filter();
@@ -112,7 +116,7 @@ final class RegionStore implements AutoCloseable {
         try {
             ClassLoader loader = RegionStore.class.getClassLoader();
             ConcordSettings ofUri = SettingsLoader.ofThisProcess().load(settings.uri(), loader, null);
-            // Two session factories may be of two databases: they share what they name, and nothing else.
+            // Two session factories may use different databases, so they share a store only if they name it.
             Object owner = settings.namesUri() || !Nodes.canBeOwn(ofUri.node()) ? null : new Object();
             Nodes.Node node = owner == null
                     ? Nodes.open(ManagerUri.given(settings.uri()), ofUri.node())
@@ -128,7 +132,7 @@ final class RegionStore implements AutoCloseable {
         return store;
     }
 
-    /** Resolves a region's settings, and warns once of each key that it ignores. See {@link RegionConfiguration#resolve}. */
+    /** Resolves a region's settings, and warns once about each ignored key. See {@link RegionConfiguration#resolve}. */
     RegionConfiguration configure(String qualified, String name, RegionSettings.Kind kind) {
         RegionConfiguration configuration = RegionConfiguration.resolve(settings, storeSettings, qualified, name, kind);
         List<String> unreported =
@@ -143,7 +147,10 @@ final class RegionStore implements AutoCloseable {
         return configuration;
     }
 
-    /** What the settings of the store and of the session factory admit in values. */
+    /**
+     * Returns a filter that allows the given classes and those that the store's and the session factory's settings
+     * allow.
+     */
     ClassFilter classFilter(List<String> patterns, Class<?>... types) {
         List<String> all = new ArrayList<>(patterns);
         all.addAll(admitted.patterns);
@@ -151,18 +158,23 @@ final class RegionStore implements AutoCloseable {
         return ClassFilter.of(admitted.mode, all, types);
     }
 
-    /** Changes that were committed without locks are made known by this, as soon as the store answers again. */
+    /**
+     * Sets the outbox that records changes committed without locks, and is replayed when the store is available again.
+     */
     void writesTo(Outbox to) {
         recovery.use(to);
     }
 
-    /** Null unless the policy is {@link FailurePolicy#OUTBOX}. */
+    /** Returns the outbox, or null unless the policy is {@link FailurePolicy#OUTBOX}. */
     @Nullable
     Outbox outbox() {
         return recovery.outbox();
     }
 
-    /** Whether a region may be read and filled now. Does not block; has the region opened in the background if it is not open. */
+    /**
+     * Returns whether a region may be read and filled now. Does not block; a region that is not open is opened in the
+     * background.
+     */
     boolean isUsable(StoreRegion region) {
         if (!region.isOpen()) {
             reopenLater(region);
@@ -175,15 +187,17 @@ final class RegionStore implements AutoCloseable {
         return new LockId(owner, numbers.getAndIncrement());
     }
 
-    /** The time at which a transaction begins that begins now; costs no message. */
+    /** Returns the timestamp for a transaction that starts now, without a network call. */
     long now() {
-        // Both were applied. A client learns the load stamp from every answer, also before it has seen an entry.
+        // Both timestamps belong to applied entries. A client gets the load timestamp with every response, even before
+        // it has seen an entry.
         return Math.max(store.lastStamp(), store.loadStamp()) + 1;
     }
 
     /**
-     * Advances a client's {@link #now} past its own clear, whose outcome has no stamp; otherwise the store would refuse the loads of
-     * the next transactions. Invalidates the empty key, which no region uses, and waits for that.
+     * Advances a client's {@link #now} past its own clear, whose outcome has no timestamp; otherwise the store would
+     * reject the loads of the next transactions. Invalidates the empty key, which no region uses, and waits for the
+     * outcome.
      */
     void learnStamp(long cacheId) {
         try {
@@ -193,7 +207,7 @@ final class RegionStore implements AutoCloseable {
         }
     }
 
-    /** What the read brings, null if the store does not answer. */
+    /** Runs a read, and returns null if it fails or the region is not usable. */
     <T> @Nullable T read(StoreRegion region, Supplier<@Nullable T> read) {
         if (!isUsable(region)) {
             return null;
@@ -205,13 +219,13 @@ final class RegionStore implements AutoCloseable {
                     && rejected.reason() == RequestRejectedException.Reason.NO_SUCH_CACHE) {
                 reopenLater(region);
             } else {
-                warn("Region " + region.getName() + " cannot be read; sessions read the database", e);
+                warn("Region " + region.getName() + " cannot be read; sessions read from the database instead", e);
             }
             return null;
         }
     }
 
-    /** Once a minute at most, and not in an outage, which the store logs. */
+    /** Logs at most one warning a minute, and none during an outage, which the store logs itself. */
     private void warn(String what, Throwable why) {
         long now = System.nanoTime();
         long next = nextWarningNanos.get();
@@ -229,7 +243,10 @@ final class RegionStore implements AutoCloseable {
         }
     }
 
-    /** The next use of a region that fails here asks for another attempt. In a full store that may be too late for a writer. */
+    /**
+     * Opens the pending regions. After a failure, the region's next use triggers another attempt. In a full store that
+     * may be too late for a writer, so the attempt is also rescheduled.
+     */
     private void reopenAll() {
         for (StoreRegion region : List.copyOf(reopening)) {
             if (store.outage() != null) {
@@ -252,7 +269,7 @@ final class RegionStore implements AutoCloseable {
         }
     }
 
-    /** Sends what may be lost; null if it was dropped at once. */
+    /** Sends a best-effort command. Returns null if it was dropped without being sent. */
     @Nullable
     CompletableFuture<List<Outcome>> offer(StoreRegion region, Command command) {
         if (!isUsable(region) || offered.get() >= MAX_OFFERED) {
@@ -265,13 +282,13 @@ final class RegionStore implements AutoCloseable {
                 warnTooLarge(region, e);
             } else if (failure != null && isFull(failure)) {
                 warn(
-                        "Loads are not cached while the store is full, here in region " + region.getName(),
+                        "Loads are not cached while the store is full (region " + region.getName() + ")",
                         cause(failure));
             }
         });
     }
 
-    /** Whether a command failed because the store has reached its budget. */
+    /** Returns whether a command failed because the store has reached its budget. */
     static boolean isFull(Throwable failure) {
         return cause(failure) instanceof RequestRejectedException e
                 && e.reason() == RequestRejectedException.Reason.STORE_FULL;
@@ -299,15 +316,14 @@ final class RegionStore implements AutoCloseable {
     private void warnTooLarge(StoreRegion region, RequestRejectedException e) {
         if (tooLarge.add(region)) {
             LOG.warn(
-                    "Something of region {} is too large for the store and is read from the database each time: {}."
-                            + " Raise the limit, or do not cache it",
+                    "An entry of region {} is too large for the store and is read from the database each time: {}." + " Raise the limit, or do not cache it",
                     region.getName(),
                     e.getMessage());
         }
     }
 
     /**
-     * Takes a soft lock, and waits for it.
+     * Acquires a soft lock, and waits for the outcome.
      *
      * @throws CacheException if the transaction must be rolled back
      * @throws StoreException if the store does not acknowledge the lock
@@ -320,20 +336,17 @@ final class RegionStore implements AutoCloseable {
                 case NO_CACHE -> Locked.NO_REGION;
                 case FAILED, LOCKED ->
                     throw new CacheException(
-                            "the soft lock of this transaction ended before the commit, because it was held"
-                                    + " for longer than "
-                                    + settings.lockTimeout().toMillis() + " ms; it has to be rolled back"
-                                    + " (setting " + RegionSettings.PREFIX + "lock-timeout)");
+                            "this transaction's soft lock expired before the commit, after " + settings.lockTimeout().toMillis() + " ms; it must be rolled back" + " (setting " + RegionSettings.PREFIX + "lock-timeout)");
             };
         } catch (RequestRejectedException e) {
-            if (isTooLarge(e) || isFull(e)) { // a full store refuses only a lock that needs several log entries
+            if (isTooLarge(e) || isFull(e)) { // a full store rejects only a lock that needs several log entries
                 return Locked.TOO_LARGE;
             }
             throw e;
         }
     }
 
-    /** Ends a soft lock that may be held; does not wait. */
+    /** Releases a soft lock that may be held, without waiting. */
     void abandon(LockId id) {
         release(new Command.SoftUnlock(id, List.of(), List.of()), deadline());
     }
@@ -346,25 +359,24 @@ final class RegionStore implements AutoCloseable {
     void checkMayCommitUnlocked(StoreException e) {
         if (settings.onUnavailable() == FailurePolicy.FAIL) {
             throw new CacheException(
-                    "the second-level cache did not acknowledge what this transaction changes, and other"
-                            + " nodes may go on reading it as it was, so it has to be rolled back; try again (setting "
+                    "the second-level cache did not acknowledge this transaction's changes, and other nodes might" + " read stale data, so it must be rolled back; retry the transaction (setting "
                             + RegionSettings.PREFIX + "on-unavailable): " + e.getMessage(),
                     e);
         }
-        warn("A transaction commits without a lock in the second-level cache", e);
+        warn("A transaction is committing without a lock in the second-level cache", e);
     }
 
-    /** To be called before a transaction commits without a lock. */
+    /** Registers a transaction that is about to commit without a lock. */
     RegionRecovery.UnlockedWrite beginUnlockedWrite() {
         return recovery.begin();
     }
 
-    /** What came of asking for a soft lock. */
+    /** The result of a soft lock request. */
     enum Locked {
         YES,
         /** A region was destroyed; nothing is locked. */
         NO_REGION,
-        /** A key, or all of them, are more than the store takes; nothing is locked. */
+        /** A key, or the request as a whole, exceeds the store's limits; nothing is locked. */
         TOO_LARGE
     }
 
@@ -372,7 +384,7 @@ final class RegionStore implements AutoCloseable {
         return System.nanoTime() + settings.lockTimeout().toNanos();
     }
 
-    /** What a transaction has written. */
+    /** A value that a transaction wrote, to be cached when its lock is released. */
     record Written(StoreRegion region, Command.Fill fill) {
         private int size() {
             return fill.value().length();
@@ -380,8 +392,8 @@ final class RegionStore implements AutoCloseable {
     }
 
     /**
-     * Ends a soft lock, and waits for that as long as a call may take; goes on trying until the lock ends by itself. What
-     * is too large for the store is left out.
+     * Releases a soft lock and caches the written values, except those too large for the store. Waits up to the
+     * operation timeout, then retries in the background until the lock expires.
      */
     void unlock(LockId id, List<Written> written, List<Slot> marks) {
         List<Written> largestFirst = new ArrayList<>(written);
@@ -392,13 +404,13 @@ final class RegionStore implements AutoCloseable {
             }
         } catch (StoreException e) {
             LOG.warn(
-                    "A soft lock was not released yet, what it holds is read from the database meanwhile: {}",
+                    "Releasing a soft lock failed; retrying, and reading the locked entries from the database meanwhile: {}",
                     e.getMessage());
             release(new Command.SoftUnlock(id, List.of(), marks), deadline());
         }
     }
 
-    /** False if it may succeed without the first. */
+    /** Returns false if the caller should retry without the first value. */
     private boolean unlocked(LockId id, List<Written> written, List<Slot> marks) {
         try {
             var unused = store.execute(new Command.SoftUnlock(
@@ -408,13 +420,13 @@ final class RegionStore implements AutoCloseable {
             if (written.isEmpty() || !(isTooLarge(e) || isFull(e))) {
                 throw e;
             }
-            if (isFull(e)) { // the leader drops the fills by itself, unless they need several log entries
+            if (isFull(e)) { // the leader drops the fills itself, unless they need several log entries
                 written.subList(1, written.size()).clear();
                 return false;
             }
             warnTooLarge(written.get(0).region, e);
             if (e.reason() == RequestRejectedException.Reason.BATCH_TOO_LARGE) {
-                written.subList(1, written.size() / 2 + 1).clear(); // all together, so half of them at once
+                written.subList(1, written.size() / 2 + 1).clear(); // too large in total, so drop half at once
             }
             return false;
         }
@@ -429,9 +441,9 @@ final class RegionStore implements AutoCloseable {
     }
 
     /**
-     * For what the user asks for outside of transactions.
+     * Executes an eviction or a clear outside a transaction.
      *
-     * @param command for the id of the region's cache
+     * @param command creates the command from the id of the region's cache
      * @throws CacheException if the store does not acknowledge it
      */
     void execute(StoreRegion region, LongFunction<Command> command) {
@@ -441,7 +453,7 @@ final class RegionStore implements AutoCloseable {
                 var unused = store.execute(command.apply(region.cacheId()));
             }
         } catch (StoreException e) {
-            throw new CacheException("region " + region.getName() + " was not changed for sure: " + e.getMessage(), e);
+            throw new CacheException("the store did not acknowledge an eviction from region " + region.getName() + ", which may or may not have taken effect; retry it: " + e.getMessage(), e);
         }
     }
 

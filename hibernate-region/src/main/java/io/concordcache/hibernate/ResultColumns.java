@@ -21,13 +21,17 @@ import org.hibernate.type.spi.TypeConfiguration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The columns of a native query, which Hibernate caches before its rows: names of types in place of its own types, which it
- * compares by identity, and which would be other instances when they are read. It gives no access to them, so fields are read.
+ * The stored form of a native query's column metadata, which Hibernate caches ahead of the rows. It holds type names,
+ * because Hibernate compares its types by identity and deserialization would create new instances. The metadata has no
+ * accessors, so its fields are read by reflection.
  *
- * @param names null for a column that was not asked for by its name
- * @param javaTypes names of classes, or {@code class#entity#table#column} for the type of a mapped column; null for a column without a type
- * @param jdbcTypes codes as of {@link java.sql.Types}
- * @param indexes where the values of a row are, since Hibernate 7; null before
+ * <p>Do not move or rename: the class name is part of the stored bytes.
+ *
+ * @param names null for a column that was not requested by name
+ * @param javaTypes class names, or {@code class#entity#table#column} for the type of a mapped column; null for a column
+ *     without a type
+ * @param jdbcTypes codes from {@link java.sql.Types}
+ * @param indexes the positions of a row's values; null before Hibernate 7
  */
 record ResultColumns(
         List<@Nullable String> names,
@@ -38,9 +42,10 @@ record ResultColumns(
     private static final String SEPARATOR = "#";
 
     /**
-     * The result of a query as it can be stored; of other values nothing changes.
+     * Replaces the column metadata of a query result with its stored form, in place. Other values are returned
+     * unchanged.
      *
-     * @throws MarshalException if types of a native query cannot be found again by their names, as those with a converter
+     * @throws MarshalException if a column type cannot be resolved by name, such as one with a converter
      */
     static Object packed(Object value, SessionFactoryImplementor factory) {
         List<Object> rows = rows(value);
@@ -50,7 +55,7 @@ record ResultColumns(
         return value;
     }
 
-    /** The result of a query as Hibernate put it into the cache; of other values nothing changes. */
+    /** Restores the column metadata of a query result, in place. Other values are returned unchanged. */
     static @Nullable Object unpacked(@Nullable Object value, SessionFactoryImplementor factory) {
         List<Object> rows = value == null ? null : rows(value);
         if (rows != null && !rows.isEmpty() && rows.get(0) instanceof ResultColumns columns) {
@@ -59,8 +64,8 @@ record ResultColumns(
         return value;
     }
 
-    /** What an item of the query cache holds beside its time; null for other values. */
-    @SuppressWarnings("unchecked") // it is a copy that Hibernate made for the cache
+    /** Returns the rows of a query cache item, or null for other values. */
+    @SuppressWarnings("unchecked") // the list is a copy that Hibernate created for the cache
     private static @Nullable List<Object> rows(Object item) {
         if (!item.getClass().getName().startsWith("org.hibernate.cache.internal.QueryResultsCacheImpl$")) {
             return null;
@@ -78,7 +83,7 @@ record ResultColumns(
             field.setAccessible(true);
             return field.get(owner);
         } catch (IllegalAccessException | RuntimeException e) {
-            throw new MarshalException("this version of Hibernate does not show " + field, e);
+            throw new MarshalException("cannot read " + field + " in this version of Hibernate", e);
         }
     }
 
@@ -107,13 +112,16 @@ record ResultColumns(
         for (int i = 0; i < found.length; i++) {
             if (types[i] != null && !isSame(types[i], found[i])) {
                 throw new MarshalException(
-                        "a native query has a column of a type that is not Hibernate's own, of " + javaTypes.get(i));
+                        "a native query has a column whose type is not built into Hibernate: " + javaTypes.get(i));
             }
         }
         return columns;
     }
 
-    /** The name of the class if that leads to the same type; otherwise that of a mapped column with this type, if there is one. */
+    /**
+     * Returns the class name if it resolves to the same type; otherwise the name of a mapped column of this type, if
+     * any.
+     */
     @SuppressWarnings("ReferenceEquality") // as Hibernate does
     private static String name(BasicType<?> type, SessionFactoryImplementor factory) {
         JavaType<?> javaType = type.getJavaTypeDescriptor();
@@ -130,7 +138,7 @@ record ResultColumns(
     }
 
     /** Early releases of Hibernate 7.4 create an unregistered type for each attribute of {@code java.util.Date}. */
-    @SuppressWarnings("removal") // 6.6 has no other way
+    @SuppressWarnings("removal") // Hibernate 6.6 has no alternative
     private static Map<String, JavaType<?>> temporalColumns(SessionFactoryImplementor factory) {
         Map<String, JavaType<?>> columns = new HashMap<>();
         factory.getMappingMetamodel().forEachEntityDescriptor(entity -> {
@@ -153,7 +161,9 @@ record ResultColumns(
         return columns;
     }
 
-    /** As far as Hibernate compares them. Some of its types are made anew each time, those for Java are not. */
+    /**
+     * Compares types as Hibernate does. Some basic types are recreated on each lookup, but their Java types are not.
+     */
     @SuppressWarnings("ReferenceEquality") // as Hibernate does
     private static boolean isSame(BasicType<?> type, BasicType<?> found) {
         return type.getValueConverter() == null && type.getJavaTypeDescriptor() == found.getJavaTypeDescriptor();
@@ -175,15 +185,15 @@ record ResultColumns(
         JavaType<?> javaType =
                 name.contains(SEPARATOR) ? temporalColumns(factory).get(name) : javaType(name, configuration);
         if (javaType == null) {
-            throw new MarshalException("a column of a native query is not mapped here: " + name);
+            throw new MarshalException("a column of a native query is not mapped on this node: " + name);
         }
         return configuration
                 .getBasicTypeRegistry()
                 .resolve(javaType, configuration.getJdbcTypeRegistry().getDescriptor(jdbcType));
     }
 
-    /** One that Hibernate knows by now: no class is loaded because bytes name it. */
-    @SuppressWarnings("deprecation") // 6.6 has no other way
+    /** Looks up a type that Hibernate has already registered, so that stored bytes never cause a class to be loaded. */
+    @SuppressWarnings("deprecation") // Hibernate 6.6 has no alternative
     private static JavaType<?> javaType(String name, TypeConfiguration configuration) {
         AtomicReference<@Nullable Type> named = new AtomicReference<>();
         configuration.getJavaTypeRegistry().forEachDescriptor(known -> {
@@ -193,7 +203,7 @@ record ResultColumns(
         });
         Type type = named.get();
         if (type == null) {
-            throw new MarshalException("a column of a native query is of an unknown type: " + name);
+            throw new MarshalException("a column of a native query has an unknown type: " + name);
         }
         return configuration.getJavaTypeRegistry().getDescriptor(type);
     }
@@ -210,7 +220,7 @@ record ResultColumns(
             return (CachedJdbcValuesMetadata)
                     CachedJdbcValuesMetadata.class.getConstructors()[0].newInstance(arguments);
         } catch (ReflectiveOperationException e) {
-            throw new MarshalException("this version of Hibernate has other columns of native queries", e);
+            throw new MarshalException("cannot create the column metadata of a native query in this version of Hibernate", e);
         }
     }
 }

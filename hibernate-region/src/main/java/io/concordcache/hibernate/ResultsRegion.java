@@ -9,9 +9,12 @@ import org.hibernate.cache.spi.QueryResultsRegion;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
 import org.jspecify.annotations.Nullable;
 
-/** Results of queries, each with the time at which its transaction began; Hibernate compares that to {@link SpacesRegion}. */
+/**
+ * Caches query results with the start time of their transaction, which Hibernate compares with the
+ * {@link SpacesRegion}.
+ */
 final class ResultsRegion extends StoreRegion implements QueryResultsRegion {
-    /** The statement, which is in the key, says what the result is of. */
+    /** One tag for all results: the statement in the key determines their structure. */
     private final int tag;
 
     ResultsRegion(ConcordRegionFactory factory, String name) {
@@ -28,7 +31,10 @@ final class ResultsRegion extends StoreRegion implements QueryResultsRegion {
         return factory().settings().invalidateOnly() ? null : value(key(key, session), tag);
     }
 
-    /** Does not wait. Nothing of a session that has changed something: its results may hold what is not committed. */
+    /**
+     * Caches a result without waiting, unless the transaction has changes, which the result might expose before the
+     * commit.
+     */
     @Override
     public void putIntoCache(Object key, Object value, SharedSessionContractImplementor session) {
         if (factory().settings().invalidateOnly()

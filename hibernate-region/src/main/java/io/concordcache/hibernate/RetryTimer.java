@@ -9,7 +9,7 @@ import java.util.concurrent.TimeUnit;
 
 /** The background thread of a session factory's cache, started by the first task. Thread-safe. */
 final class RetryTimer implements AutoCloseable {
-    /** Between attempts of work that must not be lost. */
+    /** The delay between attempts at work that must not be lost. */
     static final Duration RETRY_DELAY = Duration.ofMillis(500);
 
     private final ScheduledThreadPoolExecutor executor = new ScheduledThreadPoolExecutor(1, task -> {
@@ -22,7 +22,7 @@ final class RetryTimer implements AutoCloseable {
         executor.setRemoveOnCancelPolicy(true);
     }
 
-    /** Drops the task if this is closed. */
+    /** Schedules a task, or drops it if this timer is closed. */
     Future<?> schedule(Runnable task, Duration delay) {
         try {
             return executor.schedule(task, delay.toMillis(), TimeUnit.MILLISECONDS);

@@ -7,8 +7,8 @@ import io.concordcache.raft.store.JvmHeap;
 import io.concordcache.raft.store.NearCachePool;
 
 /**
- * The hashes of the values that a client has loaded into one region. A client has no replica to look into, so minimal puts rely on
- * these. They are hints that never answer a read: a wrong one costs a put or a miss. Thread-safe.
+ * Remembers the hashes of the values that a client has loaded into one region. A client has no replica to check, so
+ * minimal puts rely on them. They are hints and never serve a read: a wrong one costs a put or a miss. Thread-safe.
  */
 final class SentLoads implements AutoCloseable {
     private final NearMap<Bytes, Integer> hashes;

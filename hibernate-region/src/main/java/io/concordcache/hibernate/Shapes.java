@@ -9,14 +9,14 @@ import org.hibernate.type.CompositeType;
 import org.hibernate.type.Type;
 
 /**
- * What cached state is made of, as text that is the same in each JVM: names and Java types. Two versions of an application
- * that run side by side and map a class differently do not take each other's state for theirs. What only a converter or
- * the meaning of a value changes does not show here.
+ * Describes the structure of cached state by attribute names and Java types, as text that is the same in every JVM.
+ * This keeps two application versions that map a class differently from reading each other's state. A change that
+ * affects only a converter or a value's meaning is not detected.
  */
 final class Shapes {
     private Shapes() {}
 
-    /** The shape of an entity and its subclasses, which share their keys. */
+    /** Returns the signature of an entity and its subclasses, which share their keys. */
     static String ofEntity(MappingMetamodelImplementor model, String rootName) {
         Map<String, String> all = new TreeMap<>();
         model.forEachEntityDescriptor(persister -> {
@@ -44,7 +44,7 @@ final class Shapes {
         return text.toString();
     }
 
-    @SuppressWarnings("removal") // 6.6 has no other way
+    @SuppressWarnings("removal") // Hibernate 6.6 has no alternative
     static String ofCollection(MappingMetamodelImplementor model, String role) {
         CollectionPersister persister = model.getCollectionDescriptor(role);
         StringBuilder text = new StringBuilder("collection ");

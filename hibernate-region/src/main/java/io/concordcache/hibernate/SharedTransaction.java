@@ -18,9 +18,9 @@ import org.hibernate.service.spi.ServiceRegistryImplementor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A transaction of the database and the sessions in it: one with those that share its connection, or all that a session
- * factory has in one JTA transaction. Each may read what another has flushed, which is nothing for the cache, and sees the
- * database as old as the first of them.
+ * A database transaction and the sessions in it: either a session and those that share its connection, or all sessions
+ * of a factory in one JTA transaction. Each session can read the others' flushed changes, which must not be cached, and
+ * its view of the database may be as old as the first session's.
  */
 final class SharedTransaction {
     private final long began;
@@ -34,7 +34,7 @@ final class SharedTransaction {
         return began;
     }
 
-    /** The session changes something. */
+    /** Registers a session that has uncommitted changes. */
     void changes(TransactionSync session) {
         changed.addIfAbsent(session);
     }
@@ -43,7 +43,7 @@ final class SharedTransaction {
         changed.remove(session);
     }
 
-    /** A session that has changed something and for which it is so, null if there is none. */
+    /** Returns the first session with changes that matches the predicate, or null. */
     @Nullable
     TransactionSync changedBy(Predicate<TransactionSync> so) {
         return changed.stream().filter(so).findFirst().orElse(null);
@@ -53,11 +53,11 @@ final class SharedTransaction {
         return !changed.isEmpty();
     }
 
-    /** The JTA transactions under way, by their identifiers. */
+    /** Tracks the active JTA transactions by identifier. */
     static final class OfJta {
         private final Map<Object, SharedTransaction> running = new ConcurrentHashMap<>();
 
-        /** That of a session which joins its transaction now: the JTA transaction of this thread, else one of its own. */
+        /** Returns the transaction that a session joins now: this thread's JTA transaction, or else a new one. */
         SharedTransaction joined(SharedSessionContractImplementor session, LongSupplier now) {
             ServiceRegistryImplementor services = session.getFactory().getServiceRegistry();
             SharedTransaction own = new SharedTransaction(now.getAsLong());
@@ -78,7 +78,7 @@ final class SharedTransaction {
                 forgetAtTheEnd(transaction, id);
                 return own;
             } catch (SystemException e) {
-                throw new CacheException("the JTA transaction of the session is not known: " + e.getMessage(), e);
+                throw new CacheException("cannot get the session's JTA transaction: " + e.getMessage(), e);
             }
         }
 
@@ -92,7 +92,7 @@ final class SharedTransaction {
                 transaction.registerSynchronization(new Synchronization() {
                     @Override
                     public void beforeCompletion() {
-                        // each session is told by Hibernate
+                        // Hibernate notifies each session
                     }
 
                     @Override
@@ -101,7 +101,7 @@ final class SharedTransaction {
                     }
                 });
             } catch (RollbackException | IllegalStateException e) {
-                running.remove(id); // it ends already, and will not commit what comes now
+                running.remove(id); // already completing, so later changes will not be committed
             }
         }
     }

@@ -7,15 +7,18 @@ import org.hibernate.cache.spi.TimestampsRegion;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
 
 /**
- * When each query space, that is table, was changed last. The entry of a space is empty, its version is the time. While a
- * transaction that changes the space commits there is none, and then no result of a query on it is up to date.
+ * Records when each query space (table) last changed. A space's entry is empty, and its version is the timestamp. While
+ * a transaction that changes the space commits, the entry is absent and all query results for the space are stale.
  */
 final class SpacesRegion extends StoreRegion implements TimestampsRegion {
     SpacesRegion(ConcordRegionFactory factory, String name) {
         super(factory, name, RegionSettings.Kind.TIMESTAMPS);
     }
 
-    /** Never null, which would mean that the space was not changed at all; {@link Long#MAX_VALUE} if it is not known. */
+    /**
+     * Returns the timestamp, or {@link Long#MAX_VALUE} if it is unknown. Never returns null, which would mean "never
+     * changed".
+     */
     @Override
     public Object getFromCache(Object key, SharedSessionContractImplementor session) {
         Bytes space = Keys.ofSpace(key);
@@ -27,13 +30,13 @@ final class SpacesRegion extends StoreRegion implements TimestampsRegion {
         if (entry != null) {
             return entry.version();
         }
-        // Not written yet, or evicted, or the lock of a writer ended by itself: if nobody holds it, it begins anew.
+        // Never written, evicted, or a writer's lock expired: recreate the entry unless it is locked.
         var unused = store().offer(
                         this, new Command.PutFromLoad(slot(space), transaction.getCachingTimestamp(), Bytes.EMPTY));
         return Long.MAX_VALUE;
     }
 
-    /** The time is not Hibernate's, but that of the commands that lock and release the space. */
+    /** Marks the space as changed. Ignores Hibernate's timestamp in favour of those of the lock and unlock commands. */
     @Override
     public void putIntoCache(Object key, Object value, SharedSessionContractImplementor session) {
         TransactionSync.of(session).touch(this, Keys.ofSpace(key));

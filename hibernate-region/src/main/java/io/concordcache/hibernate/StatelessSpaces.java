@@ -29,9 +29,8 @@ import org.hibernate.persister.entity.EntityPersister;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells the cache which tables and natural ids a stateless session changes, which Hibernate does not do by itself: else
- * results of queries, and natural ids, would stay as they were. In Hibernate 6.6 these events have no session, and nothing
- * can be told.
+ * Invalidates the tables and natural ids that a stateless session changes. Hibernate does not, so cached query results
+ * and natural ids would be stale. Has no effect in Hibernate 6.6, where these events carry no session.
  */
 final class StatelessSpaces
         implements PreInsertEventListener,
@@ -44,10 +43,10 @@ final class StatelessSpaces
                 PostUpsertEventListener {
     private static final long serialVersionUID = 1;
 
-    /** Its return type is another in 6.6, so it is looked up by its name. */
+    /** Looked up by name, because its return type differs in Hibernate 6.6. */
     private static final MethodHandle GET_SESSION = getSession();
 
-    /** Whether the events of stateless sessions say which session it is. */
+    /** Whether the events of stateless sessions carry their session. */
     static final boolean ARE_HEARD_OF = GET_SESSION.type().returnType() != EventSource.class;
 
     private final transient Map<String, String[]> spaces = new ConcurrentHashMap<>();
@@ -56,7 +55,7 @@ final class StatelessSpaces
         try {
             return MethodHandles.publicLookup().unreflect(AbstractEvent.class.getMethod("getSession"));
         } catch (ReflectiveOperationException e) {
-            throw new IllegalStateException("an event of Hibernate without a session", e);
+            throw new IllegalStateException("AbstractEvent.getSession is not available in this version of Hibernate", e);
         }
     }
 
@@ -66,11 +65,11 @@ final class StatelessSpaces
         } catch (RuntimeException | Error e) {
             throw e;
         } catch (Throwable e) {
-            throw new IllegalStateException("an event of Hibernate has no session: " + event, e);
+            throw new IllegalStateException("cannot get the session of Hibernate event " + event, e);
         }
     }
 
-    /** Once before and once after the change. */
+    /** Marks the entity's tables as changed. Called once before and once after the change. */
     private void touch(AbstractEvent event, EntityPersister persister) {
         SharedSessionContractImplementor session = session(event);
         if (session != null && !session.isEventSource()) {
@@ -83,7 +82,7 @@ final class StatelessSpaces
         }
     }
 
-    /** What it was is not known, so all of them. */
+    /** Locks the whole natural id region, because the previous natural id is unknown. */
     private static void lockNaturalIds(AbstractEvent event, EntityPersister persister) {
         SharedSessionContractImplementor session = session(event);
         if (session != null
@@ -93,7 +92,7 @@ final class StatelessSpaces
         }
     }
 
-    /** The tables of the entity and of the collections that it owns. */
+    /** Returns the tables of the entity and of the collections that it owns. */
     private static String[] spaces(SharedSessionContractImplementor session, EntityPersister persister) {
         TreeSet<String> all = new TreeSet<>();
         Arrays.stream(persister.getPropertySpaces()).map(String::valueOf).forEach(all::add);

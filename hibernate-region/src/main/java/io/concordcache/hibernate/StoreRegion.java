@@ -45,15 +45,15 @@ import org.hibernate.type.Type;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
-/** A region is a cache of the store, which all nodes share. Its entries are read linearizably. */
+/** Base class of the regions. A region is one cache in the store, shared by all nodes. Reads are linearizable. */
 class StoreRegion implements Region, ExtendedStatisticsSupport {
     private static final Logger LOG = Log.of(StoreRegion.class);
-    /** So long a read waits for what this node has loaded just before; then it loads anew. */
+    /** How long a read waits for this node's in-flight put of the same key. */
     private static final long ARRIVAL_MILLIS = 1_000;
 
     private static final CompletableFuture<List<Outcome>> DONE = CompletableFuture.completedFuture(List.of());
 
-    /** What was read of a cache. Hibernate does not change what it gets from a cache, so it may be shared. */
+    /** A decoded value in the near cache. Hibernate does not modify cached values, so sessions can share it. */
     private static final class Decoded extends DecodedValue<Object> {
         private final long valueBytes;
 
@@ -68,7 +68,7 @@ class StoreRegion implements Region, ExtendedStatisticsSupport {
     }
 
     /**
-     * The cache and its reads, which change together if the cache is recreated.
+     * The open cache with its reader and near caches, which are replaced together if the cache is recreated.
      *
      * @param sent null on a member, and without a near cache
      */
@@ -89,14 +89,14 @@ class StoreRegion implements Region, ExtendedStatisticsSupport {
         }
     }
 
-    /** Hibernate reads no old copies. */
-    private static final Duration UNUSED = Duration.ofSeconds(1);
+    /** Required by {@link NearBounds} but without effect, because regions never accept stale near-cache entries. */
+    private static final Duration UNUSED_MAX_AGE = Duration.ofSeconds(1);
 
     private final ConcordRegionFactory factory;
     private final String name;
     private final RegionSettings.Kind kind;
     private final String cacheName;
-    /** What was loaded here and is on its way to the store. */
+    /** This node's puts that are in flight, by key. */
     private final Map<Bytes, CompletableFuture<?>> arriving = new ConcurrentHashMap<>();
 
     private volatile @Nullable Opened opened;
@@ -112,9 +112,9 @@ class StoreRegion implements Region, ExtendedStatisticsSupport {
     }
 
     /**
-     * Opens the region, or leaves that to the background if the store does not answer or is full.
+     * Opens the region, in the background if the store is unavailable or full.
      *
-     * @throws CacheException if the store or the settings refuse it; the message says why and what to do
+     * @throws CacheException if the store rejects the region or its settings are invalid
      */
     final void open() {
         try {
@@ -129,12 +129,15 @@ class StoreRegion implements Region, ExtendedStatisticsSupport {
         }
     }
 
-    /** Once true it stays so. Until then {@link #cacheId} and {@link #slot} open the region, and may throw a {@link StoreException}. */
+    /**
+     * Once true, stays true. Until then, {@link #cacheId} and {@link #slot} open the region and may throw a
+     * {@link StoreException}.
+     */
     final boolean isOpen() {
         return opened != null;
     }
 
-    /** Whether it may be read and filled now. */
+    /** Returns whether the region may be read and filled now. */
     final boolean isUsable() {
         return store().isUsable(this);
     }
@@ -167,7 +170,7 @@ class StoreRegion implements Region, ExtendedStatisticsSupport {
             apply(request, existing);
         }
         NearBounds copies =
-                configuration.nearEntries() == 0 ? null : new NearBounds(configuration.nearEntries(), UNUSED);
+                configuration.nearEntries() == 0 ? null : new NearBounds(configuration.nearEntries(), UNUSED_MAX_AGE);
         boolean isReplica = store.metrics().member() != null;
         return new Opened(
                 existing.id(),
@@ -181,7 +184,7 @@ class StoreRegion implements Region, ExtendedStatisticsSupport {
                 isReplica);
     }
 
-    /** Changes an existing region by what is new in the settings of this node (ADR 16). */
+    /** Applies this node's changed settings to an existing region (ADR 16). */
     private void apply(DefinitionRequest request, CacheInfo existing) {
         CacheStore store = store().store();
         Definitions.Changed changed = request.applyTo(store, existing);
@@ -217,12 +220,12 @@ class StoreRegion implements Region, ExtendedStatisticsSupport {
         }
     }
 
-    /** Load stamps come with the same feature level, and a client learns them from a read. */
+    /** Load timestamps were introduced with the same feature level, and a client receives them with any read. */
     private static boolean isBelowRegionTtlLevel(CacheStore store, long cacheId) {
         try {
             var unused = store.get(cacheId, Bytes.EMPTY, ReadLevel.LINEARIZABLE);
         } catch (RequestRejectedException e) {
-            return false; // destroyed meanwhile, or this node may not read
+            return false; // destroyed concurrently, or this node lacks read permission
         }
         return store.loadStamp() == 0;
     }
@@ -230,21 +233,21 @@ class StoreRegion implements Region, ExtendedStatisticsSupport {
     private CacheInfo create(CacheDefinition definition) {
         switch (factory.settings().missingRegion()) {
             case CREATE -> {}
-            case CREATE_WARN -> LOG.warn("Region {} is missing and is created", factory.qualify(name));
+            case CREATE_WARN -> LOG.warn("Region {} is missing; creating it", factory.qualify(name));
             case FAIL ->
                 throw new CacheException("region " + factory.qualify(name) + " is missing; create the cache "
                         + definition.name() + ", or set " + RegionSettings.PREFIX + "missing-region=create");
         }
-        // Failed if another node was quicker: then the outcome has the id of its cache.
+        // If another node created the cache first, the command fails and its outcome carries that cache's id.
         long id = store().store().execute(new Command.CreateCache(definition)).afterVersion();
         CacheInfo created = store().store().cache(definition.name());
         return created != null && created.id() == id ? created : new CacheInfo(id, definition);
     }
 
     /**
-     * Opens the cache that has the region's name now, or creates it.
+     * Opens the cache that currently has the region's name, creating it if needed.
      *
-     * @throws StoreException if the store does not answer, or refuses
+     * @throws StoreException if the store is unavailable or rejects the request
      * @throws CacheException if the region is missing and must not be created
      */
     synchronized void reopen() {
@@ -259,7 +262,7 @@ class StoreRegion implements Region, ExtendedStatisticsSupport {
         } else {
             opened = now;
             before.close();
-            LOG.warn("Region {} was destroyed, and is made anew", factory.qualify(name));
+            LOG.warn("Region {} was destroyed and has been recreated", factory.qualify(name));
         }
     }
 
@@ -275,7 +278,7 @@ class StoreRegion implements Region, ExtendedStatisticsSupport {
         return opened().cacheId;
     }
 
-    /** The name in the store of the cache. */
+    /** Returns the name of the region's cache in the store. */
     final String cacheName() {
         return cacheName;
     }
@@ -284,24 +287,24 @@ class StoreRegion implements Region, ExtendedStatisticsSupport {
         return new Slot(opened().cacheId, key);
     }
 
-    /** The entry, null for none or if the store does not answer. */
+    /** Returns the entry, or null if it is absent or the store is unavailable. */
     final @Nullable Entry entry(Bytes key) {
         return store().read(this, () -> opened().reader.get(key, ReadLevel.LINEARIZABLE));
     }
 
     /**
-     * Sends what was loaded, and does not wait; who looks for it here meanwhile does. False if it was dropped at once.
+     * Sends a best-effort write without waiting; local reads of the key wait for it. Returns false if it was dropped.
      */
     final boolean offer(Bytes key, Command command) {
         return send(key, command, () -> DONE);
     }
 
-    /** As {@link #offer}, for the state that a transaction has loaded. */
+    /** Like {@link #offer}, for state that a transaction has loaded. */
     final boolean offerLoad(Bytes key, Bytes value, long began) {
         return sendLoad(key, value, began, () -> DONE);
     }
 
-    /** As {@link #offerLoad}, but the present entry is evicted if the load does not replace it. */
+    /** Like {@link #offerLoad}, but evicts the current entry if the load does not replace it. */
     final boolean refresh(Bytes key, Bytes value, long began) {
         boolean isSent = sendLoad(key, value, began, () -> evict(key));
         if (!isSent) {
@@ -333,7 +336,11 @@ class StoreRegion implements Region, ExtendedStatisticsSupport {
         return isSent;
     }
 
-    /** @param ifRefused runs on a thread of the store if the command fails or does not hold, and must not block */
+    /**
+     * Sends a command and tracks it while it is in flight.
+     *
+     * @param ifRefused runs on a store thread if the command fails or its condition does not hold; must not block
+     */
     @SuppressWarnings("FutureReturnValueIgnored") // thenCompose awaits the nested future
     private boolean send(Bytes key, Command command, Supplier<CompletableFuture<List<Outcome>>> ifRefused) {
         CompletableFuture<List<Outcome>> offered = store().offer(this, command);
@@ -346,7 +353,7 @@ class StoreRegion implements Region, ExtendedStatisticsSupport {
                     }
                     if (failure != null && RegionStore.isFull(failure)) {
                         forget(key);
-                        return evict(key); // a query result, too, may have been meant to replace the entry
+                        return evict(key); // a query result may also have been meant to replace the entry
                     }
                     return ifRefused.get();
                 })
@@ -365,8 +372,9 @@ class StoreRegion implements Region, ExtendedStatisticsSupport {
     }
 
     /**
-     * Whether this client has stored the same value before, and the entry is probably still there. Other nodes may have cleared the
-     * region since, so each transaction verifies the first such entry by a read. For an open region.
+     * Returns whether this client has already stored the same value and the entry is probably still there. Another node
+     * may have cleared the region since, so each transaction verifies the first such entry with a read. The region must
+     * be open.
      */
     final boolean wasSent(Bytes key, Bytes value, TransactionSync transaction) {
         SentLoads sent = opened().sent;
@@ -387,18 +395,21 @@ class StoreRegion implements Region, ExtendedStatisticsSupport {
         }
     }
 
-    /** Waits until what this node has offered is there, or is not to come. */
+    /** Waits for an in-flight put to complete, fail or time out. */
     private static void await(CompletableFuture<?> sent) {
         try {
             var unused = sent.get(ARRIVAL_MILLIS, TimeUnit.MILLISECONDS);
         } catch (ExecutionException | TimeoutException e) {
-            LOG.debug("What was loaded did not get into the cache", e);
+            LOG.debug("A loaded value was not cached", e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
     }
 
-    /** Whether the value is there already, as far as this node can tell without a message. For an open region. */
+    /**
+     * Returns whether a value is already cached, as far as this node knows without a network call. The region must be
+     * open.
+     */
     final boolean holds(Bytes key, int tag) {
         Opened from = opened();
         Entry entry = store().read(
@@ -409,7 +420,10 @@ class StoreRegion implements Region, ExtendedStatisticsSupport {
         return entry != null && Values.hasTag(entry.value(), tag);
     }
 
-    /** The value, null for none, or one that is of no use here: one of another tag. Keys of equal bytes have one tag. */
+    /**
+     * Returns the decoded value, or null if it is absent or has another tag. Callers always pass the same tag for a
+     * key.
+     */
     final @Nullable Object value(Bytes key, int tag) {
         if (!isUsable()) {
             return null;
@@ -441,7 +455,7 @@ class StoreRegion implements Region, ExtendedStatisticsSupport {
                 ? known.value()
                 : factory.values().read(name, tag, entry.value());
         if (value != null && near != null) {
-            // The columns of a native query refer to types of the session factory.
+            // The columns of a native query refer to the session factory's types, which are not counted.
             long valueBytes = known != null && known.isOf(entry)
                     ? known.valueBytes
                     : HeapEstimator.of(value, entry.value().length(), Type.class::isInstance);
@@ -450,7 +464,7 @@ class StoreRegion implements Region, ExtendedStatisticsSupport {
         return value;
     }
 
-    /** Without a look at the entry itself. */
+    /** Returns whether a near-cache entry is still current, without reading the store's entry. */
     private boolean isStill(Opened from, Bytes key, Decoded known) {
         Boolean still = store().read(this, () -> known.isCurrent(from.reader, key, ReadLevel.LINEARIZABLE));
         return still != null && still;
@@ -466,7 +480,7 @@ class StoreRegion implements Region, ExtendedStatisticsSupport {
         return factory;
     }
 
-    /** Empties the region on all nodes; what transactions under way have read does not get in. */
+    /** Clears the region on all nodes. Loads by transactions that are already running are rejected. */
     @Override
     public final void clear() {
         store().execute(this, Command.Clear::new);
@@ -479,13 +493,13 @@ class StoreRegion implements Region, ExtendedStatisticsSupport {
         }
     }
 
-    /** Removes an entry on all nodes; what transactions under way have read of it does not get in. */
+    /** Removes an entry on all nodes. Loads of it by transactions that are already running are rejected. */
     final void invalidate(Bytes key) {
         store().execute(this, cacheId -> new Command.Invalidate(new Slot(cacheId, key)));
         forget(key);
     }
 
-    /** Gives up what this node keeps of the region; the region stays. */
+    /** Releases this node's resources. The region remains in the store. */
     @Override
     public final void destroy() {
         Opened ending = opened;

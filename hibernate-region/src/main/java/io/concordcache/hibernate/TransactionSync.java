@@ -27,11 +27,12 @@ import org.hibernate.event.spi.EventSource;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one session has locked, and when its transaction began. For the thread of the session.
+ * Tracks one session's soft locks and the start time of its transaction. Confined to the session's thread.
  *
- * <p>The locks of an ordinary session are collected, for they matter from the commit on only: one command takes them all at
- * {@link #transactionCompleting}, one ends them at {@link #transactionCompleted}. A stateless session, one that shares the
- * transaction of another, or one without a transaction is not told of the first; it takes each lock when it asks for it.
+ * <p>Locks matter only from the commit on, so those of a stateful session are deferred: one command acquires them all
+ * in {@link #transactionCompleting}, and one releases them in {@link #transactionCompleted}. Hibernate does not call
+ * the former for a stateless session, a session that shares another's transaction, or a session without a transaction;
+ * these acquire each lock immediately.
  */
 final class TransactionSync implements CacheTransactionSynchronization {
     private record Place(StoreRegion region, Bytes key) {}
@@ -39,25 +40,28 @@ final class TransactionSync implements CacheTransactionSynchronization {
     private final SharedSessionContractImplementor session;
     private final RegionStore store;
     private final Map<Place, Optional<Bytes>> items = new LinkedHashMap<>();
-    /** What was read again after the transaction had inserted it, and not changed since. */
+    /** The state of entities that the transaction inserted, then refreshed, and has not changed since. */
     private final Map<Place, Bytes> refreshed = new HashMap<>();
 
     private final Set<StoreRegion> whole = new LinkedHashSet<>();
     private final Set<Place> spaces = new LinkedHashSet<>();
-    /** Without a transaction: what is locked and was not heard of again. */
+    /** Without a transaction: the locked keys whose change Hibernate has not yet reported as finished. */
     private final Set<Place> open = new HashSet<>();
 
-    /** The regions whose {@link SentLoads} this transaction has verified. */
+    /** The regions whose record of sent loads this transaction has verified. */
     private final Set<StoreRegion> checked = new HashSet<>();
 
-    /** Not null once the transaction goes on without a lock, because the store did not answer; no lock is taken any more. */
+    /**
+     * Set once the transaction continues without a lock because the store was unavailable. No further locks are
+     * acquired.
+     */
     private RegionRecovery.@Nullable UnlockedWrite unlocked;
 
     private final SharedTransaction.OfJta ofJta;
     private SharedTransaction own;
-    /** The session leads its transaction, so it will be told of its end. */
+    /** Whether the session owns its transaction, so that Hibernate reports its completion. */
     private boolean leads;
-    /** There will be a {@link #transactionCompleting}. */
+    /** Whether locks are deferred to {@link #transactionCompleting}. */
     private boolean collects;
 
     private boolean hearsOfTheEnd;
@@ -74,9 +78,9 @@ final class TransactionSync implements CacheTransactionSynchronization {
         return (TransactionSync) session.getCacheTransactionSynchronization();
     }
 
-    /** That of the session whose connection this one uses, if it is a child; else its own. */
+    /** Returns this session's transaction or, for a child session, that of the connection's owner. */
     private SharedTransaction shared() {
-        JdbcCoordinator jdbc = session.getJdbcCoordinator(); // null while the session is made
+        JdbcCoordinator jdbc = session.getJdbcCoordinator(); // null while the session is being constructed
         return jdbc != null
                         && jdbc.getJdbcSessionOwner() instanceof SharedSessionContractImplementor owner
                         && owner != session
@@ -92,7 +96,7 @@ final class TransactionSync implements CacheTransactionSynchronization {
     @Override
     public void transactionJoined() {
         if (lock != null || unlocked != null) {
-            end(true); // of work before this transaction, of whose end nobody has told
+            end(true); // earlier work whose completion was never reported
         }
         checked.clear();
         own = ofJta.joined(session, store::now);
@@ -102,7 +106,7 @@ final class TransactionSync implements CacheTransactionSynchronization {
 
     @Override
     public void transactionCompleting() {
-        collects = false; // what comes now is too late for one command
+        collects = false; // later changes miss the batch and must lock immediately
         if (hasChanged()) {
             List<Place> places = new ArrayList<>(items.keySet());
             places.addAll(spaces);
@@ -121,14 +125,14 @@ final class TransactionSync implements CacheTransactionSynchronization {
         return !items.isEmpty() || !whole.isEmpty() || !spaces.isEmpty();
     }
 
-    /** Not stateless. Hibernate's own question for that joins the transaction, which may be under way just now. */
+    /** Avoids Hibernate's own {@code isEventSource} check, which joins the transaction; a join may be in progress. */
     private boolean isOrdinary() {
         return session instanceof EventSource;
     }
 
     /**
-     * The session sees the rows of all tenants, so its keys, which name its own, say nothing of what it reads and writes.
-     * Hibernate 7.4 locks the keys of the owners of entities too, 6.6 does not.
+     * Returns whether the session sees the rows of all tenants. Its keys contain its own tenant id, so they do not
+     * identify the entries that it reads and writes. Hibernate 7.4 also locks the owning tenant's keys; 6.6 does not.
      */
     boolean isOfAllTenants() {
         CurrentTenantIdentifierResolver<Object> resolver = session.getFactory().getCurrentTenantIdentifierResolver();
@@ -139,12 +143,12 @@ final class TransactionSync implements CacheTransactionSynchronization {
         return !session.isOpenOrWaitingForAutoClose();
     }
 
-    /** Whether the transaction has changed anything that others cannot see yet, so that what is read may be its own. */
+    /** Returns whether the transaction has uncommitted changes, which its reads may include. */
     boolean hasPending() {
         return shared().hasChanged();
     }
 
-    /** True once for each region and transaction. */
+    /** Returns true once per region and transaction. */
     boolean isFirstCheckOf(StoreRegion region) {
         return checked.add(region);
     }
@@ -165,7 +169,7 @@ final class TransactionSync implements CacheTransactionSynchronization {
 
     void lock(StoreRegion region, Bytes key) {
         if (!mayWrite()) {
-            // A refresh, which nobody says the end of.
+            // A refresh outside a transaction, whose completion is never reported.
             region.invalidate(key);
             return;
         }
@@ -197,8 +201,8 @@ final class TransactionSync implements CacheTransactionSynchronization {
     }
 
     /**
-     * The session changes a query space. Told of it once before and once after the change; without a transaction, or if it
-     * is told once only, the space stays locked until the lock ends by itself.
+     * Marks a query space as changed. Called once before and once after the change. Without a transaction, a space that
+     * is reported only once stays locked until the lock expires.
      */
     void touch(StoreRegion timestamps, Bytes space) {
         Place place = new Place(timestamps, space);
@@ -226,7 +230,7 @@ final class TransactionSync implements CacheTransactionSynchronization {
         }
     }
 
-    /** Takes back a change that was refused, so that the session asks for its lock again if it retries. */
+    /** Reverts a rejected change, so that the session requests the lock again if it retries. */
     private void forget(Runnable removal) {
         removal.run();
         if (!hasChanged()) {
@@ -235,8 +239,8 @@ final class TransactionSync implements CacheTransactionSynchronization {
     }
 
     /**
-     * The value that the transaction gave to what it has locked, null if it gave none; whether it may get there. A session
-     * is told of what its children wrote too.
+     * Records the value to cache when the key is unlocked, or null for none, and returns whether it may be cached.
+     * Hibernate also reports a child session's writes to its parent.
      */
     boolean fill(StoreRegion region, Bytes key, @Nullable Bytes value) {
         Place place = new Place(region, key);
@@ -250,7 +254,10 @@ final class TransactionSync implements CacheTransactionSynchronization {
         return locked && last != null;
     }
 
-    /** What is in the database of an entity that this transaction has inserted; it gets there if nothing changes it again. */
+    /**
+     * Records the refreshed state of an entity that this transaction inserted. It is cached unless the entity changes
+     * again.
+     */
     void refreshed(StoreRegion region, Bytes key, Bytes value) {
         Place place = new Place(region, key);
         if (items.containsKey(place)) {
@@ -258,7 +265,7 @@ final class TransactionSync implements CacheTransactionSynchronization {
         }
     }
 
-    /** Nothing more is heard of this lock; what the transaction had written there before, it has removed. */
+    /** Marks the change of a key as finished, and discards any value that the transaction wrote to it earlier. */
     void release(StoreRegion region, Bytes key) {
         Place place = new Place(region, key);
         items.computeIfPresent(place, (same, before) -> Optional.ofNullable(refreshed.get(place)));
@@ -284,14 +291,13 @@ final class TransactionSync implements CacheTransactionSynchronization {
         } catch (StoreException e) {
             if (isFirst) {
                 lock = null;
-                // In an outage every writer gets here at once; only a lock that may be held needs a release with
-                // retries.
+                // In an outage every writer gets here at once, so retry the release only if the lock may be held.
                 if (!(e instanceof StoreUnavailableException)) {
                     store.abandon(id);
                 }
             }
             store.checkMayCommitUnlocked(e);
-            // With this lock all that it held before is given up.
+            // Abandoning the lock also gives up all the keys that it already held.
             List<Place> held = new ArrayList<>(items.keySet());
             held.addAll(spaces);
             goWithout(held, whole);
@@ -313,16 +319,19 @@ final class TransactionSync implements CacheTransactionSynchronization {
         switch (locked) {
             case YES -> {}
             case NO_REGION ->
-                throw new CacheException("a region was destroyed while this transaction wrote to it; try again");
+                throw new CacheException("a region was destroyed while this transaction was writing to it; retry the transaction");
             case TOO_LARGE ->
-                throw new CacheException("what this transaction changes is too much for one lock, in the regions "
+                throw new CacheException("this transaction's changes are too large for one soft lock, in the regions "
                         + regions(places, all).stream()
                                 .map(StoreRegion::getName)
                                 .toList());
         }
     }
 
-    /** In place of keys that are too large or too many their regions; of tables there are few. */
+    /**
+     * Locks whole regions instead of keys that are too large or too many. Query spaces are few, and keep their own
+     * locks.
+     */
     private RegionStore.Locked takeWhole(LockId id, Collection<Place> places, Set<StoreRegion> regions) {
         Set<StoreRegion> all = new LinkedHashSet<>(regions);
         all.removeIf(region -> region instanceof SpacesRegion);
@@ -353,8 +362,7 @@ final class TransactionSync implements CacheTransactionSynchronization {
     private void writeTo(Outbox outbox, Collection<Place> places, Set<StoreRegion> all) {
         if (!session.isTransactionInProgress()) {
             throw new CacheException(
-                    "the second-level cache did not acknowledge what is about to be changed, and without a"
-                            + " transaction that cannot be made known afterwards; try again in a transaction (setting "
+                    "the second-level cache did not acknowledge this change, and the outbox cannot record it without a" + " transaction; retry in a transaction (setting "
                             + RegionSettings.PREFIX + "on-unavailable)");
         }
         List<Outbox.Item> changed = new ArrayList<>();
@@ -374,7 +382,7 @@ final class TransactionSync implements CacheTransactionSynchronization {
                 all.stream().map(StoreRegion::cacheId).toList());
     }
 
-    /** Sees to it that the locks end with a transaction that somebody else leads. */
+    /** Arranges to release the locks when a transaction that this session does not own completes. */
     private void awaitEnd() {
         if (leads || hearsOfTheEnd || !session.isTransactionInProgress()) {
             return;
@@ -382,14 +390,14 @@ final class TransactionSync implements CacheTransactionSynchronization {
         session.getTransactionCoordinator().getLocalSynchronizations().registerSynchronization(new Synchronization() {
             @Override
             public void beforeCompletion() {
-                // the locks are there
+                // the locks are already held
             }
 
             @Override
             public void afterCompletion(int status) {
                 hearsOfTheEnd = false;
                 if (isOrdinary() && !isClosed()) {
-                    return; // it hears of it by itself, after what it wrote
+                    return; // Hibernate notifies this session itself, after reporting its writes
                 }
                 end(status == Status.STATUS_COMMITTED);
             }

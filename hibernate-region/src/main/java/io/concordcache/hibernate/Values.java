@@ -36,9 +36,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Bytes of values: 4 bytes that tell who wrote them (the version of Hibernate, the namespace of the application, the {@link
- * Shapes shape} of what it is the state of), then the object behind the class filter, entities and collections part by part. What others wrote, or what cannot be
- * read, is none.
+ * Encodes and decodes cached values. A value starts with a 4-byte tag, derived from the Hibernate version, the
+ * application's namespace and the {@link Shapes mapping signature}. The object follows, subject to the class filter;
+ * entities and collections are encoded element by element. A value that has another tag or cannot be decoded is a miss.
  */
 final class Values {
     private static final Logger LOG = Log.of(Values.class);
@@ -48,10 +48,10 @@ final class Values {
     private static final byte OTHER = 0;
     private static final byte ENTITY = 1;
     private static final byte COLLECTION = 2;
-    /** So many different problems are told of: what they say may come from whoever wrote the bytes. */
+    /** Bounds the distinct warnings, because their text may come from the stored bytes. */
     private static final int MAX_WARNINGS = 1000;
 
-    /** In place of a lazy attribute that was not loaded; its class has no name of its own. */
+    /** The anonymous class of Hibernate's marker for a lazy attribute that was not loaded. */
     private static final String UNFETCHED =
             LazyPropertyInitializer.UNFETCHED_PROPERTY.getClass().getName();
 
@@ -65,7 +65,11 @@ final class Values {
     private volatile @Nullable StandardMarshaller marshaller;
     private volatile @Nullable Marshaller keyMarshaller;
 
-    /** @param structured whether Hibernate stores maps in place of its own types */
+    /**
+     * Creates a codec.
+     *
+     * @param structured whether Hibernate caches maps instead of its own entry types
+     */
     Values(
             String namespace,
             boolean structured,
@@ -77,20 +81,20 @@ final class Values {
                 + (structured ? "|structured|" : "|");
     }
 
-    /** What values begin with that this writes and can read. */
+    /** Returns the tag of values with the given mapping signature. */
     int tag(String shape) {
         CRC32 crc = new CRC32();
         crc.update((writer + shape).getBytes(StandardCharsets.UTF_8));
         return (int) crc.getValue();
     }
 
-    /** Cached state of one minor version is not that of another. */
+    /** Cached state is not compatible across minor versions of Hibernate. */
     private static String majorMinor(String version) {
         String[] parts = version.split("\\.", 3);
         return parts.length < 2 ? version : parts[0] + "." + parts[1];
     }
 
-    /** Made when it is first needed, for then all entities are known. */
+    /** Returns the marshaller. It is created on first use, when all entities are known. */
     StandardMarshaller marshaller() {
         StandardMarshaller known = marshaller;
         if (known == null) {
@@ -102,7 +106,10 @@ final class Values {
         return known;
     }
 
-    /** Writes the same bytes as {@link #marshaller}, but refuses a part of a key that could share them with an unequal one. */
+    /**
+     * Returns a marshaller that writes the same bytes as {@link #marshaller}, but rejects key elements whose bytes an
+     * unequal element could share.
+     */
     Marshaller keyMarshaller() {
         Marshaller known = keyMarshaller;
         if (known == null) {
@@ -112,7 +119,7 @@ final class Values {
         return known;
     }
 
-    /** Finds classes as Hibernate does, whichever thread asks. */
+    /** Loads classes as Hibernate does, regardless of the calling thread. */
     private static final class EntityLoader extends ClassLoader {
         private final ClassLoaderService service;
 
@@ -131,8 +138,8 @@ final class Values {
         }
     }
 
-    /** The classes of all attributes: enums and converted types of the application are among them. */
-    @SuppressWarnings("removal") // 6.6 has no other way
+    /** Returns the classes of all attributes, including the application's enums and converted types. */
+    @SuppressWarnings("removal") // Hibernate 6.6 has no alternative
     private static Class<?>[] attributeTypes(SessionFactoryImplementor factory) {
         Set<Class<?>> all = new HashSet<>();
         MappingMetamodelImplementor model = factory.getMappingMetamodel();
@@ -156,7 +163,7 @@ final class Values {
         }
     }
 
-    /** Null if the value cannot be stored, which is said once for each reason. */
+    /** Encodes a value, or returns null if it cannot be stored. Each distinct reason is logged once. */
     @Nullable
     Bytes write(String region, int tag, Object value) {
         try {
@@ -166,7 +173,7 @@ final class Values {
         } catch (MarshalException e) {
             if (isNew(region + e.getMessage())) {
                 String hint = String.valueOf(e.getMessage()).contains(ClassFilter.SETTING)
-                        ? " (here it is the setting " + RegionSettings.PREFIX + "serialization-allow)"
+                        ? " (for Hibernate, set " + RegionSettings.PREFIX + "serialization-allow)"
                         : "";
                 LOG.warn("A value of region {} is not cached: {}{}", region, e.getMessage(), hint);
             }
@@ -189,13 +196,13 @@ final class Values {
         }
     }
 
-    /** Whether the value begins as those do that {@link #read} takes. */
+    /** Returns whether the bytes are a value with the given tag. */
     static boolean hasTag(Bytes bytes, int tag) {
         byte[] all = bytes.unwrap();
         return all.length > TAG_LENGTH && new EncodingReader(all).readInt() == tag;
     }
 
-    /** Null if it was written by others, or cannot be read. */
+    /** Decodes a value, or returns null if it has another tag or cannot be decoded. */
     @Nullable
     Object read(String region, int tag, Bytes bytes) {
         EncodingReader all = new EncodingReader(bytes.unwrap());
@@ -208,8 +215,8 @@ final class Values {
             return value;
         } catch (MarshalException e) {
             return unreadable(region, e.getMessage());
-        } catch (RuntimeException e) { // from Hibernate, which was given what it does not expect
-            return unreadable(region, "the bytes are damaged (" + e.getClass().getName() + ")");
+        } catch (RuntimeException e) { // thrown by Hibernate for unexpected state
+            return unreadable(region, "corrupt data (" + e.getClass().getName() + ")");
         }
     }
 
@@ -219,7 +226,7 @@ final class Values {
 
     private @Nullable Object unreadable(String region, @Nullable String why) {
         if (isNew(region + why)) {
-            LOG.warn("A value of region {} cannot be read and is taken as absent: {}", region, why);
+            LOG.warn("A value of region {} cannot be read and is treated as a miss: {}", region, why);
         }
         return null;
     }
@@ -232,16 +239,16 @@ final class Values {
             case COLLECTION ->
                 StructuredCollectionCacheEntry.INSTANCE.destructure(Arrays.asList((Object[]) first), factory.get());
             case ENTITY -> entity(String.valueOf(first), Parts.read(all, marshaller()), Parts.read(all, marshaller()));
-            default -> throw new MarshalException("the bytes are damaged: an unknown kind of value");
+            default -> throw new MarshalException("corrupt data: unknown value kind");
         };
     }
 
-    /** By way of the form that Hibernate builds its own entries from. */
+    /** Rebuilds an entity's cache entry through Hibernate's structured form. */
     private Object entity(String subclass, @Nullable Object version, @Nullable Object state) {
         EntityPersister persister = factory.get().getMappingMetamodel().getEntityDescriptor(subclass);
         String[] names = persister.getPropertyNames();
         if (!(state instanceof Object[] values) || values.length != names.length) {
-            throw new MarshalException("the bytes are damaged: another number of attributes than " + subclass + " has");
+            throw new MarshalException("corrupt data: the number of attributes does not match " + subclass);
         }
         Map<String, @Nullable Object> structured = new HashMap<>(2 * (names.length + 2));
         structured.put(StructuredCacheEntry.SUBCLASS_KEY, subclass);

@@ -1,14 +1,15 @@
 /**
- * The second-level cache of Hibernate ORM on the replicated store.
+ * A second-level cache for Hibernate ORM on the replicated store.
  *
- * <p>Not an adapter of the classes in {@code org.hibernate.cache.spi.support}: those read and then put under a lock of one
- * JVM, and in a cluster leave old data behind. Here each step that decides is one command that the replicas apply:
- * {@link io.concordcache.raft.core.Command.SoftLock} before the database commits, {@link
- * io.concordcache.raft.core.Command.SoftUnlock} after it, {@link io.concordcache.raft.core.Command.PutFromLoad} for what was
- * read. Two log entries for a transaction that writes, however much; for one that reads none but what it adds.
+ * <p>It does not build on {@code org.hibernate.cache.spi.support}, whose classes read and then put under a JVM-local lock
+ * and so leave stale entries in a cluster. Instead, each decision is one replicated command: {@link
+ * io.concordcache.raft.core.Command.SoftLock} before the database commits, {@link
+ * io.concordcache.raft.core.Command.SoftUnlock} after it, and {@link io.concordcache.raft.core.Command.PutFromLoad} for
+ * loaded state. A writing transaction costs two log entries regardless of its size; a reading one costs only its puts.
  *
- * <p>Uses the store port and the class filter of {@code raft-backend}, and of Hibernate only {@code cache.spi} and what
- * leads there, so that one jar serves several versions. Knows nothing of JCache.
+ * <p>This package holds the entry points that Hibernate loads; its subpackages are internal. The module uses the store SPI
+ * and the class filter of {@code raft-backend}, and only as much of Hibernate as {@code cache.spi} requires, so that one
+ * jar supports several versions. It does not depend on JCache.
  */
 @NullMarked
 package io.concordcache.hibernate;

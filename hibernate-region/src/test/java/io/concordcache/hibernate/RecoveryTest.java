@@ -279,7 +279,7 @@ class RecoveryTest {
         start("fail");
         cut.cut();
         long before = cut.submitted();
-        assertThatThrownBy(() -> rename(writer, "new")).hasStackTraceContaining("has to be rolled back");
+        assertThatThrownBy(() -> rename(writer, "new")).hasStackTraceContaining("must be rolled back");
         assertThat(cut.submitted()).isEqualTo(before);
     }
 
@@ -293,7 +293,7 @@ class RecoveryTest {
         assertThatThrownBy(() -> writer.getCache().evictEntityData(Item.class)).isInstanceOf(CacheException.class);
         String expected = policy.equals("fail") ? "old" : "new";
         if (policy.equals("fail")) {
-            assertThatThrownBy(() -> rename(writer, "new")).hasStackTraceContaining("has to be rolled back");
+            assertThatThrownBy(() -> rename(writer, "new")).hasStackTraceContaining("must be rolled back");
         } else {
             rename(writer, "new");
         }

@@ -78,7 +78,7 @@ class RegionSettingsTest {
     void whatIsWrongIsNamed(String key, String value, String takes) {
         assertThatThrownBy(() -> of(key, value))
                 .isInstanceOf(CacheException.class)
-                .hasMessage(RegionSettings.PREFIX + key + " is '" + value + "'; it takes " + takes);
+                .hasMessage(RegionSettings.PREFIX + key + " is '" + value + "'; expected " + takes);
     }
 
     @Test
@@ -86,7 +86,7 @@ class RegionSettingsTest {
         assertThatThrownBy(() -> of("urri", "concord:local"))
                 .isInstanceOf(CacheException.class)
                 .hasMessageContaining("unknown setting hibernate.cache.concord.urri")
-                .hasMessageContaining("known are uri, store");
+                .hasMessageContaining("known settings are uri, store");
         assertThatThrownBy(() -> of("store", "x"))
                 .isInstanceOf(CacheException.class)
                 .hasMessageContaining("CacheStore");

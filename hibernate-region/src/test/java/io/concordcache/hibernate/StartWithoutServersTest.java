@@ -45,7 +45,7 @@ class StartWithoutServersTest {
                 String before = "name " + round;
                 String after = "name " + (round + 1);
                 assertThat(name(factory)).isEqualTo(before);
-                assertThatThrownBy(() -> rename(factory, "refused")).hasStackTraceContaining("has to be rolled back");
+                assertThatThrownBy(() -> rename(factory, "refused")).hasStackTraceContaining("must be rolled back");
                 assertThat(name(factory)).isEqualTo(before);
                 try (LocalCluster cluster = LocalCluster.start(servers)) {
                     await().atMost(PATIENCE).until(() -> Databases.selects(factory, () -> name(factory)) == 0);

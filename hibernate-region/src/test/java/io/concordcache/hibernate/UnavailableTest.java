@@ -80,7 +80,7 @@ class UnavailableTest {
         cut.cut();
         assertThatThrownBy(this::rename)
                 .hasStackTraceContaining(CacheException.class.getName())
-                .hasStackTraceContaining("has to be rolled back")
+                .hasStackTraceContaining("must be rolled back")
                 .hasStackTraceContaining("hibernate.cache.concord.on-unavailable");
         assertThat(name(behind)).isEqualTo("old");
         assertThat(name(other)).isEqualTo("old");

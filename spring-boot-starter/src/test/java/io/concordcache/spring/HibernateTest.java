@@ -276,7 +276,7 @@ class HibernateTest {
             id.tenant = "acme";
             assertThatThrownBy(() -> inTransaction(
                             context.getBean(EntityManagerFactory.class), manager -> manager.find(Ledger.class, id)))
-                    .hasStackTraceContaining("key of the second-level cache")
+                    .hasStackTraceContaining("second-level cache key")
                     .hasStackTraceContaining("field tenant");
         });
     }
