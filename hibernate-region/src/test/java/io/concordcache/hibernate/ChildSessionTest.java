@@ -21,7 +21,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Sessions that share connection and transaction with another: they are not told that it is about to commit. */
+/** Tests sessions that share another session's connection and transaction, and are not notified before the commit. */
 class ChildSessionTest {
     private final Databases database = new Databases();
     private final LocalStore store = new LocalStore(System::currentTimeMillis);
@@ -29,7 +29,7 @@ class ChildSessionTest {
     private SessionFactory a;
     private SessionFactory b;
 
-    /** Notes what the database has committed when a lock is taken. */
+    /** Records the committed database state whenever a lock is acquired. */
     private final class Watched extends ForwardingStore {
         Watched(CacheStore store) {
             super(store);
@@ -105,7 +105,7 @@ class ChildSessionTest {
         assertThat(b.<List<String>>fromSession(ChildSessionTest::names)).containsExactly("new");
     }
 
-    /** Its flush comes after the parent's locks were taken. */
+    /** The child flushes after the parent has acquired its locks. */
     @Test
     void whatItFlushesAtTheCommitIsLockedBeforeTheDatabaseCommits() {
         b.inSession(ChildSessionTest::names);
@@ -181,7 +181,7 @@ class ChildSessionTest {
                 .isEqualTo("one");
     }
 
-    /** The database shows it what there was when its parent first asked. */
+    /** The child reads the database snapshot of its parent's first query. */
     @Test
     void itSeesTheDatabaseAsOldAsItsParent() {
         try (Session parent = a.openSession()) {

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Which loads a client caches while another node changes the regions. */
+/** Tests which loads a client caches while another node changes the regions. */
 @Tag("slow")
 @Tag("long")
 class ClientLoadsTest {
@@ -46,7 +46,7 @@ class ClientLoadsTest {
     @BeforeEach
     void open() {
         other = open(cluster.store(cluster.members().get(0).id()));
-        other.getCache().evictAll(); // of the test before
+        other.getCache().evictAll(); // left by the previous test
         other.inTransaction(
                 session -> LongStream.rangeClosed(1, ITEMS).forEach(id -> session.persist(new Item(id, "old"))));
         other.getCache().evictAll();
@@ -130,7 +130,7 @@ class ClientLoadsTest {
     @Test
     void aRefreshThatTheStoreRefusesEvictsTheOldEntry() {
         client.inSession(session -> {
-            // A write after the session began, so that the store refuses the session's load.
+            // A write after the session started, so that the store rejects the session's load.
             other.inTransaction(writer -> writer.find(Item.class, 1L).name = "cached");
             renameOutside();
             session.setCacheMode(CacheMode.REFRESH);

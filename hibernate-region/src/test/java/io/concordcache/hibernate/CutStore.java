@@ -10,7 +10,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
-/** A store that is in an outage while the way to it is cut, and whose single commands a test can intercept. */
+/** A store whose outages a test controls, and whose individual commands it can intercept. */
 final class CutStore extends ForwardingStore {
     private final AtomicLong asked = new AtomicLong();
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
@@ -33,17 +33,17 @@ final class CutStore extends ForwardingStore {
         listeners.forEach(Runnable::run);
     }
 
-    /** The moment between the end of an outage and the calls of the listeners. */
+    /** Ends the outage without notifying the listeners, to simulate the moment before they are called. */
     void mendSilently() {
         cut = false;
     }
 
-    /** Runs before each command that is waited for; may throw or block. */
+    /** Sets a hook that runs before each synchronous command; it may throw or block. */
     void beforeExecute(Consumer<Command> action) {
         before = action;
     }
 
-    /** Runs when such a command has been applied. */
+    /** Sets a hook that runs after each synchronous command is applied. */
     void afterExecute(Consumer<Command> action) {
         after = action;
     }
@@ -58,7 +58,7 @@ final class CutStore extends ForwardingStore {
 
     @Override
     public String outage() {
-        return cut ? "no majority answers" : null;
+        return cut ? "no quorum is reachable" : null;
     }
 
     @Override
@@ -67,12 +67,12 @@ final class CutStore extends ForwardingStore {
         return () -> listeners.remove(listener);
     }
 
-    /** How many commands were sent without a wait. */
+    /** Returns the number of commands sent asynchronously. */
     long submitted() {
         return submitted.get();
     }
 
-    /** How many calls there were. */
+    /** Returns the number of calls. */
     long asked() {
         return asked.get();
     }
@@ -81,7 +81,7 @@ final class CutStore extends ForwardingStore {
     void beforeCall() {
         asked.incrementAndGet();
         if (cut) {
-            throw new StoreUnavailableException("no majority answers");
+            throw new StoreUnavailableException("no quorum is reachable");
         }
     }
 

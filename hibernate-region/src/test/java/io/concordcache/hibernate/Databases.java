@@ -6,7 +6,7 @@ import org.hibernate.SessionFactory;
 import org.hibernate.boot.MetadataSources;
 import org.hibernate.boot.registry.StandardServiceRegistryBuilder;
 
-/** Session factories on one database in memory. */
+/** Opens session factories on one in-memory database. */
 public final class Databases {
     private static final Class<?>[] ALL = {Item.class, VersionedItem.class, LooseItem.class, Order.class, Fact.class};
 
@@ -20,7 +20,7 @@ public final class Databases {
         return open(settings, ALL);
     }
 
-    /** How many statements the work sends to the database. */
+    /** Returns the number of statements that the work sends to the database. */
     public static long selects(SessionFactory factory, Runnable work) {
         long before = factory.getStatistics().getPrepareStatementCount();
         work.run();

@@ -27,8 +27,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Values that need more than the common encodings: temporal columns of native queries, and large collections. */
-@SuppressWarnings({"deprecation", "JavaUtilDate"}) // the legacy temporal types are the subject
+/** Tests values that need special encodings: temporal columns of native queries, and large collections. */
+@SuppressWarnings({"deprecation", "JavaUtilDate"}) // the legacy temporal types are under test
 class EncodingsTest {
     @Entity(name = "Meeting")
     static class Meeting {
@@ -78,7 +78,7 @@ class EncodingsTest {
     }
 
     private static void assertCached(Function<Session, List<Object>> query) {
-        factory.getCache().evictQueryRegions(); // Hibernate finds a result by its SQL, whatever the mapping
+        factory.getCache().evictQueryRegions(); // Hibernate looks up a result by its SQL, regardless of the mapping
         List<Object> loaded = factory.fromSession(query::apply);
         long selects = Databases.selects(factory, () -> {
             List<Object> cached = factory.fromSession(query::apply);

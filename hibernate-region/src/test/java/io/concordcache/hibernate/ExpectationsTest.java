@@ -38,7 +38,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** What users know from other caches, and Hibernate's own tests expect: on a member, whose writes take their time. */
+/**
+ * Tests behaviour that users of other caches and Hibernate's own tests expect, on a member, where writes are
+ * asynchronous.
+ */
 class ExpectationsTest {
     private static final int MANY = 100;
 
@@ -120,7 +123,7 @@ class ExpectationsTest {
         assertThat(selects(shop, () -> name(shop, 1))).isZero();
     }
 
-    /** A way to ask for products in SQL. */
+    /** A variant of a native query for products. */
     private record Native(String name, Function<Session, NativeQuery<?>> make) {
         private static final String ALL = "select id, name from Product order by id";
 
@@ -217,12 +220,12 @@ class ExpectationsTest {
             long id = each;
             assertThat(selects(factory, () -> name(factory, id))).isEqualTo(1);
             assertThat(selects(factory, () -> name(factory, id)))
-                    .as("the second time, of %s", id)
+                    .as("second read of %s", id)
                     .isZero();
         }
     }
 
-    /** What is loaded gets there a while later. */
+    /** A store that delays the puts of loaded values. */
     private static final class LatePuts extends ForwardingStore {
         private static final Executor LATER = CompletableFuture.delayedExecutor(100, TimeUnit.MILLISECONDS);
 
@@ -278,7 +281,7 @@ class ExpectationsTest {
                         factory,
                         () -> factory.inTransaction(
                                 session -> session.remove(session.getReference(Product.class, 1L)))))
-                .as("the deletion alone")
+                .as("only the delete statement")
                 .isEqualTo(1);
         factory.inSession(session -> assertThat(session.find(Product.class, 1L)).isNull());
         assertThat(name(factory, 2)).isEqualTo("tea");
@@ -292,7 +295,7 @@ class ExpectationsTest {
             session.persist(product);
             session.flush();
             session.doWork(
-                    connection -> { // as a trigger would, of which Hibernate does not know
+                    connection -> { // simulates a trigger, which Hibernate does not see
                         try (Statement statement = connection.createStatement()) {
                             statement.executeUpdate("update Product set name = 'green tea' where id = 1");
                         }

@@ -9,7 +9,7 @@ import org.hibernate.annotations.Cache;
 import org.hibernate.annotations.CacheConcurrencyStrategy;
 import org.hibernate.annotations.Immutable;
 
-/** Never changes; its id has parts. */
+/** An immutable entity with a composite id. */
 @Entity
 @Immutable
 @Cacheable

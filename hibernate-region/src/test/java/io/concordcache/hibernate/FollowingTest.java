@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Regions follow the newest settings, as caches of JCache do. */
+/** Tests that regions adopt the newest settings, as JCache caches do. */
 class FollowingTest {
     private static final String REGION = Item.class.getName();
     private static final String MAX_ENTRIES = RegionSettings.PREFIX + "max-entries";
@@ -60,7 +60,7 @@ class FollowingTest {
         assertThat(Amendment.by(region().definition())).contains("process ", MAX_ENTRIES);
         start(Map.of());
         assertThat(region().definition().maxEntries())
-                .as("who says nothing changes nothing")
+                .as("a node without the setting leaves it unchanged")
                 .isEqualTo(20);
         start(Map.of(MAX_ENTRIES, "10", RegionSettings.PREFIX + REGION + ".max-entries", "unlimited"));
         assertThat(region().definition().isBounded()).isFalse();
@@ -80,10 +80,10 @@ class FollowingTest {
         }
     }
 
-    /** Data that no attribute is declared as. */
+    /** A class that is not the declared type of any attribute. */
     private record Point(int x, int y) implements Serializable {}
 
-    /** Whether the second-level cache of these settings takes a value of a class that nobody named. */
+    /** Returns whether a cache with these settings accepts a value whose class is not explicitly allowed. */
     private boolean takesAny(Map<String, ?> settings) {
         return ((ConcordRegionFactory) open(settings, Item.class)
                                 .unwrap(SessionFactoryImplementor.class)

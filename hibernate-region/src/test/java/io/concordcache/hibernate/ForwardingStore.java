@@ -13,7 +13,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** The way to a store; what happens on it is said by subclasses. */
+/** Forwards all calls to a store. Subclasses intercept them. */
 class ForwardingStore implements CacheStore {
     private final CacheStore store;
 
@@ -21,7 +21,7 @@ class ForwardingStore implements CacheStore {
         this.store = store;
     }
 
-    /** Before each call but the one that closes. */
+    /** Runs before every call except {@code close}. */
     void beforeCall() {}
 
     @Override

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Sessions while the store has reached its budget and can evict nothing. */
+/** Tests sessions while the store has reached its budget and can evict nothing. */
 @Timeout(120)
 class FullStoreTest {
     private static final Fact.Id FACT = new Fact.Id("nz", 1);
@@ -57,7 +57,7 @@ class FullStoreTest {
                 sql("insert into LooseItem (id, name) values (1, 'old')");
                 assertThat(names()).containsOnly("old");
                 atStart.close();
-                await().until(() -> stores.store().cache("hibernate:" + Fact.class.getName()) != null); // without a use
+                await().until(() -> stores.store().cache("hibernate:" + Fact.class.getName()) != null); // without being used
                 awaitHits();
                 commitsSucceedAndLeaveNothingStale(stores.store());
                 awaitHits();
@@ -94,7 +94,7 @@ class FullStoreTest {
         await().until(() -> selects(factory, this::names) == 0);
     }
 
-    /** Of a read-write entity, a nonstrict one and a cached query. */
+    /** Covers a read-write entity, a nonstrict entity and a cached query. */
     private List<String> names() {
         return factory.fromSession(session -> List.of(
                 session.find(Item.class, 1L).name,
@@ -112,7 +112,7 @@ class FullStoreTest {
                         .getSingleResult());
     }
 
-    /** Behind Hibernate's back. */
+    /** Runs a statement that bypasses Hibernate. */
     private void sql(String text) throws SQLException {
         try (Connection connection = DriverManager.getConnection(database.url());
                 Statement statement = connection.createStatement()) {

@@ -21,7 +21,10 @@ import javax.transaction.xa.Xid;
 import org.h2.jdbcx.JdbcDataSource;
 import org.hibernate.engine.jdbc.connections.spi.ConnectionProvider;
 
-/** Narayana, and connections that take part in its transactions: one for all who ask in one transaction, as a pool has it. */
+/**
+ * Provides Narayana and connections that take part in its transactions. Like a pool, it hands out one connection per
+ * transaction.
+ */
 final class Jta {
     private Jta() {}
 
@@ -33,7 +36,7 @@ final class Jta {
         return com.arjuna.ats.jta.TransactionManager.transactionManager();
     }
 
-    /** A second participant, so that there are two phases; it votes as it is told. */
+    /** A second participant, which forces a two-phase commit and votes as instructed. */
     static final class Participant implements XAResource {
         private final boolean agrees;
 

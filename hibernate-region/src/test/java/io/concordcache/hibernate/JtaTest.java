@@ -22,7 +22,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Transactions of a transaction manager, in two phases; beside them an application with transactions of its own. */
+/** Tests two-phase JTA transactions alongside an application with resource-local transactions. */
 class JtaTest {
     private final Databases database = new Databases();
     private final LocalStore store = new LocalStore(System::currentTimeMillis);
@@ -76,7 +76,7 @@ class JtaTest {
                 .list());
     }
 
-    /** Begins a transaction, and a session in it that has changed the name and flushed that. */
+    /** Begins a transaction, and returns a session in it that has changed the name and flushed. */
     private Session changing(String name) throws Exception {
         manager.begin();
         Session session = a.openSession();
@@ -90,7 +90,7 @@ class JtaTest {
                 .isTrue();
     }
 
-    /** Nothing is locked any more: what was read is cached. */
+    /** Asserts that all nodes read the name and cache it, so that no lock remains. */
     private void everybodyReads(String name) {
         assertThat(name(b)).isEqualTo(name);
         assertThat(names(b)).startsWith(name);
@@ -115,7 +115,7 @@ class JtaTest {
         everybodyReads("new");
     }
 
-    /** The rows of the outbox are part of what the transaction manager commits. */
+    /** The outbox rows commit with the JTA transaction. */
     @Test
     void whatTheStoreDoesNotAcknowledgeGoesToTheOutboxWithTheTransaction() throws Exception {
         CutStore cut = new CutStore(store);
@@ -159,7 +159,7 @@ class JtaTest {
         everybodyReads("one");
     }
 
-    /** The locks were taken by then. */
+    /** The locks are already held when the veto arrives. */
     @Test
     void aVetoOfAnotherParticipantReleasesTheLocks() throws Exception {
         try (Session session = changing("never")) {
@@ -200,7 +200,7 @@ class JtaTest {
         everybodyReads("one");
     }
 
-    /** They share the connection, and see what is not committed. */
+    /** The sessions share a connection and see each other's uncommitted changes. */
     @Test
     void twoSessionsOfOneTransactionPublishNothingOfEachOther() throws Exception {
         manager.begin();
@@ -264,7 +264,7 @@ class JtaTest {
             session.update(item);
         }
         manager.commit();
-        if (!Version.getVersionString().startsWith("6.")) { // which passes the cache by
+        if (!Version.getVersionString().startsWith("6.")) { // this version bypasses the cache
             everybodyReads("new");
         }
     }

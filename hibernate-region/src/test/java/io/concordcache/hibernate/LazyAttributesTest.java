@@ -17,7 +17,7 @@ import org.hibernate.bytecode.internal.BytecodeProviderInitiator;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Entities as Hibernate's plugins for builds make them, whose attributes may be loaded later than the rest. */
+/** Tests bytecode-enhanced entities with lazily loaded attributes. */
 class LazyAttributesTest {
     private static final class Enhancing extends ClassLoader {
         private final Enhancer enhancer =
@@ -65,10 +65,10 @@ class LazyAttributesTest {
                 .buildSessionFactory();
     }
 
-    /** The attribute of the letter, read in a session of its own. */
+    /** Reads an attribute of the letter in a new session. */
     private static String read(SessionFactory factory, Class<?> type, String attribute) {
         return factory.fromSession(session -> {
-            @SuppressWarnings("unchecked") // it is what the class implements
+            @SuppressWarnings("unchecked") // the class implements this type
             Function<String, String> letter = (Function<String, String>) session.find(type, 1L);
             return letter.apply(attribute);
         });

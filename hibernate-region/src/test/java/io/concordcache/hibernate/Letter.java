@@ -9,7 +9,7 @@ import java.util.function.Function;
 import org.hibernate.annotations.Cache;
 import org.hibernate.annotations.CacheConcurrencyStrategy;
 
-/** Tells its title, or its text, which is loaded when it is asked for; to whom it is of another class loader, too. */
+/** An entity with a title and a lazy text, which callers in another class loader can also read. */
 @Entity
 @Cacheable
 @Cache(usage = CacheConcurrencyStrategy.READ_WRITE)

@@ -19,12 +19,12 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Transactions after which something was left in the cache that the database did not have any more. */
+/** Regression tests for transactions that left stale entries in the cache. */
 class OldStateTest {
     private final LocalStore store = new LocalStore(System::currentTimeMillis);
     private SessionFactory factory;
 
-    /** A store that evictions after the commit do not reach. */
+    /** A store on which evictions after the commit fail. */
     private static final class WithoutEvictions extends ForwardingStore {
         private boolean locked;
 
@@ -69,7 +69,7 @@ class OldStateTest {
         factory.inTransaction(work);
     }
 
-    @SuppressWarnings("deprecation") // the way since 7.3 is not in 6.6
+    @SuppressWarnings("deprecation") // the replacement from Hibernate 7.3 is not in 6.6
     private Long idOf(String number) {
         return factory.fromSession(session -> {
             Order found = session.bySimpleNaturalId(Order.class).load(number);
@@ -131,7 +131,7 @@ class OldStateTest {
         assertThat(idOf("B-2")).isEqualTo(2);
     }
 
-    /** Hibernate evicts it before and after the commit; the one is too early, the other may fail. */
+    /** Hibernate evicts it before and after the commit; the first is too early, and the second may fail. */
     @Test
     void theNaturalIdOfWhatIsDeletedIsGone() {
         write(session -> {
@@ -143,7 +143,7 @@ class OldStateTest {
         assertThat(idOf("A-1")).isNull();
     }
 
-    /** Hibernate deletes it, but clears only caches of collections in which the entity is an element. */
+    /** Hibernate deletes the collection, but clears only the caches of collections that contain the entity. */
     @Test
     void theCollectionOfWhatABulkStatementDeletesIsGone() {
         factory.inSession(session -> {

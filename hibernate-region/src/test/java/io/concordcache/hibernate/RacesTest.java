@@ -14,14 +14,14 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * The races of two nodes that leave old data in a shared cache when it is used by Hibernate's own classes: a reader has
- * read the database, and what it read arrives in the cache after a writer has committed and put the new state there. The
- * stock classes on a linearizable map are the negative control: they must lose each of them, or the test shows nothing.
+ * Tests races between two nodes that leave stale data in a shared cache under Hibernate's stock classes: a reader's put
+ * arrives after a writer has committed and cached the new state. The stock classes on a linearizable map are the
+ * negative control: they must lose every race, or the test proves nothing.
  */
 class RacesTest {
     private SlowPuts nodes;
 
-    /** Which cache is between Hibernate and the store. */
+    /** The cache implementation under test. */
     enum Cache {
         CONCORD,
         STOCK
@@ -40,7 +40,7 @@ class RacesTest {
         return nodes.writer();
     }
 
-    /** What a later session reads, of either node, is old if the race is lost. */
+    /** Checks what a later session on either node reads, which is stale if the race was lost. */
     private void check(Cache cache, Function<Session, String> read) {
         String onReader = reader().fromSession(read::apply);
         String onWriter = writer().fromSession(read::apply);
@@ -103,7 +103,7 @@ class RacesTest {
                         .executeUpdate());
     }
 
-    /** The stock reader's clock is 5 s ahead; here there is but one clock. */
+    /** The stock reader's clock is 5 s ahead; Concord has a single replicated clock. */
     @ParameterizedTest
     @EnumSource
     void aQueryResultArrivesAfterTheCommit(Cache cache) throws Exception {

@@ -32,7 +32,10 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Schedules around writes without a lock: the writer's node never reads the old state, and no invalidation is lost. */
+/**
+ * Tests interleavings around writes without a lock: the writer's node never reads stale state, and no invalidation is
+ * lost.
+ */
 @Tag("slow")
 @Timeout(60)
 class RecoveryTest {
@@ -102,7 +105,7 @@ class RecoveryTest {
         factory.inTransaction(session -> session.find(Item.class, 1L).name = name);
     }
 
-    /** Without an outage. */
+    /** Fails the next lock request without starting an outage. */
     private void failNextLock() {
         AtomicBoolean failed = new AtomicBoolean();
         cut.beforeExecute(command -> {
@@ -129,7 +132,7 @@ class RecoveryTest {
             session.getTransaction().registerSynchronization(new Synchronization() {
                 @Override
                 public void beforeCompletion() {
-                    // The commit is slow: there is time for a premature recovery, and for a load of the old state.
+                    // A slow commit leaves time for a premature recovery and for a load of the old state.
                     await().pollDelay(Duration.ofMillis(700))
                             .until(() -> name(other).equals("old"));
                 }
@@ -150,7 +153,7 @@ class RecoveryTest {
         AtomicBoolean clearFailed = new AtomicBoolean();
         cut.beforeExecute(command -> {
             clearFailed.compareAndSet(false, command instanceof Command.Clear);
-            throw new OutcomeUnknownException("no answer");
+            throw new OutcomeUnknownException("no response");
         });
         rename(writer, "new");
         eventually().untilTrue(clearFailed);
@@ -190,7 +193,7 @@ class RecoveryTest {
         eventually().until(() -> isHit(other));
         rename(writer, "new");
         cut.mend();
-        eventually().until(() -> name(other).equals("new")); // before a load of the writer can overwrite it
+        eventually().until(() -> name(other).equals("new")); // before a load by the writer can overwrite it
         assertEverybodyCaches("new");
     }
 
@@ -227,7 +230,7 @@ class RecoveryTest {
         assertEverybodyCaches("new");
     }
 
-    /** In an outage nobody has checked the size of the key. */
+    /** The key's size is not checked during an outage. */
     @Test
     void anOutboxRowWhoseKeyIsTooLargeInvalidatesItsRegion() {
         start("outbox");

@@ -40,7 +40,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Regions take their bounds and TTL from Hibernate's properties, and below them from {@code caches.*}. */
+/** Tests that regions take their bounds and TTL from Hibernate's properties, falling back to {@code caches.*}. */
 @Timeout(120)
 class RegionConfigurationTest {
     private static final String REGION = Item.class.getName();

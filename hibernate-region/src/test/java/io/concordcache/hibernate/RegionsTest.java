@@ -21,7 +21,7 @@ import org.hibernate.annotations.NaturalIdCache;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Regions that hold several things, structured entries, prefixes, and several session factories. */
+/** Tests mixed regions, structured entries, prefixes, and multiple session factories. */
 class RegionsTest {
     private final Databases database = new Databases();
     private final LocalStore store = new LocalStore(System::currentTimeMillis);
@@ -105,7 +105,7 @@ class RegionsTest {
         });
     }
 
-    @SuppressWarnings("deprecation") // 6.6 has no other way
+    @SuppressWarnings("deprecation") // Hibernate 6.6 has no alternative
     private static String all(SessionFactory factory) {
         return factory.fromSession(session -> {
             Article article = session.find(Article.class, 1L);
@@ -180,7 +180,7 @@ class RegionsTest {
                 .isZero();
     }
 
-    /** The one writes maps, the other its own records. */
+    /** One factory writes maps, the other Hibernate's entry objects. */
     @Test
     void structuredEntriesAndOthersDoNotMeet() {
         SessionFactory a = open(Map.of("hibernate.cache.use_structured_entries", "true"));
@@ -220,7 +220,7 @@ class RegionsTest {
         assertThat(names(a)).containsExactly("new");
     }
 
-    /** As those of two databases in one store must be. */
+    /** Required when two databases share one store. */
     @Test
     void factoriesWithOtherPrefixesAreApart() {
         SessionFactory a = open(Map.of("hibernate.cache.region_prefix", "shop"));

@@ -29,10 +29,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Two versions of an application side by side, in which a class of the same name is not the same. */
+/** Tests two application versions side by side that map a class of the same name differently. */
 class RollingUpgradeTest {
     private static final String BEFORE = "String name;";
-    /** The new attribute sorts before the old, and a table of its own is there. */
+    /** The new attribute sorts before the old one, and this version has its own table. */
     private static final String AFTER = """
             Integer amount = 7;
             String name;
@@ -71,7 +71,7 @@ class RollingUpgradeTest {
                     .list());
         }
 
-        @SuppressWarnings("deprecation") // 6.6 has no other way
+        @SuppressWarnings("deprecation") // Hibernate 6.6 has no alternative
         String ofCode(String code) {
             return factory.fromSession(session ->
                     String.valueOf((Object) session.bySimpleNaturalId(product).load(code)));
@@ -197,13 +197,13 @@ class RollingUpgradeTest {
                 start(AFTER, Map.of("hibernate.cache.concord.namespace", "2")));
     }
 
-    /** What was mapped differently is not read, whether somebody thought of it or not. */
+    /** State with a different mapping is not read, even if no namespace is configured. */
     @Test
     void versionsWithoutNamespacesToo() throws Exception {
         eachSeesWhatTheOtherCommits(start(BEFORE, Map.of()), start(AFTER, Map.of()));
     }
 
-    /** Of a class that nobody has changed there is one state. */
+    /** Both versions share the cached state of an unchanged class. */
     @Test
     void versionsShareWhatIsTheSameInBoth() throws Exception {
         Application old = start(BEFORE, Map.of());
@@ -213,7 +213,7 @@ class RollingUpgradeTest {
                 .isZero();
     }
 
-    /** Values of another version of Hibernate look so. */
+    /** Values written by another Hibernate version also have a different tag. */
     @Test
     void aValueWithAnotherTagIsAMissAndIsReplaced() throws Exception {
         Application application = start(AFTER, Map.of());
@@ -225,7 +225,7 @@ class RollingUpgradeTest {
                 var key = keys.next();
                 Entry entry = store.get(cache.id(), key, ReadLevel.LINEARIZABLE);
                 byte[] bytes = entry.value().unwrap().clone();
-                if (bytes.length > 0) { // timestamps of tables are empty
+                if (bytes.length > 0) { // table timestamps have empty values
                     bytes[0]++;
                     store.execute(new Command.Write(
                             cache.id(), key, Condition.ANY, new Mutation.Put(Bytes.wrap(bytes), Expiry.BY_RULE)));
@@ -240,8 +240,8 @@ class RollingUpgradeTest {
     }
 
     /**
-     * How the cache comes to entities of an application that runs: first nodes that tell of what they write, and neither
-     * read nor store.
+     * Enabling caching in a running application starts with nodes that invalidate on writes, but neither read nor
+     * store.
      */
     @Test
     void nodesThatOnlyInvalidateTellOfWhatTheyWrite() throws Exception {

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Two applications on one database and one store. */
+/** Tests two applications that share a database and a store. */
 class SecondLevelCacheTest {
     private final Databases database = new Databases();
     private final LocalStore store = new LocalStore(System::currentTimeMillis);
@@ -152,7 +152,7 @@ class SecondLevelCacheTest {
     }
 
     @Test
-    @SuppressWarnings("deprecation") // 6.6 has no other way
+    @SuppressWarnings("deprecation") // Hibernate 6.6 has no alternative
     void naturalIdsAreCachedAndFollowTheirChange() {
         Runnable read = () -> b.inSession(
                 session -> assertThat(session.bySimpleNaturalId(Order.class).load("A-1").id)
@@ -226,7 +226,7 @@ class SecondLevelCacheTest {
         await().untilAsserted(() -> assertThat(selects(b, () -> nameOf(b, 1))).isZero());
     }
 
-    /** Before Hibernate 7 a stateless session passes the cache by, as its user guide says: what is cached stays. */
+    /** Before Hibernate 7, a stateless session bypasses the cache, as its user guide says, so cached entries remain. */
     @Test
     void statelessSessionsChangeTheCacheTooSinceHibernate7() {
         boolean passesBy = Version.getVersionString().startsWith("6.");
@@ -294,7 +294,7 @@ class SecondLevelCacheTest {
         assertThat(region.getElementCountInMemory()).isEqualTo(2);
     }
 
-    /** However many entities a transaction changes; each command is one entry of the log. */
+    /** Holds regardless of how many entities the transaction changes. Each command is one log entry. */
     @Test
     void aWriterSendsTwoCommandsAndAReaderNone() {
         List<Command> sent = new CopyOnWriteArrayList<>();
@@ -339,7 +339,7 @@ class SecondLevelCacheTest {
         assertThat(nameOf(b, 150)).isEqualTo("new");
     }
 
-    /** A refresh outside of a transaction locks by itself; the transaction that follows must lock what it changes too. */
+    /** A refresh outside a transaction takes its own lock; the next transaction must still lock its changes. */
     @Test
     void aTransactionLocksWhatItChangesWhateverTheSessionLockedBefore() {
         try (Session session = a.openSession()) {

@@ -22,7 +22,7 @@ import org.hibernate.cache.spi.support.StorageAccess;
 import org.hibernate.engine.spi.SessionFactoryImplementor;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
 
-/** Two nodes on one cache, of which what one puts may be held back, as by a slow network. */
+/** Two nodes on one cache. One node's puts can be held back, as on a slow network. */
 final class SlowPuts implements AutoCloseable {
     private static final long PATIENCE_SECONDS = 20;
 
@@ -36,14 +36,14 @@ final class SlowPuts implements AutoCloseable {
         this.gate = gate;
     }
 
-    /** Lets puts pass, or holds them. */
+    /** Passes or holds puts. */
     static final class Gate {
         private final CountDownLatch arrived = new CountDownLatch(1);
         private final CountDownLatch opened = new CountDownLatch(1);
         private final AtomicInteger waiting = new AtomicInteger();
         private volatile boolean holds;
 
-        /** Whether it was held, for {@link #passed}. */
+        /** Returns whether the put was held, for {@link #passed}. */
         boolean pass() {
             boolean held = holds;
             if (held) {
@@ -57,7 +57,7 @@ final class SlowPuts implements AutoCloseable {
         static void await(CountDownLatch latch) {
             try {
                 if (!latch.await(PATIENCE_SECONDS, TimeUnit.SECONDS)) {
-                    throw new AssertionError("nobody came");
+                    throw new AssertionError("timed out at the gate");
                 }
             } catch (InterruptedException e) {
                 throw new AssertionError(e);
@@ -121,7 +121,7 @@ final class SlowPuts implements AutoCloseable {
         writer.close();
     }
 
-    /** The store as seen over a network that is slow for what nobody waits for. */
+    /** A store that delays asynchronous commands. */
     private static final class SlowStore extends ForwardingStore {
         private final Gate gate;
 
@@ -141,7 +141,7 @@ final class SlowPuts implements AutoCloseable {
         }
     }
 
-    /** Hibernate's own regions on maps that all nodes share. */
+    /** Hibernate's stock regions on maps that all nodes share. */
     private static final class StockFactory extends RegionFactoryTemplate {
         private static final long serialVersionUID = 1;
 

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** A session factory on a real client whose server comes late, goes, and returns without data. */
+/** Tests a session factory on a real client whose server starts late, stops, and restarts empty. */
 @Tag("slow")
 @Timeout(120)
 class StartWithoutServersTest {

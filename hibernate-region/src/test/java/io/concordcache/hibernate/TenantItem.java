@@ -12,7 +12,7 @@ import org.hibernate.annotations.NaturalId;
 import org.hibernate.annotations.NaturalIdCache;
 import org.hibernate.annotations.TenantId;
 
-/** Belongs to the tenant in its column. */
+/** An entity with a tenant discriminator column. */
 @Entity
 @Cacheable
 @Cache(usage = CacheConcurrencyStrategy.READ_WRITE)

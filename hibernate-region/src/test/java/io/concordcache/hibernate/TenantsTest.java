@@ -20,13 +20,13 @@ import org.hibernate.engine.jdbc.connections.spi.MultiTenantConnectionProvider;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Tenants, each with a database of its own, or told apart by a column. */
+/** Tests multi-tenancy with a database per tenant and with a discriminator column. */
 class TenantsTest {
     private final LocalStore store = new LocalStore(System::currentTimeMillis);
     private SessionFactory a;
     private SessionFactory b;
 
-    /** The tenant {@code root} sees all, where a column tells them apart. */
+    /** With a discriminator column, the tenant {@code root} sees all rows. */
     private static final class Resolver implements CurrentTenantIdentifierResolver<String> {
         @Override
         public String resolveCurrentTenantIdentifier() {
@@ -137,7 +137,7 @@ class TenantsTest {
                         .list());
     }
 
-    @SuppressWarnings("deprecation") // 6.6 has no other way
+    @SuppressWarnings("deprecation") // Hibernate 6.6 has no alternative
     private static Long idOf(SessionFactory factory, String tenant, String number) {
         return read(factory, tenant, session -> {
             Order order = session.bySimpleNaturalId(Order.class).load(number);
@@ -152,7 +152,7 @@ class TenantsTest {
     @Test
     void theSameIdInTwoDatabasesIsTwoEntities() {
         open(true, Item.class, Order.class);
-        // the schema of x was made with the session factory
+        // the session factory created the schema of x
         write(a, "y", session -> session.doWork(TenantsTest::createSchema));
         for (String tenant : List.of("x", "y")) {
             write(a, tenant, session -> {
@@ -205,7 +205,7 @@ class TenantsTest {
         });
     }
 
-    @SuppressWarnings("deprecation") // 6.6 has no other way
+    @SuppressWarnings("deprecation") // Hibernate 6.6 has no alternative
     private static Long idOfCode(SessionFactory factory, String tenant, String code) {
         return read(factory, tenant, session -> {
             TenantItem item = session.bySimpleNaturalId(TenantItem.class).load(code);
@@ -234,7 +234,7 @@ class TenantsTest {
                 .isZero();
     }
 
-    /** It writes what the keys of others name. */
+    /** The root tenant changes rows that are cached under other tenants' keys. */
     @Test
     void whatTheRootTenantWritesItsOwnersRead() {
         openWithColumn();

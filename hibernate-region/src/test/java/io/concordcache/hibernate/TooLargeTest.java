@@ -15,7 +15,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Values and keys beyond the limits of the store, which is a member alone. */
+/** Tests values and keys that exceed the limits of a single-node store. */
 class TooLargeTest {
     private static final String LONG = "x".repeat(250);
 
@@ -74,9 +74,9 @@ class TooLargeTest {
         assertThat(warnings).singleElement().asString().contains(Item.class.getName(), "1024", "limits.value");
     }
 
-    /** A lock of a key that cannot be stored would never be taken; the transaction must commit nevertheless. */
+    /** A key that is too large cannot be locked, but the transaction must still commit. */
     @Test
-    @SuppressWarnings("deprecation") // 6.6 has no other way
+    @SuppressWarnings("deprecation") // Hibernate 6.6 has no alternative
     void aKeyThatIsTooLargeLocksItsRegion() {
         a.inTransaction(session -> {
             session.persist(new Order(1, LONG));

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** An application whose store does not answer for a while, as behind a cut, and another that has it all the time. */
+/** Tests an application that is temporarily partitioned from the store, alongside one that stays connected. */
 class UnavailableTest {
     private final Databases database = new Databases();
     private final LocalStore store = new LocalStore(System::currentTimeMillis);
@@ -65,7 +65,7 @@ class UnavailableTest {
         long asked = cut.asked();
         assertThat(name(behind)).isEqualTo("old");
         assertThat(name(behind)).isEqualTo("old");
-        assertThat(cut.asked() - asked).as("what does not answer is left alone").isZero();
+        assertThat(cut.asked() - asked).as("calls to the store during the outage").isZero();
         other.inTransaction(session -> session.find(Item.class, 1L).name = "new");
         assertThat(name(behind)).isEqualTo("new");
         cut.mend();
@@ -92,7 +92,7 @@ class UnavailableTest {
         assertThat(name(other)).isEqualTo("new");
     }
 
-    /** The documented risk, and its end. */
+    /** Shows the documented stale reads, and that they stop. */
     @Test
     void degradedAWriteCommitsAndTheRegionIsClearedWhenTheStoreIsBack() {
         open(Map.of("hibernate.cache.concord.on-unavailable", "degrade", "hibernate.cache.concord.time-to-live", "1h"));
@@ -100,12 +100,12 @@ class UnavailableTest {
         cut.cut();
         rename();
         assertThat(name(behind)).isEqualTo("new");
-        assertThat(name(other)).as("old until the store is back").isEqualTo("old");
+        assertThat(name(other)).as("stale until the store is back").isEqualTo("old");
         cut.mend();
         await().atMost(20, TimeUnit.SECONDS).until(() -> name(other).equals("new"));
     }
 
-    /** The region is cleared after the commit, not only before it, when the store comes back between the two. */
+    /** If the store returns just before the commit, the region is still cleared after the commit. */
     @Test
     void degradedTheRegionIsClearedAfterTheCommit() {
         open(Map.of("hibernate.cache.concord.on-unavailable", "degrade", "hibernate.cache.concord.time-to-live", "1h"));
@@ -131,7 +131,7 @@ class UnavailableTest {
     private static final Map<String, String> OUTBOX =
             Map.of("hibernate.cache.concord.on-unavailable", "outbox", "hibernate.cache.concord.outbox-poll", "50ms");
 
-    /** Stateless sessions pass the cache by before Hibernate 7. */
+    /** Stateless sessions bypass the cache before Hibernate 7. */
     private static final boolean STATELESS_PASS_BY = Version.getVersionString().startsWith("6.");
 
     private static int count(SessionFactory factory, String name) {
@@ -148,7 +148,7 @@ class UnavailableTest {
                         .getSingleResult());
     }
 
-    /** Others learn of it while the one that wrote is still cut off, or gone for ever. */
+    /** The change is invalidated while the writer is still partitioned, or even if it never returns. */
     @Test
     void whatIsWrittenToTheOutboxIsMadeKnownByANodeThatHasTheStore() {
         open(OUTBOX);
@@ -208,7 +208,7 @@ class UnavailableTest {
         assertThat(name(behind)).isEqualTo("old");
     }
 
-    /** The one that wrote looks before it reads the cache again, however long the poll is. */
+    /** The writer replays the outbox before it reads the cache again, regardless of the poll interval. */
     @Test
     void whoWroteToTheOutboxReadsItsOwnWriteWhenTheStoreIsBack() {
         open(Map.of("hibernate.cache.concord.on-unavailable", "outbox", "hibernate.cache.concord.outbox-poll", "1m"));
@@ -221,7 +221,7 @@ class UnavailableTest {
         assertThat(name(other)).isEqualTo("new");
     }
 
-    /** Hibernate evicts the natural id of what it deletes while it flushes. */
+    /** Hibernate evicts a deleted entity's natural id during the flush. */
     @ParameterizedTest
     @ValueSource(strings = {"outbox", "degrade"})
     void anEntityWithACachedNaturalIdIsDeletedWithoutTheStore(String policy) {
@@ -237,7 +237,7 @@ class UnavailableTest {
         await().atMost(20, TimeUnit.SECONDS).until(() -> !exists(other));
     }
 
-    @SuppressWarnings("deprecation") // the way since 7.3 is not in 6.6
+    @SuppressWarnings("deprecation") // the replacement from Hibernate 7.3 is not in 6.6
     private static boolean exists(SessionFactory factory) {
         return factory.fromSession(
                 session -> session.bySimpleNaturalId(Order.class).load("A-1") != null);
@@ -267,7 +267,7 @@ class UnavailableTest {
                 .hasStackTraceContaining("CONCORD_OUTBOX");
     }
 
-    /** As the documents say to create it. */
+    /** Uses the DDL from the manual. */
     @Test
     void theTableMayBeMadeByHand() throws IOException {
         String documents = Files.readString(

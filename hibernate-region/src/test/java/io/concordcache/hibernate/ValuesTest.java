@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class ValuesTest {
-    private static final int DAMAGES = 5_000;
+    private static final int CORRUPTIONS = 5_000;
 
     private final LocalStore store = new LocalStore(System::currentTimeMillis);
 
@@ -35,7 +35,7 @@ class ValuesTest {
         for (CacheInfo cache : store.caches()) {
             store.keys(cache.id(), ReadLevel.LINEARIZABLE).forEachRemaining(key -> {
                 Entry entry = store.get(cache.id(), key, ReadLevel.LINEARIZABLE);
-                if (entry.value().length() > 0) { // else the time of a table
+                if (entry.value().length() > 0) { // empty values are table timestamps
                     all.add(entry.value());
                 }
             });
@@ -43,7 +43,7 @@ class ValuesTest {
         return all;
     }
 
-    /** Opens a database whose second-level cache is the store, and puts an entity and a collection there. */
+    /** Caches an entity and a collection, and returns the factory's value codec. */
     private Values filled(SessionFactory factory) {
         factory.inTransaction(session -> {
             Order order = new Order(1, "o1");
@@ -89,9 +89,9 @@ class ValuesTest {
         }
     }
 
-    /** Arrays that hold an array each, and say that they hold many more elements. */
+    /** Each array holds one nested array but declares many more elements. */
     @Test
-    @DisplayName("Row 21: arrays in arrays, in a value of Hibernate")
+    @DisplayName("Row 21: nested arrays in a Hibernate value")
     void arraysInArraysDoNoHarm() throws Exception {
         try (SessionFactory factory = open()) {
             Values values = filled(factory);
@@ -110,7 +110,7 @@ class ValuesTest {
         return ((ThreadMXBean) ManagementFactory.getThreadMXBean()).getCurrentThreadAllocatedBytes();
     }
 
-    /** Whatever the damage: another value of the same form, or none, but no exception. */
+    /** Any corruption yields another well-formed value or a miss, never an exception. */
     @Test
     void damagedBytesAreAMissAtWorst() {
         try (SessionFactory factory = open()) {
@@ -121,7 +121,7 @@ class ValuesTest {
             for (Bytes whole : stored()) {
                 int tag = ByteBuffer.wrap(whole.unwrap()).getInt();
                 found.add(values.read("r", tag, whole).getClass());
-                for (int i = 0; i < DAMAGES; i++) {
+                for (int i = 0; i < CORRUPTIONS; i++) {
                     byte[] bytes = whole.unwrap().clone();
                     int at = random.nextInt(bytes.length);
                     bytes[at] ^= (byte) (1 << random.nextInt(8));
@@ -130,7 +130,7 @@ class ValuesTest {
                 }
             }
             assertThat(found).contains(StandardCacheEntryImpl.class, CollectionCacheEntry.class);
-            assertThat(misses).isGreaterThan(found.size() * DAMAGES / 3);
+            assertThat(misses).isGreaterThan(found.size() * CORRUPTIONS / 3);
         }
     }
 }

@@ -13,7 +13,7 @@ import org.hibernate.Hibernate;
 import org.hibernate.Session;
 import org.junit.jupiter.api.Test;
 
-/** What is a hit after which change, for each {@link org.hibernate.cache.spi.access.AccessType}. */
+/** Tests which reads are hits after each kind of change, for each {@link org.hibernate.cache.spi.access.AccessType}. */
 class AccessContractTest extends Contract {
     @Test
     void whatIsInsertedIsAHit() {
@@ -83,7 +83,7 @@ class AccessContractTest extends Contract {
             assertThat(session.find(Remark.class, 1L)).isNull();
         });
         assertThat(factory.getCache().contains(Book.class, 1L))
-                .as("the reference takes the lock that it keeps in its place for an entry")
+                .as("the reference cache reports its soft lock as an entry")
                 .isEqualTo(provider == Provider.REFERENCE);
     }
 
@@ -193,7 +193,7 @@ class AccessContractTest extends Contract {
     }
 
     @Test
-    @SuppressWarnings("deprecation") // 6.6 has no other way
+    @SuppressWarnings("deprecation") // Hibernate 6.6 has no alternative
     void aNaturalIdLeadsToWhoHasItNow() {
         write(session -> book(session, 1, null));
         assertHits(() ->
@@ -251,7 +251,7 @@ class AccessContractTest extends Contract {
     }
 
     @Test
-    @SuppressWarnings("removal") // 6.6 has no other way
+    @SuppressWarnings("removal") // Hibernate 6.6 has no alternative
     void manyAreReadWithWhatIsMissingOnly() {
         write(session -> {
             for (long id = 1; id <= 4; id++) {

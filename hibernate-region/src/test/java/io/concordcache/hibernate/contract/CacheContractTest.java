@@ -14,7 +14,7 @@ import org.hibernate.Session;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** {@link Cache}, {@link jakarta.persistence.Cache} and {@link CacheMode}. */
+/** Tests {@link Cache}, {@link jakarta.persistence.Cache} and {@link CacheMode}. */
 class CacheContractTest extends Contract {
     private static final String TAGS = Book.class.getName() + ".tags";
 
@@ -83,7 +83,7 @@ class CacheContractTest extends Contract {
     }
 
     @Test
-    @SuppressWarnings("deprecation") // 6.6 has no other way
+    @SuppressWarnings("deprecation") // Hibernate 6.6 has no alternative
     void naturalIdsAreEvicted() {
         assertHits(() -> read(session -> session.bySimpleNaturalId(Book.class).load("isbn-1")));
         cache.evictNaturalIdData(Book.class);
@@ -91,7 +91,7 @@ class CacheContractTest extends Contract {
                 1, () -> read(session -> session.bySimpleNaturalId(Book.class).load("isbn-1")));
     }
 
-    /** What another has written past Hibernate, so that it shows who reads the database. */
+    /** Changes a row without Hibernate, to reveal which reads go to the database. */
     private void changeOutside() {
         updateOutside("update Book set title = 'outside', version = version + 1");
     }
@@ -104,7 +104,7 @@ class CacheContractTest extends Contract {
         }));
     }
 
-    @SuppressWarnings("removal") // 6.6 has no other way
+    @SuppressWarnings("removal") // Hibernate 6.6 has no alternative
     private String titleIn(CacheMode mode) {
         return factory.fromSession(
                 session -> session.byId(Book.class).with(mode).load(1L).title);

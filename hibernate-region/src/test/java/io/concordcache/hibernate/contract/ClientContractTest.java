@@ -5,7 +5,7 @@ import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestClassOrder;
 
-/** The whole contract on a client, with and without the query cache. */
+/** Runs all contract tests on a client, with and without the query cache. */
 @Tag("slow")
 @Tag("long")
 @TestClassOrder(ClassOrderer.ClassName.class) // after a stateless session, removing a reference loads the entity

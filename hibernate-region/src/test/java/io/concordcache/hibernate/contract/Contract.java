@@ -24,14 +24,14 @@ import org.junit.jupiter.params.provider.ArgumentsSource;
 import org.junit.jupiter.params.support.ParameterDeclarations;
 
 /**
- * What Hibernate's manual and Javadoc promise of a second-level cache. Each promise is asked of our cache and of the one that
- * Hibernate tests itself with; where they differ on purpose, {@code docs/hibernate.md} says it.
+ * Base class of the tests for what Hibernate's manual and Javadoc promise of a second-level cache. Each test runs
+ * against Concord and against Hibernate's own test cache; {@code docs/hibernate.md} lists the deliberate differences.
  */
 @ParameterizedClass
 @ArgumentsSource(Contract.Providers.class)
 @ExtendWith(Contract.Closing.class)
 abstract class Contract {
-    /** The clients within {@link ClientContractTest}, the other providers elsewhere. */
+    /** Supplies the client providers within {@link ClientContractTest}, and the others elsewhere. */
     static final class Providers implements ArgumentsProvider {
         @Override
         public Stream<Arguments> provideArguments(ParameterDeclarations parameters, ExtensionContext context) {
@@ -42,7 +42,7 @@ abstract class Contract {
         }
     }
 
-    /** At the end of the run, so that all classes share the session factories. */
+    /** Closes the session factories at the end of the run, so that all test classes share them. */
     static final class Closing implements BeforeAllCallback {
         @Override
         public void beforeAll(ExtensionContext context) {
@@ -79,7 +79,7 @@ abstract class Contract {
         factory.inTransaction(work::accept);
     }
 
-    /** Writes, and forgets what the cache and the statistics have of it. */
+    /** Writes test data, then clears the cache and the statistics. */
     final void given(Consumer<Session> work) {
         write(work);
         factory.getCache().evictAllRegions();
@@ -102,7 +102,7 @@ abstract class Contract {
         return factory.fromSession(session -> session.find(Book.class, id).title);
     }
 
-    /** Of the region of these entities. */
+    /** Returns the statistics of the entity's region. */
     final CacheRegionStatistics region(Class<?> type) {
         return statistics.getDomainDataRegionStatistics(type.getName());
     }

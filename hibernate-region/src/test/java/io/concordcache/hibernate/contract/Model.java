@@ -17,7 +17,7 @@ import org.hibernate.annotations.CacheConcurrencyStrategy;
 import org.hibernate.annotations.NaturalId;
 import org.hibernate.annotations.NaturalIdCache;
 
-/** What is cached in these tests, in each way that there is. */
+/** The entities of the contract tests, covering every kind of caching. */
 final class Model {
     static final Class<?>[] CLASSES = {
         Author.class, Book.class, Comic.class, Currency.class, Remark.class, Stock.class, Plain.class

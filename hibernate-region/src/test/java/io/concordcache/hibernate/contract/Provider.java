@@ -16,9 +16,9 @@ import java.util.Map;
 import org.hibernate.SessionFactory;
 import org.hibernate.Version;
 
-/** The caches that are held to the contract: each has one session factory for all tests of a run. */
+/** The caches that the contract tests run against. Each has one session factory for the whole run. */
 enum Provider {
-    /** Of a member alone. */
+    /** A single node. */
     ALONE {
         @Override
         Map<String, Object> settings(Deque<AutoCloseable> opened) {
@@ -27,7 +27,7 @@ enum Provider {
             return Map.of("hibernate.cache.region.factory_class", "concord", "hibernate.cache.concord.store", store);
         }
     },
-    /** Of a member that follows another, of three. */
+    /** A follower in a three-member cluster. */
     MEMBERS {
         @Override
         Map<String, Object> settings(Deque<AutoCloseable> opened) throws IOException {
@@ -40,7 +40,7 @@ enum Provider {
                     cluster.follower());
         }
     },
-    /** Of a client of three members. */
+    /** A client of a three-member cluster. */
     CLIENT {
         @Override
         Map<String, Object> settings(Deque<AutoCloseable> opened) throws IOException {
@@ -48,7 +48,7 @@ enum Provider {
                     "hibernate.cache.region.factory_class", "concord", "hibernate.cache.concord.store", client(opened));
         }
     },
-    /** Without timestamps of tables a client sends fewer commands, and so learns less of the store's clock. */
+    /** Without table timestamps, a client sends fewer commands and so sees the store's clock less often. */
     CLIENT_WITHOUT_QUERY_CACHE {
         @Override
         Map<String, Object> settings(Deque<AutoCloseable> opened) throws IOException {
@@ -61,11 +61,11 @@ enum Provider {
                     "false");
         }
     },
-    /** What Hibernate tests itself with: a map, for one session factory. */
+    /** Hibernate's own test cache: a map for one session factory. */
     REFERENCE {
         @Override
         Map<String, Object> settings(Deque<AutoCloseable> opened) throws IOException, ReflectiveOperationException {
-            // Its jar brings a test engine and a logger for Hibernate's own tests, so it is not on the class path.
+            // Its jar adds a test engine and a logger for Hibernate's own tests, so it is kept off the class path.
             String major = Version.getVersionString().substring(0, 1);
             URL jar = Path.of("target", "reference", "hibernate-testing-" + major + ".jar")
                     .toUri()

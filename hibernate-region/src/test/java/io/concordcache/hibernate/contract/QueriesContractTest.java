@@ -13,7 +13,7 @@ import org.hibernate.query.Query;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Cacheable queries. */
+/** Tests cacheable queries. */
 class QueriesContractTest extends Contract {
     @BeforeEach
     void fill() {

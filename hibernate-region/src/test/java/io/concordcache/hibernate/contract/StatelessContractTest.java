@@ -10,11 +10,11 @@ import org.hibernate.Version;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** {@link StatelessSession}, which uses the cache since Hibernate 7. */
+/** Tests {@link StatelessSession}, which uses the cache since Hibernate 7. */
 class StatelessContractTest extends Contract {
     @BeforeEach
     void fill() {
-        assumeFalse(Version.getVersionString().startsWith("6."), "it passes the cache by");
+        assumeFalse(Version.getVersionString().startsWith("6."), "stateless sessions bypass the cache");
         write(session -> book(session, 1, null));
     }
 

@@ -16,7 +16,7 @@ import org.hibernate.stat.NaturalIdStatistics;
 import org.hibernate.stat.QueryStatistics;
 import org.junit.jupiter.api.Test;
 
-/** {@link org.hibernate.stat.Statistics} and {@link SessionEventListener}: what is counted, and who is told. */
+/** Tests the counts in {@link org.hibernate.stat.Statistics} and the calls to {@link SessionEventListener}. */
 class StatisticsContractTest extends Contract {
     private static void assertCounts(CacheRegionStatistics region, long hits, long misses, long puts) {
         assertThat(List.of(region.getHitCount(), region.getMissCount(), region.getPutCount()))
@@ -78,13 +78,13 @@ class StatisticsContractTest extends Contract {
             session.find(Remark.class, 1L).text = "new";
         });
         assertThat(region(Book.class).getPutCount())
-                .as("of the load and the update")
+                .as("puts by the load and the update")
                 .isEqualTo(2);
-        assertThat(region(Remark.class).getPutCount()).as("of the load only").isEqualTo(1);
+        assertThat(region(Remark.class).getPutCount()).as("puts by the load only").isEqualTo(1);
     }
 
     private void awaitElements(long count) {
-        // The reference counts none.
+        // The reference cache does not count elements.
         long expected = provider == Provider.REFERENCE ? CacheRegionStatistics.NO_EXTENDED_STAT_SUPPORT_RETURN : count;
         await().until(() -> region(Book.class).getElementCountInMemory() == expected);
     }
@@ -116,7 +116,7 @@ class StatisticsContractTest extends Contract {
     }
 
     @Test
-    @SuppressWarnings("deprecation") // 6.6 has no other way
+    @SuppressWarnings("deprecation") // Hibernate 6.6 has no alternative
     void naturalIdsAreCounted() {
         given(session -> book(session, 1, null));
         for (int round = 0; round < 3; round++) {
@@ -159,14 +159,14 @@ class StatisticsContractTest extends Contract {
         read(StatisticsContractTest::cached);
         read(StatisticsContractTest::cached);
         assertThat(statistics.getUpdateTimestampsCacheHitCount() + statistics.getUpdateTimestampsCacheMissCount())
-                .as("asked for once, for the result that was there")
+                .as("read once, to validate the cached result")
                 .isEqualTo(1);
         long before = statistics.getUpdateTimestampsCachePutCount();
         write(session -> session.find(Book.class, 1L).title = "new");
         assertThat(statistics.getUpdateTimestampsCachePutCount()).isGreaterThan(before);
     }
 
-    /** What a session tells its listeners. */
+    /** Records the cache events that a session reports. */
     private static final class Told implements SessionEventListener {
         private static final long serialVersionUID = 1;
 

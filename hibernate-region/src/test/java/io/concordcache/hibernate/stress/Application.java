@@ -23,11 +23,11 @@ import org.hibernate.query.MutationQuery;
 import org.hibernate.query.NativeQuery;
 import org.hibernate.query.SelectionQuery;
 
-/** One thread of an application, which reads and writes at random and notes what it sees. */
+/** An application thread that reads and writes at random and records what it observes. */
 final class Application implements Runnable {
     private static final int NAMES = 3;
     private static final int MARKS = 4;
-    /** Of nanoseconds: one second in three. */
+    /** Divides the nanosecond clock into periods of about a second; every third period is a write burst. */
     private static final int BURST_SHIFT = 30;
 
     private final SessionFactory factory;
@@ -36,7 +36,7 @@ final class Application implements Runnable {
     private final Random random;
     private final long pauseNanos;
 
-    /** One that pauses between two steps for so long at most. */
+    /** Creates a worker that pauses for at most {@code pauseNanos} between steps. */
     Application(SessionFactory factory, Notes notes, int rows, Random random, long pauseNanos) {
         this.factory = factory;
         this.notes = notes;
@@ -51,14 +51,14 @@ final class Application implements Runnable {
             try {
                 step(random.nextInt(rows));
             } catch (PersistenceException | Attempt.Injected e) {
-                // another writer was quicker, or there is no leader, or it was to fail: it was rolled back
+                // rolled back after a write conflict, a missing leader or an injected failure
             }
             LockSupport.parkNanos(random.nextLong(pauseNanos));
         }
     }
 
     private void step(long row) {
-        // Writes come in bursts, so that between them the cache fills.
+        // Writes come in bursts, so that the cache fills between them.
         boolean isBurst = (System.nanoTime() >> BURST_SHIFT) % 3 == 0;
         int which = random.nextInt(isBurst ? 1_000 : 6_000);
         if (which < 40) {
@@ -177,7 +177,7 @@ final class Application implements Runnable {
         return "name-" + row + "-" + random.nextInt(NAMES);
     }
 
-    @SuppressWarnings("deprecation") // the way since 7.3 is not in 6.6
+    @SuppressWarnings("deprecation") // the replacement from Hibernate 7.3 is not in 6.6
     private void naturalId(Session session, long row) {
         String name = name(row);
         long from = System.nanoTime();
@@ -232,7 +232,7 @@ final class Application implements Runnable {
         void in(S session, Attempt attempt);
     }
 
-    /** Sometimes it fails by itself when all is changed, or a statement of it does. */
+    /** Runs work in a transaction, sometimes injecting an exception or a failing statement after the changes. */
     private <S extends SharedSessionContract> void inTransaction(S opened, Work<S> work) {
         try (S session = opened) {
             Transaction transaction = session.beginTransaction();
@@ -292,7 +292,7 @@ final class Application implements Runnable {
             if (other != row) {
                 find(session, other);
             }
-            // The results may be of what it has changed: nothing of them is noted, nor must it get to others.
+            // These results may include uncommitted changes: they are not recorded, and must not reach other sessions.
             var contents = all(session).list();
             var entities = entities(session, row).list();
         }
@@ -351,7 +351,7 @@ final class Application implements Runnable {
             session.insert(found);
             withMarks = true;
         } else if (random.nextInt(8) == 0) {
-            session.fetch(found.marks); // else they are not deleted
+            session.fetch(found.marks); // otherwise they are not deleted
             session.delete(found);
             found = null;
         } else if (withMarks) {
@@ -425,7 +425,7 @@ final class Application implements Runnable {
         }
     }
 
-    /** One time of so many. */
+    /** Pauses with a probability of 1 in {@code seldom}. */
     private void pause(int seldom) {
         if (random.nextInt(seldom) == 0) {
             try {

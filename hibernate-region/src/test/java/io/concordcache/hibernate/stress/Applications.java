@@ -29,8 +29,9 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Applications in processes and network namespaces of their own, on one database in another: members of the cluster that is
- * their cache, the last one its client. All end with it; what they wrote stays.
+ * Runs the applications and their shared database, each in its own process and network namespace. The applications are
+ * the members of the cache cluster, except the last, which is a client. Closing stops all processes and keeps their
+ * logs.
  */
 final class Applications implements AutoCloseable {
     static final int ROWS = 8;
@@ -41,33 +42,33 @@ final class Applications implements AutoCloseable {
     private static final long PAUSE_NANOS = 200_000;
     private static final int DATABASE_HOST = COUNT + 1;
     private static final long START_SECONDS = 300;
-    private static final long PATIENCE_SECONDS = 30;
+    private static final long EXIT_TIMEOUT_SECONDS = 30;
     private static final int LONGEST_STOP_MILLIS = 2_500;
     private static final long HOUR_MILLIS = TimeUnit.HOURS.toMillis(1);
 
-    /** What may happen to an application for a while. */
+    /** A temporary fault of one application. */
     enum Fault {
         KILL,
-        /** Dies when its soft locks are held, before the commit. */
+        /** Crashes while holding soft locks, before the commit. */
         DIE_LOCKED,
-        /** Dies after the commit, before the end of its soft locks. */
+        /** Crashes after the commit, before releasing its soft locks. */
         DIE_COMMITTED,
         STOP,
         CUT,
-        /** What it sends to the others is lost. */
+        /** Drops its outgoing packets to the other applications. */
         CUT_OUT,
-        /** What the others send to it is lost. */
+        /** Drops its incoming packets from the other applications. */
         CUT_IN,
-        /** Its wall clock is set, and stays so. */
+        /** Shifts its wall clock permanently. */
         CLOCK,
-        /** Calls to the store fail, lose their answer, or are late. */
+        /** Calls to the store fail, lose their response, or are delayed. */
         FAILING
     }
 
     private record Running(Process process, PrintWriter to) {
         void end() throws InterruptedException {
             to.close();
-            if (!process.waitFor(PATIENCE_SECONDS, TimeUnit.SECONDS)) {
+            if (!process.waitFor(EXIT_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
                 process.toHandle().destroyForcibly();
                 process.waitFor();
             }
@@ -83,7 +84,7 @@ final class Applications implements AutoCloseable {
     private final Network network = new Network(DATABASE_HOST);
     private final Map<Integer, Running> running = new TreeMap<>();
     private final Map<Fault, Integer> faults = new TreeMap<>();
-    /** How far that clock is ahead that is most: the replicated clock follows it, and never goes back. */
+    /** The largest clock offset so far. The replicated clock follows the fastest clock and never goes back. */
     private long mostAheadMillis;
 
     Applications(Database database, Path directory, Path databaseDirectory, Path logs, Canary canary, Random random)
@@ -179,12 +180,15 @@ final class Applications implements AutoCloseable {
         return CompletableFuture.supplyAsync(() -> from.lines()
                         .filter(line -> line.startsWith("up"))
                         .findFirst()
-                        .orElse("it ended"))
+                        .orElse("the process exited"))
                 .orTimeout(START_SECONDS, TimeUnit.SECONDS)
                 .join();
     }
 
-    /** Half of them a little more than any before, so that the replicated clock leaps again and again. */
+    /**
+     * Returns a clock offset. Half of the offsets slightly exceed all earlier ones, so that the replicated clock keeps
+     * jumping.
+     */
     private long someClock() {
         long ahead = random.nextBoolean()
                 ? random.nextLong(-HOUR_MILLIS, HOUR_MILLIS)
@@ -197,7 +201,7 @@ final class Applications implements AutoCloseable {
         Objects.requireNonNull(running.get(number)).to.println(command);
     }
 
-    /** One or two applications suffer for some seconds; then they are well again, or new. */
+    /** Injects faults into one or two applications for a few seconds, then heals or restarts them. */
     void suffer() throws Exception {
         Map<Integer, Fault> now = new TreeMap<>();
         for (int i = random.nextInt(3) == 0 ? 2 : 1; i > 0; i--) {
@@ -211,7 +215,7 @@ final class Applications implements AutoCloseable {
         for (Map.Entry<Integer, Fault> each : now.entrySet()) {
             end(each.getValue(), each.getKey());
         }
-        // None starts before all links are whole.
+        // Restart only after all links are healed.
         for (Map.Entry<Integer, Fault> each : now.entrySet()) {
             if (!process(each.getKey()).isAlive()) {
                 restart(each.getKey());
@@ -234,7 +238,7 @@ final class Applications implements AutoCloseable {
     private void end(Fault fault, int number) throws Exception {
         switch (fault) {
             case KILL, DIE_LOCKED, DIE_COMMITTED ->
-                assertThat(process(number).waitFor(PATIENCE_SECONDS, TimeUnit.SECONDS))
+                assertThat(process(number).waitFor(EXIT_TIMEOUT_SECONDS, TimeUnit.SECONDS))
                         .as("application " + number + " ends: " + fault)
                         .isTrue();
             case STOP -> signal(number, "CONT");
@@ -250,7 +254,7 @@ final class Applications implements AutoCloseable {
                 .waitFor();
     }
 
-    /** The database stays in reach. */
+    /** Starts or heals a partition. The database stays reachable. */
     private void cut(Fault fault, int number, boolean begins) {
         for (int other = 1; other <= COUNT; other++) {
             if (other != number && fault != Fault.CUT_IN) {
@@ -280,7 +284,7 @@ final class Applications implements AutoCloseable {
                 .isBetween(ahead - TimeUnit.MINUTES.toMillis(1), ahead + TimeUnit.MINUTES.toMillis(1));
     }
 
-    /** Lets them go on for so long; none but these may end. */
+    /** Lets the processes run for the given time, and fails if one exits that is not in {@code except}. */
     void live(long millis, Map<Integer, Fault> except) throws InterruptedException, IOException {
         CompletableFuture<?>[] ends = running.entrySet().stream()
                 .filter(each -> !except.containsKey(each.getKey()))
@@ -291,13 +295,13 @@ final class Applications implements AutoCloseable {
         try {
             CompletableFuture.anyOf(ends).get(millis, TimeUnit.MILLISECONDS);
         } catch (TimeoutException e) {
-            // as it should be
+            // expected: no process exited
         } catch (ExecutionException e) {
             throw new AssertionError("see its errors in " + logs, e);
         }
     }
 
-    /** What they read that they should not have, up to now; they stand still meanwhile. */
+    /** Returns the invalid reads so far. The applications are suspended during the check. */
     List<String> verdict() throws Exception {
         for (int i = 1; i <= COUNT; i++) {
             signal(i, "STOP");
@@ -313,12 +317,12 @@ final class Applications implements AutoCloseable {
         return faults;
     }
 
-    /** What all have noted, when they have ended. */
+    /** Returns the observations of all applications. Call it when they are stopped. */
     Stream<Observation> notes() {
         return IntStream.rangeClosed(1, COUNT).boxed().map(this::notes).flatMap(Notes::read);
     }
 
-    /** The applications before the database, so that they end in peace. */
+    /** Stops the applications before the database, so that they exit cleanly. */
     @Override
     public void close() throws InterruptedException {
         for (Running each : running.values()) {

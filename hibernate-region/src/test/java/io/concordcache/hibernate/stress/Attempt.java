@@ -15,19 +15,19 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.hibernate.SharedSessionContract;
 
 /**
- * A transaction that changes rows, and what it makes of them; it notes that before its commit, and after the commit that it
- * was committed. Both ends of the commit are points where the process may be late, fail or die.
+ * A writing transaction. It records the new row states before the commit, and the commit afterwards. On either side of
+ * the commit, the process may be delayed, fail or crash.
  */
 final class Attempt implements Synchronization {
-    /** Where the process is to die when a transaction comes there. */
+    /** A point in a transaction at which the process can be made to crash. */
     enum Point {
-        /** Its soft locks are held, it is not committed. */
+        /** Soft locks are held, and the transaction is not committed. */
         LOCKED,
-        /** It is committed, its soft locks are held. */
+        /** The transaction is committed, and soft locks are still held. */
         COMMITTED
     }
 
-    /** An exception of the application. */
+    /** A simulated application exception. */
     static final class Injected extends RuntimeException {
         private static final long serialVersionUID = 1;
 
@@ -50,12 +50,15 @@ final class Attempt implements Synchronization {
         this.random = random;
     }
 
-    /** The row was changed by a statement that has been executed. */
+    /** Records a row change whose statement has been executed. */
     void changed(long row, String content, String rowName, String marks) {
         states.put(row, new String[] {content, rowName, marks});
     }
 
-    /** To be called when all is changed; the numbers stay locked until the transaction ends. */
+    /**
+     * Takes the next sequence number of each changed row. Call it after all changes; the numbers stay locked until the
+     * transaction completes.
+     */
     void number(SharedSessionContract session) {
         Map<Long, Long> numbers = new TreeMap<>();
         session.doWork(connection -> {

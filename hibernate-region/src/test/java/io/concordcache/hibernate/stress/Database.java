@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** The server that all applications use; it ends with its input. */
+/** The database server that all applications use. It exits when its standard input closes. */
 enum Database {
     H2 {
         @Override
@@ -34,7 +34,7 @@ enum Database {
             return Files.isDirectory(Path.of(PARENT));
         }
 
-        /** As another user, since it refuses to run as root. */
+        /** Runs as another user, because PostgreSQL refuses to run as root. */
         @Override
         List<String> command(String address, Path directory) {
             try (Stream<Path> versions = Files.list(Path.of(PARENT))) {
@@ -71,7 +71,7 @@ enum Database {
 
     abstract boolean isInstalled();
 
-    /** Starts it; what it says first is "up". */
+    /** Returns the command that starts the server, whose first output line is "up". */
     abstract List<String> command(String address, Path directory);
 
     abstract String url(String address);

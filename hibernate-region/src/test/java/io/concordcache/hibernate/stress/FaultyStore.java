@@ -17,27 +17,27 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The way to a store on which calls may be late, fail, or lose their answer. What was loaded may always be late, as nobody
- * waits for it.
+ * A store proxy whose calls may be delayed, fail, or lose their response. Puts of loaded values may always be delayed,
+ * because no caller waits for them.
  */
 final class FaultyStore implements InvocationHandler {
     private static final Set<String> FAIL =
             Set.of("submit", "execute", "executeAll", "get", "getAll", "keys", "size", "cache", "caches");
     private static final int LATEST_MILLIS = 60;
 
-    /** Which guard is left out, to see that it is missed. */
+    /** A safeguard to disable, to prove that the test detects its absence. */
     enum Canary {
         NONE,
-        /** Nobody learns what a transaction changes until it has committed. */
+        /** Soft locks expire immediately, so changes are not visible to the cache until after the commit. */
         NO_LOCK,
-        /** What was loaded gets in whenever it comes, unless the key is locked. */
+        /** A load is accepted however old it is, unless the key is locked. */
         ANY_LOAD
     }
 
     private final Object target;
     private final Canary canary;
 
-    /** Of a thousand calls so many go wrong. */
+    /** The number of faulty calls per thousand. */
     private static volatile int failing;
 
     private FaultyStore(Object target, Canary canary) {
@@ -89,7 +89,7 @@ final class FaultyStore implements InvocationHandler {
             case 0 -> throw new StoreUnavailableException("not sent");
             case 1 -> {
                 var unused = call(method, arguments);
-                throw new OutcomeUnknownException("the answer was lost");
+                throw new OutcomeUnknownException("the response was lost");
             }
             default -> {
                 TimeUnit.MILLISECONDS.sleep(ThreadLocalRandom.current().nextInt(5 * LATEST_MILLIS));

@@ -9,7 +9,7 @@ import java.nio.file.Path;
 import java.util.Objects;
 import java.util.stream.Stream;
 
-/** The file of what a process did and saw. Each line is written at once: the process may be killed at any moment. */
+/** A process's log file of observations. Lines are unbuffered, because the process may be killed at any moment. */
 final class Notes {
     private final FileOutputStream file;
 
@@ -17,7 +17,7 @@ final class Notes {
         file = new FileOutputStream(path.toFile(), true);
     }
 
-    /** What was noted in a file, without the end of a line that its writer was killed in. */
+    /** Reads a log, skipping a line that was truncated when its writer was killed. */
     static Stream<Observation> read(Path path) {
         try {
             return Files.lines(path).map(Observation::of).filter(Objects::nonNull);
@@ -26,7 +26,7 @@ final class Notes {
         }
     }
 
-    /** Of a read that began at this time and has ended. */
+    /** Records a read that started at {@code from} and has just finished. */
     void read(Observation.What what, long row, long from, String... words) {
         write(new Observation(what, row, from, System.nanoTime(), words));
     }

@@ -3,34 +3,34 @@ package io.concordcache.hibernate.stress;
 import java.util.List;
 
 /**
- * What one process did or saw, as a line of its notes. Times are of the monotonic clock that all processes of the machine
- * share, in nanoseconds.
+ * One line of a process's log. Times are in nanoseconds of the monotonic clock that all processes on the machine share.
  *
- * @param row 0 if it is of no row
- * @param from when a read began; for what is written a moment between the change of the row and the commit
- * @param to when a read had ended; for {@link What#COMMITTED} a moment between the commit and the end of the soft locks
+ * @param row 0 if no single row is concerned
+ * @param from the start of a read; for a write, a moment between the row change and the commit
+ * @param to the end of a read; for {@link What#COMMITTED}, a moment between the commit and the release of the soft
+ *     locks
  */
 record Observation(What what, long row, long from, long to, List<String> words) {
-    /** For what is not there. */
+    /** Denotes an absent value. */
     static final String NONE = "-";
 
-    /** In {@link What#BEGUN}: as it was before. */
+    /** In {@link What#BEGUN}, denotes an unchanged value. */
     static final String SAME = "=";
 
     enum What {
-        /** Is about to be committed: name of the transaction, number of the state of the row, content, name, marks. */
+        /** A change is about to commit. Words: transaction name, the row's sequence number, content, name, marks. */
         BEGUN,
-        /** The transaction of this name. */
+        /** The named transaction has committed. */
         COMMITTED,
         /** Content and name were read. */
         ROW,
         /** The collection was read. */
         MARKS,
-        /** Whether there was a row of this name. */
+        /** Whether a row with this name existed. */
         NAMED,
         /** The content of all rows, at one moment. */
         ALL,
-        /** So many hits and misses of the second-level cache, and hits of the query cache, a process had. */
+        /** A process's second-level cache hits and misses, and its query cache hits. */
         STATISTICS
     }
 
@@ -46,7 +46,7 @@ record Observation(What what, long row, long from, long to, List<String> words) 
         return what + " " + row + " " + from + " " + to + " " + String.join(" ", words) + " .\n";
     }
 
-    /** Null if the end of the line is missing, because its writer was killed. */
+    /** Parses a line, or returns null if it is truncated. */
     static Observation of(String line) {
         if (!line.endsWith(" .")) {
             return null;

@@ -13,7 +13,7 @@ import org.hibernate.annotations.CacheConcurrencyStrategy;
 import org.hibernate.annotations.NaturalId;
 import org.hibernate.annotations.NaturalIdCache;
 
-/** Its content is never the same twice, so it tells which state of the row somebody has seen. */
+/** The entity under stress. Its content is never repeated, so it identifies the state that a reader saw. */
 @Entity
 @Table(name = "stress_row")
 @Cacheable
@@ -23,13 +23,13 @@ class Row {
     @Id
     long id;
 
-    /** Of a row that is inserted again it goes on, so that nobody takes the one for the other. */
+    /** Keeps increasing when a row is reinserted, so that the new row is not mistaken for the old one. */
     @Version
     long version;
 
     String content;
 
-    /** One of a few that only this row may have. */
+    /** One of a few names reserved for this row. */
     @NaturalId(mutable = true)
     String name;
 

@@ -8,8 +8,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
- * The applications of this stress for clusters of others: the commands of its processes, each of which says {@code up} when
- * it is and ends with its input, and the verdict. They ask for less than on a cluster of their own.
+ * Exposes the stress workload to tests that run their own cluster: the commands that start its processes, and the
+ * history check. Each process prints {@code up} when ready and exits when its standard input closes. The load is
+ * lighter than in {@link StressIT}.
  */
 public final class Stress {
     private static final int ROWS = Applications.ROWS;
@@ -18,28 +19,28 @@ public final class Stress {
 
     private Stress() {}
 
-    /** What the notes of an application tell; times are those of {@link System#nanoTime}. */
+    /** Receives the events in an application's log. Times are from {@link System#nanoTime}. */
     public interface Reader {
-        /** A transaction that wrote is known to be committed. */
+        /** A writing transaction is known to have committed. */
         void committed(long atNanos);
 
         void read(long atNanos);
 
-        /** So many hits of the second-level cache and of that of queries it had, told if it ended by itself. */
+        /** Reports the total of second-level and query cache hits. Called only if the application exited normally. */
         void hits(long count);
     }
 
-    /** The server of the database. */
+    /** Returns the command that starts the database server. */
     public static List<String> database(String host) {
         return Database.H2.command(host, Path.of(""));
     }
 
-    /** Makes the tables in the database of a host, and ends. */
+    /** Returns the command that creates the tables in the database on a host, and exits. */
     public static List<String> tables(String host) {
         return Applications.java(List.of(), "tables", Database.H2.url(host), String.valueOf(ROWS));
     }
 
-    /** An application that uses a store and the database of a host, and adds to its notes. */
+    /** Returns the command that starts an application, which appends its observations to {@code notes}. */
     public static List<String> application(URI store, String host, Path notes, long seed) {
         return Applications.java(
                 List.of(),
@@ -54,12 +55,12 @@ public final class Stress {
                 String.valueOf(PAUSE_NANOS));
     }
 
-    /** One line for each read that was not the state of the database, by the notes of all its applications. */
+    /** Checks the logs of all applications, and returns one line for each read that did not match the database. */
     public static List<String> stale(List<Path> notes) {
         return Verdict.of(() -> notes.stream().flatMap(Notes::read), ROWS);
     }
 
-    /** Goes through the notes of one application. */
+    /** Replays one application's log. */
     public static void read(Path notes, Reader reader) {
         try (Stream<Observation> all = Notes.read(notes)) {
             all.forEach(each -> {

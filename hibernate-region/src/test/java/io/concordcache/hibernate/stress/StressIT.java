@@ -21,16 +21,16 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Four applications on one database and one cache read and write at random, while they are killed, stopped, cut off from
- * each other, though not from the database, while their clocks are set and their calls fail. Whatever was read must have
- * been in the database. Needs root and {@code ip}, as it cuts networks.
+ * Four applications read and write at random on one database and one cache, while they are killed, suspended and
+ * partitioned from each other (but not from the database), their clocks jump and their calls fail. Every read must
+ * match a state of the database. Needs root and {@code ip} for the partitions.
  */
 @Tag("system")
 class StressIT {
     private static final long SECONDS = Long.getLong("stress.seconds", 60);
     private static final long CANARY_SECONDS = 120;
     private static final long CANARY_PERIOD_MILLIS = 5_000;
-    private static final int LONGEST_PEACE_MILLIS = 5_000;
+    private static final int MAX_FAULT_FREE_MILLIS = 5_000;
 
     private final long seed = Long.getLong("stress.seed", System.nanoTime());
     private final Random random = new Random(seed);
@@ -53,22 +53,21 @@ class StressIT {
     @Tag("long")
     void nothingOldIsRead(Database database) throws Exception {
         assertThat(database.isInstalled())
-                .as(database + ", asked for by -Dstress.database, is installed (package postgresql)")
+                .as(database + ", requested by -Dstress.database, is installed (package postgresql)")
                 .isTrue();
         Applications applications = open(database, Canary.NONE);
         try (applications) {
             long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(SECONDS);
             while (System.nanoTime() - end < 0) {
                 applications.suffer();
-                applications.live(random.nextInt(LONGEST_PEACE_MILLIS), Map.of());
+                applications.live(random.nextInt(MAX_FAULT_FREE_MILLIS), Map.of());
             }
         }
         Map<What, Long> counts = counts(applications);
-        String said = database + ", seed " + seed + ", faults " + applications.faults() + ", " + counts
-                + ", hits, misses" + " and hits of queries where they were not killed " + statistics(applications);
+        String said = database + ", seed " + seed + ", faults " + applications.faults() + ", " + counts + ", hits, misses and query hits of the surviving processes " + statistics(applications);
         System.out.println(said);
         assertThat(Verdict.of(applications::notes, Applications.ROWS))
-                .as(said + "; again with -Dstress.seed=" + seed)
+                .as(said + "; reproduce with -Dstress.seed=" + seed)
                 .isEmpty();
         assertThat(counts.get(What.COMMITTED)).as("commits").isGreaterThan(SECONDS / 2);
         assertThat(counts.get(What.ROW)).as("reads").isGreaterThan(10 * SECONDS);

@@ -21,8 +21,8 @@ import org.hibernate.boot.registry.StandardServiceRegistryBuilder;
 import org.hibernate.stat.Statistics;
 
 /**
- * A process of the stress: the database, what makes its tables, or one application among several on one database and one
- * cache. Ends with its input, whose lines set faults on and off.
+ * Entry point of the stress processes: the database, the schema setup, or an application. Lines on standard input
+ * switch faults on and off; the process exits when the input closes.
  */
 final class StressMain {
     private static final long START_NANOS = TimeUnit.SECONDS.toNanos(60);
@@ -120,7 +120,10 @@ final class StressMain {
                 String.valueOf(seen.getQueryCacheHitCount()));
     }
 
-    /** A member waits for the others for minutes; one that is refused at once is so again and again. */
+    /**
+     * Retries for a limited time: a member waits minutes for its peers, but one that is rejected immediately would loop
+     * forever.
+     */
     private static CacheStore open(URI uri) {
         long deadline = System.nanoTime() + START_NANOS;
         while (true) {

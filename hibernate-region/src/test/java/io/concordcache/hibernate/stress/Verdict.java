@@ -10,17 +10,19 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Whether all that was read was, at some moment between the begin and the end of the read, the state of the database.
+ * Checks that every read returned the state of the database at some moment during that read.
  *
- * <p>Whoever changes a row takes the next number of it under a lock of the database that ends with the transaction. So the
- * numbers are the order of the commits, and who has taken a number knows that the one before is committed, and that others
- * who had taken the same were rolled back. A state may be seen from the begin of its commit on, and is gone when the
- * commit of a later one is known.
+ * <p>A writer takes the row's next sequence number under a database lock that is held until its transaction completes.
+ * The numbers therefore give the commit order. Taking a number also proves that the previous one was committed, and
+ * that earlier takers of the same number rolled back. A state may be visible from the start of its commit until a later
+ * state is known to be committed.
  */
 final class Verdict {
     private record Attempt(String transaction, long number, long from, List<String> state) {}
 
-    /** A state of a row; it may have been there from {@code begun}, and was surely gone after {@code gone}. */
+    /**
+     * A state of a row, which may have been visible from {@code begun} and was certainly replaced after {@code gone}.
+     */
     private record State(String content, String name, String marks, long begun, long gone) {}
 
     private final Map<String, Long> committed = new HashMap<>();
@@ -30,7 +32,7 @@ final class Verdict {
 
     private Verdict() {}
 
-    /** One line for each read that was not, and for what the notes themselves lack. They are gone through twice. */
+    /** Returns one line for each invalid read and each gap in the logs. Reads the logs twice. */
     static List<String> of(Supplier<Stream<Observation>> notes, int rows) {
         Verdict verdict = new Verdict();
         try (Stream<Observation> all = notes.get()) {
@@ -66,7 +68,7 @@ final class Verdict {
         for (Attempt attempt : attempts.getOrDefault(row, new TreeMap<>()).values()) {
             State before = history.get(history.size() - 1);
             if (attempt.number != history.size()) {
-                wrong.add("row " + row + " has no state of number " + history.size() + ", but " + attempt);
+                wrong.add("row " + row + " lacks state number " + history.size() + "; the next is " + attempt);
                 break;
             }
             known.add(committed.getOrDefault(attempt.transaction, Long.MAX_VALUE));
@@ -81,7 +83,7 @@ final class Verdict {
         for (int i = history.size() - 2; i >= 0; i--) {
             State state = history.get(i);
             State next = history.get(i + 1);
-            // Whoever took the number after the next found the next committed.
+            // The writer of the state after next proves that the next one was committed.
             gone = Math.min(gone, i + 2 < history.size() ? history.get(i + 2).begun : Long.MAX_VALUE);
             gone = Math.min(gone, known.get(i));
             history.set(i, new State(state.content, state.name, state.marks, state.begun, Math.max(gone, next.begun)));
@@ -107,11 +109,11 @@ final class Verdict {
     private void check(Observation each, Predicate<State> seen) {
         List<State> possible = possible(each.row(), each.from(), each.to());
         if (possible.stream().noneMatch(seen)) {
-            wrong.add(each + " is none of " + possible);
+            wrong.add(each + " matches none of " + possible);
         }
     }
 
-    /** There must be one moment at which all rows had what was read. */
+    /** Checks that all rows had the observed contents at one moment. */
     private void checkAll(Observation each) {
         Map<Long, List<State>> seen = new TreeMap<>();
         states.keySet()
@@ -128,11 +130,11 @@ final class Verdict {
                 .anyMatch(moment -> seen.values().stream()
                         .allMatch(of -> of.stream().anyMatch(state -> state.begun <= moment && state.gone >= moment)));
         if (!fits) {
-            wrong.add(each + " was never there at once, but " + seen);
+            wrong.add(each + " matches no single moment; candidates: " + seen);
         }
     }
 
-    /** What the row may have been between these times. */
+    /** Returns the states that the row may have had in the interval. */
     private List<State> possible(long row, long from, long to) {
         List<State> all = states.get(row);
         int first = 0;

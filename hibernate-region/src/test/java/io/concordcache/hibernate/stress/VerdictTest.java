@@ -7,7 +7,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Row 0 is inserted at 100 to 200, its content changes at 300 to 400, it is deleted at 500 to 600; row 1 is inserted with it. */
+/**
+ * Row 0 is inserted between 100 and 200, updated between 300 and 400, and deleted between 500 and 600. Row 1 is
+ * inserted with it.
+ */
 class VerdictTest {
     private static final List<Observation> WRITTEN = List.of(
             new Observation(What.BEGUN, 0, 100, 100, "t1", "1", "a", "n", "m"),
