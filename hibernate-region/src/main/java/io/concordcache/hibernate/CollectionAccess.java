@@ -1,5 +1,6 @@
 package io.concordcache.hibernate;
 
+import org.hibernate.cache.spi.DomainDataRegion;
 import java.io.Serializable;
 import org.hibernate.cache.spi.access.AccessType;
 import org.hibernate.cache.spi.access.CollectionDataAccess;
@@ -11,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Caches the element identifiers or values of collections. A change removes the collection's entry. */
 final class CollectionAccess extends DomainAccess implements CollectionDataAccess {
-    CollectionAccess(DomainRegion region, NavigableRole role, AccessType type) {
+    <R extends StoreRegion & DomainDataRegion> CollectionAccess(R region, NavigableRole role, AccessType type) {
         super(region, role, type);
     }
 
@@ -31,7 +32,7 @@ final class CollectionAccess extends DomainAccess implements CollectionDataAcces
             CollectionPersister collectionDescriptor,
             SessionFactoryImplementor factory,
             @Nullable String tenantIdentifier) {
-        return factory().keys().ofCollection(id, collectionDescriptor, factory, tenantIdentifier);
+        return context().keys().ofCollection(id, collectionDescriptor, factory, tenantIdentifier);
     }
 
     @Override

@@ -32,7 +32,9 @@ import org.jspecify.annotations.Nullable;
 public final class ConcordRegionFactory implements RegionFactory {
     private static final long serialVersionUID = 1;
 
+    private final transient RegionContext context = new Context();
     private transient volatile @Nullable Started started;
+    private transient volatile @Nullable SessionFactoryImplementor sessionFactory;
     private final transient List<StoreRegion> unopened = new ArrayList<>();
     private transient boolean isReady;
     private transient volatile @Nullable Runnable beforeStateless;
@@ -44,7 +46,45 @@ public final class ConcordRegionFactory implements RegionFactory {
             CompletableFuture<RegionStore> store,
             Values values,
             Keys keys,
-            SharedTransaction.OfJta ofJta) {}
+            SharedTransaction.OfJta<TransactionSync> jtaTransactions) {}
+
+    /** A separate class, so that these methods do not become part of the public API. */
+    private final class Context implements RegionContext {
+        @Override
+        public RegionFactory regionFactory() {
+            return ConcordRegionFactory.this;
+        }
+
+        @Override
+        public String qualify(String regionName) {
+            return ConcordRegionFactory.this.qualify(regionName);
+        }
+
+        @Override
+        public RegionSettings settings() {
+            return started().settings;
+        }
+
+        @Override
+        public RegionStore store() {
+            return ConcordRegionFactory.this.store();
+        }
+
+        @Override
+        public Keys keys() {
+            return started().keys;
+        }
+
+        @Override
+        public Values values() {
+            return started().values;
+        }
+
+        @Override
+        public MappingMetamodelImplementor model() {
+            return sessionFactory().getMappingMetamodel();
+        }
+    }
 
     /** Called by Hibernate. */
     public ConcordRegionFactory() {}
@@ -72,9 +112,9 @@ public final class ConcordRegionFactory implements RegionFactory {
         opening.setDaemon(true);
         opening.start();
         Values values = new Values(
-                settings.namespace(), options.isStructuredCacheEntriesEnabled(), this::store, this::sessionFactory);
+                settings.namespace(), options.isStructuredCacheEntriesEnabled(), new ResultColumnsConverter(), () -> store()::classFilter, this::sessionFactory);
         started = new Started(
-                options, settings, store, values, new Keys(values::keyMarshaller), new SharedTransaction.OfJta());
+                options, settings, store, values, new Keys(values::keyMarshaller), new SharedTransaction.OfJta<>());
     }
 
     private static void open(RegionSettings settings, CompletableFuture<RegionStore> store) {
@@ -99,7 +139,7 @@ public final class ConcordRegionFactory implements RegionFactory {
             isReady = true;
         }
         if (settings().onUnavailable() == FailurePolicy.OUTBOX && store.outbox() == null) {
-            store.writesTo(Outbox.start(factory, store, settings()));
+            store.writesTo(JdbcOutbox.start(factory, OutboxRow.class, store, settings()));
         }
     }
 
@@ -130,18 +170,12 @@ public final class ConcordRegionFactory implements RegionFactory {
         return region;
     }
 
-    private transient volatile @Nullable SessionFactoryImplementor sessionFactory;
-
     private SessionFactoryImplementor sessionFactory() {
         SessionFactoryImplementor known = sessionFactory;
         if (known == null) {
             throw new IllegalStateException("no cache region has been built yet");
         }
         return known;
-    }
-
-    MappingMetamodelImplementor model() {
-        return sessionFactory().getMappingMetamodel();
     }
 
     private Started started() {
@@ -152,7 +186,7 @@ public final class ConcordRegionFactory implements RegionFactory {
         return now;
     }
 
-    RegionSettings settings() {
+    private RegionSettings settings() {
         return started().settings;
     }
 
@@ -168,10 +202,6 @@ public final class ConcordRegionFactory implements RegionFactory {
 
     Values values() {
         return started().values;
-    }
-
-    Keys keys() {
-        return started().keys;
     }
 
     /** Returns true: a put costs a log entry on every member, whereas checking for an entry costs none. */
@@ -196,7 +226,7 @@ public final class ConcordRegionFactory implements RegionFactory {
         if (beforeStateless != null && session instanceof StatelessSession) {
             stateless();
         }
-        return new TransactionSync(session, store(), started().ofJta);
+        return new TransactionSync(session, store(), started().jtaTransactions);
     }
 
     /** Returns the replicated clock as last seen by this node, without a network call. */
@@ -215,19 +245,19 @@ public final class ConcordRegionFactory implements RegionFactory {
     public DomainDataRegion buildDomainDataRegion(
             DomainDataRegionConfig regionConfig, DomainDataRegionBuildingContext buildingContext) {
         sessionFactory = buildingContext.getSessionFactory();
-        return added(new DomainRegion(this, regionConfig));
+        return added(new DomainRegion(context, regionConfig));
     }
 
     @Override
     public QueryResultsRegion buildQueryResultsRegion(String regionName, SessionFactoryImplementor factory) {
         sessionFactory = factory;
-        return added(new ResultsRegion(this, regionName));
+        return added(new ResultsRegion(context, regionName));
     }
 
     @Override
     public TimestampsRegion buildTimestampsRegion(String regionName, SessionFactoryImplementor factory) {
         sessionFactory = factory;
-        return added(new SpacesRegion(this, regionName));
+        return added(new SpacesRegion(context, regionName));
     }
 
     /** Closes the store if this factory opened it and nothing else in the JVM uses it. */

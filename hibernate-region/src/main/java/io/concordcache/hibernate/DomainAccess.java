@@ -15,13 +15,17 @@ import org.jspecify.annotations.Nullable;
 
 /** Base class of the access strategies for entities, collections and natural ids. Keys are {@link RegionKey}s. */
 abstract class DomainAccess implements CachedDomainDataAccess {
-    private final DomainRegion region;
+    private final StoreRegion region;
+    /** The same object as {@link #region}, with the type that Hibernate expects. */
+    private final DomainDataRegion hibernateRegion;
+
     private final NavigableRole role;
     private final AccessType type;
     private volatile @Nullable Integer tag;
 
-    DomainAccess(DomainRegion region, NavigableRole role, AccessType type) {
+    <R extends StoreRegion & DomainDataRegion> DomainAccess(R region, NavigableRole role, AccessType type) {
         this.region = region;
+        this.hibernateRegion = region;
         this.role = role;
         this.type = type;
     }
@@ -36,7 +40,7 @@ abstract class DomainAccess implements CachedDomainDataAccess {
     private int tag() {
         Integer known = tag;
         if (known == null) {
-            known = factory().values().tag(shape(factory().model(), role.getFullPath()));
+            known = context().values().tag(shape(context().model(), role.getFullPath()));
             tag = known;
         }
         return known;
@@ -47,7 +51,7 @@ abstract class DomainAccess implements CachedDomainDataAccess {
     }
 
     private boolean stores() {
-        return !factory().settings().invalidateOnly();
+        return !context().settings().invalidateOnly();
     }
 
     /** Locks the regions that a bulk statement on the role also changes, but that Hibernate does not report. */
@@ -59,7 +63,7 @@ abstract class DomainAccess implements CachedDomainDataAccess {
 
     @Override
     public final DomainDataRegion getRegion() {
-        return region;
+        return hibernateRegion;
     }
 
     @Override
@@ -67,8 +71,8 @@ abstract class DomainAccess implements CachedDomainDataAccess {
         return type;
     }
 
-    final ConcordRegionFactory factory() {
-        return region.factory();
+    final RegionContext context() {
+        return region.context();
     }
 
     final boolean isReadOnly() {
@@ -121,7 +125,7 @@ abstract class DomainAccess implements CachedDomainDataAccess {
         if (transaction.hasPending() || (isMinimal && region.holds(bytes(key), tag()))) {
             return false;
         }
-        Bytes state = factory().values().write(region.getName(), tag(), value);
+        Bytes state = context().values().write(region.getName(), tag(), value);
         return state != null
                 && !(isMinimal && region.wasSent(bytes(key), state, transaction))
                 && region.offerLoad(bytes(key), state, transaction.getCachingTimestamp());
@@ -129,7 +133,7 @@ abstract class DomainAccess implements CachedDomainDataAccess {
 
     /** Replaces the entry, or evicts it if the loaded state cannot be stored or may be uncommitted. */
     private boolean refresh(TransactionSync transaction, Bytes key, Object value) {
-        Bytes state = transaction.hasPending() ? null : factory().values().write(region.getName(), tag(), value);
+        Bytes state = transaction.hasPending() ? null : context().values().write(region.getName(), tag(), value);
         if (state == null) {
             region.discard(key);
             return false;
@@ -158,13 +162,13 @@ abstract class DomainAccess implements CachedDomainDataAccess {
 
     /** Records the value that the transaction wrote. Returns whether it will be cached, barring a concurrent write. */
     final boolean fill(SharedSessionContractImplementor session, Object key, @Nullable Object value) {
-        Bytes bytes = value == null || !fills() ? null : factory().values().write(region.getName(), tag(), value);
+        Bytes bytes = value == null || !fills() ? null : context().values().write(region.getName(), tag(), value);
         return TransactionSync.of(session).fill(region, bytes(key), bytes);
     }
 
     /** Records the refreshed state of a row that the transaction inserted. */
     final void refreshed(SharedSessionContractImplementor session, Object key, Object value) {
-        Bytes bytes = fills() ? factory().values().write(region.getName(), tag(), value) : null;
+        Bytes bytes = fills() ? context().values().write(region.getName(), tag(), value) : null;
         if (bytes != null) {
             TransactionSync.of(session).refreshed(region, bytes(key), bytes);
         }

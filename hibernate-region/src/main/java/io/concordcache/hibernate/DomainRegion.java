@@ -26,8 +26,8 @@ final class DomainRegion extends StoreRegion implements DomainDataRegion {
     private final Map<NavigableRole, NaturalIdDataAccess> naturalIds = new HashMap<>();
     private final Map<NavigableRole, CollectionDataAccess> collections = new HashMap<>();
 
-    DomainRegion(ConcordRegionFactory factory, DomainDataRegionConfig config) {
-        super(factory, config.getRegionName(), kind(config));
+    DomainRegion(RegionContext context, DomainDataRegionConfig config) {
+        super(context, config.getRegionName(), kind(config));
         for (EntityDataCachingConfig each : config.getEntityCaching()) {
             entities.put(each.getNavigableRole(), new EntityAccess(this, each.getNavigableRole(), type(each)));
         }
@@ -54,7 +54,7 @@ final class DomainRegion extends StoreRegion implements DomainDataRegion {
         }
         String what = config.getNavigableRole().getFullPath()
                 + " is cached as TRANSACTIONAL, which is not supported: the cache does not take part in XA transactions";
-        if (factory().settings().transactional() == RegionSettings.Transactional.REJECT) {
+        if (context().settings().transactional() == RegionSettings.Transactional.REJECT) {
             throw new CacheException(what + "; use READ_WRITE");
         }
         LOG.warn("{}; using READ_WRITE, which also never returns stale data", what);

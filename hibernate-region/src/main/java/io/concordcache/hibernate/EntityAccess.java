@@ -1,5 +1,6 @@
 package io.concordcache.hibernate;
 
+import org.hibernate.cache.spi.DomainDataRegion;
 import java.io.Serializable;
 import org.hibernate.cache.spi.access.AccessType;
 import org.hibernate.cache.spi.access.EntityDataAccess;
@@ -13,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Caches the state of entities. */
 final class EntityAccess extends DomainAccess implements EntityDataAccess {
-    EntityAccess(DomainRegion region, NavigableRole role, AccessType type) {
+    <R extends StoreRegion & DomainDataRegion> EntityAccess(R region, NavigableRole role, AccessType type) {
         super(region, role, type);
     }
 
@@ -44,7 +45,7 @@ final class EntityAccess extends DomainAccess implements EntityDataAccess {
             EntityPersister rootEntityDescriptor,
             SessionFactoryImplementor factory,
             @Nullable String tenantIdentifier) {
-        return factory().keys().ofEntity(id, rootEntityDescriptor, factory, tenantIdentifier);
+        return context().keys().ofEntity(id, rootEntityDescriptor, factory, tenantIdentifier);
     }
 
     @Override

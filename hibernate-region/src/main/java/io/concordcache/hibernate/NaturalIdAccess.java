@@ -1,5 +1,6 @@
 package io.concordcache.hibernate;
 
+import org.hibernate.cache.spi.DomainDataRegion;
 import io.concordcache.raft.log.Log;
 import java.io.Serializable;
 import org.hibernate.cache.CacheException;
@@ -17,7 +18,7 @@ import org.slf4j.Logger;
 final class NaturalIdAccess extends DomainAccess implements NaturalIdDataAccess {
     private static final Logger LOG = Log.of(NaturalIdAccess.class);
 
-    NaturalIdAccess(DomainRegion region, NavigableRole role, AccessType type) {
+    <R extends StoreRegion & DomainDataRegion> NaturalIdAccess(R region, NavigableRole role, AccessType type) {
         super(region, role, type);
     }
 
@@ -34,7 +35,7 @@ final class NaturalIdAccess extends DomainAccess implements NaturalIdDataAccess 
     @Override
     public Object generateCacheKey(
             Object naturalIdValues, EntityPersister rootEntityDescriptor, SharedSessionContractImplementor session) {
-        return factory().keys().ofNaturalId(naturalIdValues, rootEntityDescriptor, session);
+        return context().keys().ofNaturalId(naturalIdValues, rootEntityDescriptor, session);
     }
 
     @Override
@@ -75,7 +76,7 @@ final class NaturalIdAccess extends DomainAccess implements NaturalIdDataAccess 
         try {
             super.evict(key);
         } catch (CacheException e) {
-            if (factory().settings().onUnavailable() == FailurePolicy.FAIL) {
+            if (context().settings().onUnavailable() == FailurePolicy.FAIL) {
                 throw e;
             }
             LOG.debug("Evicting a natural id failed; relying on the transaction's soft lock", e);

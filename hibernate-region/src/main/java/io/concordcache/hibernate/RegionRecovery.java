@@ -155,7 +155,7 @@ final class RegionRecovery {
             timeout = timer.schedule(this::invalidate, lockTimeout);
         }
 
-        void changes(Set<StoreRegion> regions) {
+        void changes(Set<RegionHandle> regions) {
             regions.forEach(region -> cacheNames.add(region.cacheName()));
         }
 

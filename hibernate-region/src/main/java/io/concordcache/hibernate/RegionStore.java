@@ -62,10 +62,10 @@ final class RegionStore implements AutoCloseable {
     private final AtomicLong numbers = new AtomicLong();
     private final AtomicInteger offered = new AtomicInteger();
     private final AtomicLong nextWarningNanos = new AtomicLong(System.nanoTime());
-    private final Set<StoreRegion> tooLarge = ConcurrentHashMap.newKeySet();
+    private final Set<RegionHandle> tooLarge = ConcurrentHashMap.newKeySet();
 
     /** Regions that were destroyed, or could not be opened yet. */
-    private final Set<StoreRegion> reopening = ConcurrentHashMap.newKeySet();
+    private final Set<RegionHandle> reopening = ConcurrentHashMap.newKeySet();
 
     private final AtomicBoolean isRetryDue = new AtomicBoolean();
     private final RetryTimer timer = new RetryTimer();
@@ -175,7 +175,7 @@ final class RegionStore implements AutoCloseable {
      * Returns whether a region may be read and filled now. Does not block; a region that is not open is opened in the
      * background.
      */
-    boolean isUsable(StoreRegion region) {
+    boolean isUsable(RegionHandle region) {
         if (!region.isOpen()) {
             reopenLater(region);
             return false;
@@ -208,7 +208,7 @@ final class RegionStore implements AutoCloseable {
     }
 
     /** Runs a read, and returns null if it fails or the region is not usable. */
-    <T> @Nullable T read(StoreRegion region, Supplier<@Nullable T> read) {
+    <T> @Nullable T read(RegionHandle region, Supplier<@Nullable T> read) {
         if (!isUsable(region)) {
             return null;
         }
@@ -237,7 +237,7 @@ final class RegionStore implements AutoCloseable {
     }
 
     /** Opens a region in the background, as soon as there is no outage. */
-    void reopenLater(StoreRegion region) {
+    void reopenLater(RegionHandle region) {
         if (reopening.add(region)) {
             var unused = timer.schedule(this::reopenAll, Duration.ZERO);
         }
@@ -248,7 +248,7 @@ final class RegionStore implements AutoCloseable {
      * may be too late for a writer, so the attempt is also rescheduled.
      */
     private void reopenAll() {
-        for (StoreRegion region : List.copyOf(reopening)) {
+        for (RegionHandle region : List.copyOf(reopening)) {
             if (store.outage() != null) {
                 return;
             }
@@ -271,7 +271,7 @@ final class RegionStore implements AutoCloseable {
 
     /** Sends a best-effort command. Returns null if it was dropped without being sent. */
     @Nullable
-    CompletableFuture<List<Outcome>> offer(StoreRegion region, Command command) {
+    CompletableFuture<List<Outcome>> offer(RegionHandle region, Command command) {
         if (!isUsable(region) || offered.get() >= MAX_OFFERED) {
             return null;
         }
@@ -313,7 +313,7 @@ final class RegionStore implements AutoCloseable {
         };
     }
 
-    private void warnTooLarge(StoreRegion region, RequestRejectedException e) {
+    private void warnTooLarge(RegionHandle region, RequestRejectedException e) {
         if (tooLarge.add(region)) {
             LOG.warn(
                     "An entry of region {} is too large for the store and is read from the database each time: {}." + " Raise the limit, or do not cache it",
@@ -385,7 +385,7 @@ final class RegionStore implements AutoCloseable {
     }
 
     /** A value that a transaction wrote, to be cached when its lock is released. */
-    record Written(StoreRegion region, Command.Fill fill) {
+    record Written(RegionHandle region, Command.Fill fill) {
         private int size() {
             return fill.value().length();
         }
@@ -446,7 +446,7 @@ final class RegionStore implements AutoCloseable {
      * @param command creates the command from the id of the region's cache
      * @throws CacheException if the store does not acknowledge it
      */
-    void execute(StoreRegion region, LongFunction<Command> command) {
+    void execute(RegionHandle region, LongFunction<Command> command) {
         try {
             if (store.execute(command.apply(region.cacheId())).status() == Outcome.Status.NO_CACHE) {
                 region.reopen(); // another node may have recreated and filled it

@@ -17,18 +17,18 @@ final class ResultsRegion extends StoreRegion implements QueryResultsRegion {
     /** One tag for all results: the statement in the key determines their structure. */
     private final int tag;
 
-    ResultsRegion(ConcordRegionFactory factory, String name) {
-        super(factory, name, RegionSettings.Kind.QUERY);
-        tag = factory.values().tag("query");
+    ResultsRegion(RegionContext context, String name) {
+        super(context, name, RegionSettings.Kind.QUERY);
+        tag = context.values().tag("query");
     }
 
     private Bytes key(Object key, SharedSessionContractImplementor session) {
-        return factory().keys().ofQuery(key, factory().settings().namespace(), session);
+        return context().keys().ofQuery(key, context().settings().namespace(), session);
     }
 
     @Override
     public @Nullable Object getFromCache(Object key, SharedSessionContractImplementor session) {
-        return factory().settings().invalidateOnly() ? null : value(key(key, session), tag);
+        return context().settings().invalidateOnly() ? null : value(key(key, session), tag);
     }
 
     /**
@@ -37,12 +37,12 @@ final class ResultsRegion extends StoreRegion implements QueryResultsRegion {
      */
     @Override
     public void putIntoCache(Object key, Object value, SharedSessionContractImplementor session) {
-        if (factory().settings().invalidateOnly()
+        if (context().settings().invalidateOnly()
                 || !isUsable()
                 || TransactionSync.of(session).hasPending()) {
             return;
         }
-        Bytes bytes = factory().values().write(getName(), tag, value);
+        Bytes bytes = context().values().write(getName(), tag, value);
         if (bytes != null) {
             Bytes name = key(key, session);
             offer(name, new Command.Write(cacheId(), name, Condition.ANY, new Mutation.Put(bytes, Expiry.BY_RULE)));

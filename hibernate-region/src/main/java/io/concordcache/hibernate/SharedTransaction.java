@@ -21,10 +21,12 @@ import org.jspecify.annotations.Nullable;
  * A database transaction and the sessions in it: either a session and those that share its connection, or all sessions
  * of a factory in one JTA transaction. Each session can read the others' flushed changes, which must not be cached, and
  * its view of the database may be as old as the first session's.
+ *
+ * @param <S> the per-session state
  */
-final class SharedTransaction {
+final class SharedTransaction<S> {
     private final long began;
-    private final CopyOnWriteArrayList<TransactionSync> changed = new CopyOnWriteArrayList<>();
+    private final CopyOnWriteArrayList<S> changed = new CopyOnWriteArrayList<>();
 
     SharedTransaction(long began) {
         this.began = began;
@@ -35,18 +37,18 @@ final class SharedTransaction {
     }
 
     /** Registers a session that has uncommitted changes. */
-    void changes(TransactionSync session) {
+    void changes(S session) {
         changed.addIfAbsent(session);
     }
 
-    void settled(TransactionSync session) {
+    void settled(S session) {
         changed.remove(session);
     }
 
     /** Returns the first session with changes that matches the predicate, or null. */
     @Nullable
-    TransactionSync changedBy(Predicate<TransactionSync> so) {
-        return changed.stream().filter(so).findFirst().orElse(null);
+    S changedBy(Predicate<S> predicate) {
+        return changed.stream().filter(predicate).findFirst().orElse(null);
     }
 
     boolean hasChanged() {
@@ -54,13 +56,13 @@ final class SharedTransaction {
     }
 
     /** Tracks the active JTA transactions by identifier. */
-    static final class OfJta {
-        private final Map<Object, SharedTransaction> running = new ConcurrentHashMap<>();
+    static final class OfJta<S> {
+        private final Map<Object, SharedTransaction<S>> running = new ConcurrentHashMap<>();
 
         /** Returns the transaction that a session joins now: this thread's JTA transaction, or else a new one. */
-        SharedTransaction joined(SharedSessionContractImplementor session, LongSupplier now) {
+        SharedTransaction<S> joined(SharedSessionContractImplementor session, LongSupplier now) {
             ServiceRegistryImplementor services = session.getFactory().getServiceRegistry();
-            SharedTransaction own = new SharedTransaction(now.getAsLong());
+            SharedTransaction<S> own = new SharedTransaction<>(now.getAsLong());
             if (!services.requireService(TransactionCoordinatorBuilder.class).isJta()) {
                 return own;
             }
@@ -71,7 +73,7 @@ final class SharedTransaction {
                     return own;
                 }
                 Object id = platform.getTransactionIdentifier(transaction);
-                SharedTransaction first = running.putIfAbsent(id, own);
+                SharedTransaction<S> first = running.putIfAbsent(id, own);
                 if (first != null) {
                     return first;
                 }

@@ -11,8 +11,8 @@ import org.hibernate.engine.spi.SharedSessionContractImplementor;
  * a transaction that changes the space commits, the entry is absent and all query results for the space are stale.
  */
 final class SpacesRegion extends StoreRegion implements TimestampsRegion {
-    SpacesRegion(ConcordRegionFactory factory, String name) {
-        super(factory, name, RegionSettings.Kind.TIMESTAMPS);
+    SpacesRegion(RegionContext context, String name) {
+        super(context, name, RegionSettings.Kind.TIMESTAMPS);
     }
 
     /**

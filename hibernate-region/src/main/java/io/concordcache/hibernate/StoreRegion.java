@@ -46,7 +46,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /** Base class of the regions. A region is one cache in the store, shared by all nodes. Reads are linearizable. */
-class StoreRegion implements Region, ExtendedStatisticsSupport {
+class StoreRegion implements Region, RegionHandle, ExtendedStatisticsSupport {
     private static final Logger LOG = Log.of(StoreRegion.class);
     /** How long a read waits for this node's in-flight put of the same key. */
     private static final long ARRIVAL_MILLIS = 1_000;
@@ -92,7 +92,7 @@ class StoreRegion implements Region, ExtendedStatisticsSupport {
     /** Required by {@link NearBounds} but without effect, because regions never accept stale near-cache entries. */
     private static final Duration UNUSED_MAX_AGE = Duration.ofSeconds(1);
 
-    private final ConcordRegionFactory factory;
+    private final RegionContext context;
     private final String name;
     private final RegionSettings.Kind kind;
     private final String cacheName;
@@ -104,11 +104,11 @@ class StoreRegion implements Region, ExtendedStatisticsSupport {
     /** Null until the first attempt to open, because the store's settings are loaded in the background. Guarded by this. */
     private @Nullable RegionConfiguration configuration;
 
-    StoreRegion(ConcordRegionFactory factory, String name, RegionSettings.Kind kind) {
-        this.factory = factory;
+    StoreRegion(RegionContext context, String name, RegionSettings.Kind kind) {
+        this.context = context;
         this.name = name;
         this.kind = kind;
-        cacheName = CacheDefinition.nameOfRegion(factory.qualify(name));
+        cacheName = CacheDefinition.nameOfRegion(context.qualify(name));
     }
 
     /**
@@ -121,7 +121,7 @@ class StoreRegion implements Region, ExtendedStatisticsSupport {
             var unused = opened();
         } catch (RequestRejectedException e) {
             if (!RegionStore.isFull(e)) {
-                throw new CacheException("region " + factory.qualify(name) + " cannot be opened: " + e.getMessage(), e);
+                throw new CacheException("region " + context.qualify(name) + " cannot be opened: " + e.getMessage(), e);
             }
             store().reopenLater(this);
         } catch (StoreException e) {
@@ -129,11 +129,8 @@ class StoreRegion implements Region, ExtendedStatisticsSupport {
         }
     }
 
-    /**
-     * Once true, stays true. Until then, {@link #cacheId} and {@link #slot} open the region and may throw a
-     * {@link StoreException}.
-     */
-    final boolean isOpen() {
+    @Override
+    public final boolean isOpen() {
         return opened != null;
     }
 
@@ -158,7 +155,7 @@ class StoreRegion implements Region, ExtendedStatisticsSupport {
 
     private Opened findOrCreate() {
         if (configuration == null) {
-            configuration = store().configure(factory.qualify(name), name, kind);
+            configuration = store().configure(context.qualify(name), name, kind);
         }
         CacheStore store = store().store();
         CacheInfo existing = store.cache(cacheName);
@@ -196,18 +193,18 @@ class StoreRegion implements Region, ExtendedStatisticsSupport {
             boolean hasNewTtl = !now.expiry().equals(changed.before().expiry());
             LOG.info(
                     "Region {}: {}; changed by {}{}",
-                    factory.qualify(name),
+                    context.qualify(name),
                     changed.what(),
                     Amendment.by(now),
                     hasNewTtl ? ". Existing entries keep their expiry time; clear the region to drop them" : "");
         }
-        if (factory.settings().onUnavailable() == FailurePolicy.DEGRADE
+        if (context.settings().onUnavailable() == FailurePolicy.DEGRADE
                 && kind != RegionSettings.Kind.TIMESTAMPS
                 && now.expiry().equals(ExpiryRule.ETERNAL)) {
             LOG.warn(
                     "Region {} has no TTL in the store, so on-unavailable=degrade may leave stale entries there forever."
                             + " Set one with 'concord cache alter'",
-                    factory.qualify(name));
+                    context.qualify(name));
         }
         boolean mayHaveNewTtl =
                 Amendment.isIn(now) && CacheResolver.specified(now).contains(CacheProperty.TIME_TO_LIVE);
@@ -215,7 +212,7 @@ class StoreRegion implements Region, ExtendedStatisticsSupport {
             LOG.warn(
                     "Region {} uses the TTL that it was created with until the feature level is raised: run 'concord upgrade finalize', or"
                             + " set feature-level to {}",
-                    factory.qualify(name),
+                    context.qualify(name),
                     FeatureLevel.REGION_TTL);
         }
     }
@@ -231,11 +228,11 @@ class StoreRegion implements Region, ExtendedStatisticsSupport {
     }
 
     private CacheInfo create(CacheDefinition definition) {
-        switch (factory.settings().missingRegion()) {
+        switch (context.settings().missingRegion()) {
             case CREATE -> {}
-            case CREATE_WARN -> LOG.warn("Region {} is missing; creating it", factory.qualify(name));
+            case CREATE_WARN -> LOG.warn("Region {} is missing; creating it", context.qualify(name));
             case FAIL ->
-                throw new CacheException("region " + factory.qualify(name) + " is missing; create the cache "
+                throw new CacheException("region " + context.qualify(name) + " is missing; create the cache "
                         + definition.name() + ", or set " + RegionSettings.PREFIX + "missing-region=create");
         }
         // If another node created the cache first, the command fails and its outcome carries that cache's id.
@@ -244,13 +241,8 @@ class StoreRegion implements Region, ExtendedStatisticsSupport {
         return created != null && created.id() == id ? created : new CacheInfo(id, definition);
     }
 
-    /**
-     * Opens the cache that currently has the region's name, creating it if needed.
-     *
-     * @throws StoreException if the store is unavailable or rejects the request
-     * @throws CacheException if the region is missing and must not be created
-     */
-    synchronized void reopen() {
+    @Override
+    public synchronized void reopen() {
         Opened before = opened;
         if (before == null) {
             opened = findOrCreate();
@@ -262,28 +254,35 @@ class StoreRegion implements Region, ExtendedStatisticsSupport {
         } else {
             opened = now;
             before.close();
-            LOG.warn("Region {} was destroyed and has been recreated", factory.qualify(name));
+            LOG.warn("Region {} was destroyed and has been recreated", context.qualify(name));
         }
     }
 
-    final ConcordRegionFactory factory() {
-        return factory;
+    final RegionContext context() {
+        return context;
     }
 
     final RegionStore store() {
-        return factory.store();
+        return context.store();
     }
 
-    final long cacheId() {
+    @Override
+    public final boolean isTimestamps() {
+        return kind == RegionSettings.Kind.TIMESTAMPS;
+    }
+
+    @Override
+    public final long cacheId() {
         return opened().cacheId;
     }
 
-    /** Returns the name of the region's cache in the store. */
-    final String cacheName() {
+    @Override
+    public final String cacheName() {
         return cacheName;
     }
 
-    final Slot slot(Bytes key) {
+    @Override
+    public final Slot slot(Bytes key) {
         return new Slot(opened().cacheId, key);
     }
 
@@ -453,7 +452,7 @@ class StoreRegion implements Region, ExtendedStatisticsSupport {
         }
         Object value = known != null && known.isOf(entry)
                 ? known.value()
-                : factory.values().read(name, tag, entry.value());
+                : context.values().read(name, tag, entry.value());
         if (value != null && near != null) {
             // The columns of a native query refer to the session factory's types, which are not counted.
             long valueBytes = known != null && known.isOf(entry)
@@ -477,7 +476,7 @@ class StoreRegion implements Region, ExtendedStatisticsSupport {
 
     @Override
     public final RegionFactory getRegionFactory() {
-        return factory;
+        return context.regionFactory();
     }
 
     /** Clears the region on all nodes. Loads by transactions that are already running are rejected. */
@@ -493,8 +492,8 @@ class StoreRegion implements Region, ExtendedStatisticsSupport {
         }
     }
 
-    /** Removes an entry on all nodes. Loads of it by transactions that are already running are rejected. */
-    final void invalidate(Bytes key) {
+    @Override
+    public final void invalidate(Bytes key) {
         store().execute(this, cacheId -> new Command.Invalidate(new Slot(cacheId, key)));
         forget(key);
     }

@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  * these acquire each lock immediately.
  */
 final class TransactionSync implements CacheTransactionSynchronization {
-    private record Place(StoreRegion region, Bytes key) {}
+    private record Place(RegionHandle region, Bytes key) {}
 
     private final SharedSessionContractImplementor session;
     private final RegionStore store;
@@ -43,13 +43,13 @@ final class TransactionSync implements CacheTransactionSynchronization {
     /** The state of entities that the transaction inserted, then refreshed, and has not changed since. */
     private final Map<Place, Bytes> refreshed = new HashMap<>();
 
-    private final Set<StoreRegion> whole = new LinkedHashSet<>();
+    private final Set<RegionHandle> whole = new LinkedHashSet<>();
     private final Set<Place> spaces = new LinkedHashSet<>();
     /** Without a transaction: the locked keys whose change Hibernate has not yet reported as finished. */
     private final Set<Place> open = new HashSet<>();
 
     /** The regions whose record of sent loads this transaction has verified. */
-    private final Set<StoreRegion> checked = new HashSet<>();
+    private final Set<RegionHandle> checked = new HashSet<>();
 
     /**
      * Set once the transaction continues without a lock because the store was unavailable. No further locks are
@@ -57,8 +57,8 @@ final class TransactionSync implements CacheTransactionSynchronization {
      */
     private RegionRecovery.@Nullable UnlockedWrite unlocked;
 
-    private final SharedTransaction.OfJta ofJta;
-    private SharedTransaction own;
+    private final SharedTransaction.OfJta<TransactionSync> jtaTransactions;
+    private SharedTransaction<TransactionSync> own;
     /** Whether the session owns its transaction, so that Hibernate reports its completion. */
     private boolean leads;
     /** Whether locks are deferred to {@link #transactionCompleting}. */
@@ -67,11 +67,11 @@ final class TransactionSync implements CacheTransactionSynchronization {
     private boolean hearsOfTheEnd;
     private @Nullable LockId lock;
 
-    TransactionSync(SharedSessionContractImplementor session, RegionStore store, SharedTransaction.OfJta ofJta) {
+    TransactionSync(SharedSessionContractImplementor session, RegionStore store, SharedTransaction.OfJta<TransactionSync> jtaTransactions) {
         this.session = session;
         this.store = store;
-        this.ofJta = ofJta;
-        this.own = new SharedTransaction(store.now());
+        this.jtaTransactions = jtaTransactions;
+        this.own = new SharedTransaction<>(store.now());
     }
 
     static TransactionSync of(SharedSessionContractImplementor session) {
@@ -79,7 +79,7 @@ final class TransactionSync implements CacheTransactionSynchronization {
     }
 
     /** Returns this session's transaction or, for a child session, that of the connection's owner. */
-    private SharedTransaction shared() {
+    private SharedTransaction<TransactionSync> shared() {
         JdbcCoordinator jdbc = session.getJdbcCoordinator(); // null while the session is being constructed
         return jdbc != null
                         && jdbc.getJdbcSessionOwner() instanceof SharedSessionContractImplementor owner
@@ -99,7 +99,7 @@ final class TransactionSync implements CacheTransactionSynchronization {
             end(true); // earlier work whose completion was never reported
         }
         checked.clear();
-        own = ofJta.joined(session, store::now);
+        own = jtaTransactions.joined(session, store::now);
         leads = isOrdinary();
         collects = leads;
     }
@@ -149,12 +149,12 @@ final class TransactionSync implements CacheTransactionSynchronization {
     }
 
     /** Returns true once per region and transaction. */
-    boolean isFirstCheckOf(StoreRegion region) {
+    boolean isFirstCheckOf(RegionHandle region) {
         return checked.add(region);
     }
 
-    boolean isPending(StoreRegion region, Bytes key) {
-        SharedTransaction shared = shared();
+    boolean isPending(RegionHandle region, Bytes key) {
+        SharedTransaction<TransactionSync> shared = shared();
         if (!shared.hasChanged()) {
             return false;
         }
@@ -162,12 +162,12 @@ final class TransactionSync implements CacheTransactionSynchronization {
         return shared.changedBy(each -> each.whole.contains(region) || each.items.containsKey(place)) != null;
     }
 
-    boolean isSpacePending(StoreRegion timestamps, Bytes space) {
+    boolean isSpacePending(RegionHandle timestamps, Bytes space) {
         Place place = new Place(timestamps, space);
         return shared().changedBy(each -> each.spaces.contains(place)) != null;
     }
 
-    void lock(StoreRegion region, Bytes key) {
+    void lock(RegionHandle region, Bytes key) {
         if (!mayWrite()) {
             // A refresh outside a transaction, whose completion is never reported.
             region.invalidate(key);
@@ -187,7 +187,7 @@ final class TransactionSync implements CacheTransactionSynchronization {
                 || session.getFactory().getSessionFactoryOptions().isAllowOutOfTransactionUpdateOperations();
     }
 
-    void lockAll(StoreRegion region) {
+    void lockAll(RegionHandle region) {
         shared().changes(this);
         if (whole.add(region) && !collects) {
             try {
@@ -204,7 +204,7 @@ final class TransactionSync implements CacheTransactionSynchronization {
      * Marks a query space as changed. Called once before and once after the change. Without a transaction, a space that
      * is reported only once stays locked until the lock expires.
      */
-    void touch(StoreRegion timestamps, Bytes space) {
+    void touch(RegionHandle timestamps, Bytes space) {
         Place place = new Place(timestamps, space);
         shared().changes(this);
         if (!spaces.add(place)) {
@@ -242,7 +242,7 @@ final class TransactionSync implements CacheTransactionSynchronization {
      * Records the value to cache when the key is unlocked, or null for none, and returns whether it may be cached.
      * Hibernate also reports a child session's writes to its parent.
      */
-    boolean fill(StoreRegion region, Bytes key, @Nullable Bytes value) {
+    boolean fill(RegionHandle region, Bytes key, @Nullable Bytes value) {
         Place place = new Place(region, key);
         if (!items.containsKey(place)) {
             TransactionSync holder = shared().changedBy(each -> each.items.containsKey(place));
@@ -258,7 +258,7 @@ final class TransactionSync implements CacheTransactionSynchronization {
      * Records the refreshed state of an entity that this transaction inserted. It is cached unless the entity changes
      * again.
      */
-    void refreshed(StoreRegion region, Bytes key, Bytes value) {
+    void refreshed(RegionHandle region, Bytes key, Bytes value) {
         Place place = new Place(region, key);
         if (items.containsKey(place)) {
             refreshed.put(place, value);
@@ -266,7 +266,7 @@ final class TransactionSync implements CacheTransactionSynchronization {
     }
 
     /** Marks the change of a key as finished, and discards any value that the transaction wrote to it earlier. */
-    void release(StoreRegion region, Bytes key) {
+    void release(RegionHandle region, Bytes key) {
         Place place = new Place(region, key);
         items.computeIfPresent(place, (same, before) -> Optional.ofNullable(refreshed.get(place)));
         settle(place);
@@ -278,7 +278,7 @@ final class TransactionSync implements CacheTransactionSynchronization {
         }
     }
 
-    private void take(Collection<Place> places, Set<StoreRegion> all) {
+    private void take(Collection<Place> places, Set<RegionHandle> all) {
         if (unlocked != null) {
             goWithout(places, all);
             return;
@@ -307,13 +307,13 @@ final class TransactionSync implements CacheTransactionSynchronization {
         }
     }
 
-    private void acquire(LockId id, Collection<Place> places, Set<StoreRegion> all) {
+    private void acquire(LockId id, Collection<Place> places, Set<RegionHandle> all) {
         RegionStore.Locked locked = store.lock(command(id, places, all));
         if (locked == RegionStore.Locked.TOO_LARGE) {
             locked = takeWhole(id, places, regions(places, all));
         }
         if (locked == RegionStore.Locked.NO_REGION) {
-            regions(places, all).forEach(StoreRegion::reopen);
+            regions(places, all).forEach(RegionHandle::reopen);
             locked = store.lock(command(id, places, all));
         }
         switch (locked) {
@@ -323,7 +323,7 @@ final class TransactionSync implements CacheTransactionSynchronization {
             case TOO_LARGE ->
                 throw new CacheException("this transaction's changes are too large for one soft lock, in the regions "
                         + regions(places, all).stream()
-                                .map(StoreRegion::getName)
+                                .map(RegionHandle::getName)
                                 .toList());
         }
     }
@@ -332,23 +332,23 @@ final class TransactionSync implements CacheTransactionSynchronization {
      * Locks whole regions instead of keys that are too large or too many. Query spaces are few, and keep their own
      * locks.
      */
-    private RegionStore.Locked takeWhole(LockId id, Collection<Place> places, Set<StoreRegion> regions) {
-        Set<StoreRegion> all = new LinkedHashSet<>(regions);
-        all.removeIf(region -> region instanceof SpacesRegion);
+    private RegionStore.Locked takeWhole(LockId id, Collection<Place> places, Set<RegionHandle> regions) {
+        Set<RegionHandle> all = new LinkedHashSet<>(regions);
+        all.removeIf(RegionHandle::isTimestamps);
         whole.addAll(all);
         List<Place> tables = places.stream()
-                .filter(place -> place.region instanceof SpacesRegion)
+                .filter(place -> place.region.isTimestamps())
                 .toList();
         return store.lock(command(id, tables, all));
     }
 
-    private static Set<StoreRegion> regions(Collection<Place> places, Set<StoreRegion> all) {
-        Set<StoreRegion> regions = new LinkedHashSet<>(all);
+    private static Set<RegionHandle> regions(Collection<Place> places, Set<RegionHandle> all) {
+        Set<RegionHandle> regions = new LinkedHashSet<>(all);
         places.forEach(place -> regions.add(place.region));
         return regions;
     }
 
-    private void goWithout(Collection<Place> places, Set<StoreRegion> all) {
+    private void goWithout(Collection<Place> places, Set<RegionHandle> all) {
         Outbox outbox = store.outbox();
         if (outbox != null) {
             writeTo(outbox, places, all);
@@ -359,7 +359,7 @@ final class TransactionSync implements CacheTransactionSynchronization {
         unlocked.changes(regions(places, all));
     }
 
-    private void writeTo(Outbox outbox, Collection<Place> places, Set<StoreRegion> all) {
+    private void writeTo(Outbox outbox, Collection<Place> places, Set<RegionHandle> all) {
         if (!session.isTransactionInProgress()) {
             throw new CacheException(
                     "the second-level cache did not acknowledge this change, and the outbox cannot record it without a" + " transaction; retry in a transaction (setting "
@@ -372,14 +372,14 @@ final class TransactionSync implements CacheTransactionSynchronization {
         outbox.write(session, changed);
     }
 
-    private Command.SoftLock command(LockId id, Collection<Place> places, Set<StoreRegion> all) {
+    private Command.SoftLock command(LockId id, Collection<Place> places, Set<RegionHandle> all) {
         List<Slot> slots = new ArrayList<>(places.size());
         places.forEach(place -> slots.add(place.region.slot(place.key)));
         return new Command.SoftLock(
                 id,
                 session.getFactory().getCache().getRegionFactory().getTimeout(),
                 slots,
-                all.stream().map(StoreRegion::cacheId).toList());
+                all.stream().map(RegionHandle::cacheId).toList());
     }
 
     /** Arranges to release the locks when a transaction that this session does not own completes. */

@@ -55,11 +55,14 @@ final class Values {
     private static final String UNFETCHED =
             LazyPropertyInitializer.UNFETCHED_PROPERTY.getClass().getName();
 
-    private static final List<String> HIBERNATE =
-            List.of("org.hibernate.cache.**", "org.hibernate.type.**", UNFETCHED, ResultColumns.class.getName());
+    /** Creates class filters that also allow the classes that the settings name. */
+    interface ClassFilters {
+        ClassFilter create(List<String> patterns, Class<?>... types);
+    }
 
-    private final Supplier<RegionStore> store;
+    private final Supplier<ClassFilters> filters;
     private final Supplier<SessionFactoryImplementor> factory;
+    private final QueryResultConverter results;
     private final String writer;
     private final Set<String> warned = ConcurrentHashMap.newKeySet();
     private volatile @Nullable StandardMarshaller marshaller;
@@ -73,9 +76,11 @@ final class Values {
     Values(
             String namespace,
             boolean structured,
-            Supplier<RegionStore> store,
+            QueryResultConverter results,
+            Supplier<ClassFilters> filters,
             Supplier<SessionFactoryImplementor> factory) {
-        this.store = store;
+        this.results = results;
+        this.filters = filters;
         this.factory = factory;
         writer = FORMAT + "|" + majorMinor(Version.getVersionString()) + "|" + namespace
                 + (structured ? "|structured|" : "|");
@@ -98,7 +103,8 @@ final class Values {
     StandardMarshaller marshaller() {
         StandardMarshaller known = marshaller;
         if (known == null) {
-            ClassFilter filter = store.get().classFilter(HIBERNATE, attributeTypes(factory.get()));
+            List<String> patterns = List.of("org.hibernate.cache.**", "org.hibernate.type.**", UNFETCHED, results.storedClass().getName());
+            ClassFilter filter = filters.get().create(patterns, attributeTypes(factory.get()));
             known = new StandardMarshaller(
                     filter, new EntityLoader(factory.get()), StandardMarshaller.DEFAULT_MAX_DEPTH);
             marshaller = known;
@@ -192,7 +198,7 @@ final class Values {
             Parts.write(out, marshaller(), collection.getState());
         } else {
             out.writeByte(OTHER);
-            Parts.write(out, marshaller(), ResultColumns.packed(value, factory.get()));
+            Parts.write(out, marshaller(), results.toStored(value, factory.get()));
         }
     }
 
@@ -235,7 +241,7 @@ final class Values {
         byte kind = all.readByte();
         Object first = Parts.read(all, marshaller());
         return switch (kind) {
-            case OTHER -> ResultColumns.unpacked(first, factory.get());
+            case OTHER -> results.fromStored(first, factory.get());
             case COLLECTION ->
                 StructuredCollectionCacheEntry.INSTANCE.destructure(Arrays.asList((Object[]) first), factory.get());
             case ENTITY -> entity(String.valueOf(first), Parts.read(all, marshaller()), Parts.read(all, marshaller()));

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests two application versions side by side that map a class of the same name differently. */
 class RollingUpgradeTest {
     private static final String BEFORE = "String name;";
-    /** The new attribute sorts before the old one, and this version has its own table. */
+    /** Adds an attribute that sorts before the existing one, and a collection with its own table. */
     private static final String AFTER = """
             Integer amount = 7;
             String name;
