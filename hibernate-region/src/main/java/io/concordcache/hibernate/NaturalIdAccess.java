@@ -68,7 +68,7 @@ final class NaturalIdAccess extends DomainAccess implements NaturalIdDataAccess 
     }
 
     /**
-     * Evicts the entry. Hibernate calls this internally before a delete. {@link DeletedNaturalIds} also locks the key,
+     * Evicts the entry. Hibernate calls this internally before a delete. The delete listener also locks the key,
      * so a failure is ignored unless the policy is {@link FailurePolicy#FAIL}.
      */
     @Override

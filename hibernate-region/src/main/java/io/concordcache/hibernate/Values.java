@@ -56,7 +56,7 @@ final class Values {
             LazyPropertyInitializer.UNFETCHED_PROPERTY.getClass().getName();
 
     /** Creates class filters that also allow the classes that the settings name. */
-    interface ClassFilters {
+    public interface ClassFilters {
         ClassFilter create(List<String> patterns, Class<?>... types);
     }
 

@@ -1,17 +1,24 @@
 package io.concordcache.hibernate;
 
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
+import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
+import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
+import com.tngtech.archunit.library.dependencies.SliceAssignment;
+import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 
-/** What this module may see. */
+/** Enforces the module's dependency rules. */
 @AnalyzeClasses(packages = "io.concordcache.hibernate", importOptions = ImportOption.DoNotIncludeTests.class)
 class ArchitectureTest {
+    private static final String ROOT = "io.concordcache.hibernate";
+
     @ArchTest
-    static final ArchRule NOBODY_SEES_RATIS_OR_JCACHE = noClasses()
+    static final ArchRule NO_DEPENDENCY_ON_RATIS_OR_JCACHE = noClasses()
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage(
@@ -22,10 +29,72 @@ class ArchitectureTest {
                     "io.concordcache.jcache..",
                     "javax.cache..");
 
-    /** They differ from version to version, and are wrong between nodes. */
+    /** Hibernate's stock classes differ between versions, and are not correct in a cluster. */
     @ArchTest
-    static final ArchRule NOBODY_SEES_THE_STOCK_CLASSES = noClasses()
+    static final ArchRule NO_DEPENDENCY_ON_STOCK_CLASSES = noClasses()
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage("org.hibernate.cache.spi.support..", "org.hibernate.cache.internal..");
+
+    @ArchTest
+    static final ArchRule LAYERS = layeredArchitecture()
+            .consideringOnlyDependenciesInLayers()
+            .ensureAllClassesAreContainedInArchitecture()
+            .layer("root")
+            .definedBy(ROOT)
+            .layer("config")
+            .definedBy(ROOT + ".config")
+            .layer("codec")
+            .definedBy(ROOT + ".codec")
+            .layer("store")
+            .definedBy(ROOT + ".store")
+            .layer("transaction")
+            .definedBy(ROOT + ".transaction")
+            .layer("region")
+            .definedBy(ROOT + ".region")
+            .layer("access")
+            .definedBy(ROOT + ".access")
+            .layer("event")
+            .definedBy(ROOT + ".event")
+            .whereLayer("config")
+            .mayNotAccessAnyLayer()
+            .whereLayer("codec")
+            .mayOnlyAccessLayers("config")
+            .whereLayer("store")
+            .mayOnlyAccessLayers("config")
+            .whereLayer("transaction")
+            .mayOnlyAccessLayers("config", "store")
+            .whereLayer("region")
+            .mayOnlyAccessLayers("config", "codec", "store", "transaction")
+            .whereLayer("access")
+            .mayOnlyAccessLayers("config", "codec", "store", "transaction", "region")
+            .whereLayer("event")
+            .mayOnlyAccessLayers("access");
+
+    @ArchTest
+    static final ArchRule NO_PACKAGE_CYCLES =
+            slices().matching("io.concordcache.(**)").should().beFreeOfCycles();
+
+    @ArchTest
+    static final ArchRule NO_CLASS_CYCLES =
+            slices().assignedFrom(new TopLevelClasses()).should().beFreeOfCycles();
+
+    /** Treats each top-level class, with its nested classes, as one slice. */
+    private static final class TopLevelClasses implements SliceAssignment {
+        @Override
+        public SliceIdentifier getIdentifierOf(JavaClass type) {
+            JavaClass outermost = type.getBaseComponentType();
+            while (outermost.getEnclosingClass().isPresent()) {
+                outermost = outermost.getEnclosingClass().get();
+            }
+            return outermost.getPackageName().startsWith(ROOT)
+                    ? SliceIdentifier.of(outermost.getName())
+                    : SliceIdentifier.ignore();
+        }
+
+        @Override
+        public String getDescription() {
+            return "top-level classes";
+        }
+    }
 }

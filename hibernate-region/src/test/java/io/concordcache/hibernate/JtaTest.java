@@ -264,7 +264,7 @@ class JtaTest {
             session.update(item);
         }
         manager.commit();
-        if (!Version.getVersionString().startsWith("6.")) { // this version bypasses the cache
+        if (!Version.getVersionString().startsWith("6.")) { // Hibernate 6 bypasses the cache
             everybodyReads("new");
         }
     }
