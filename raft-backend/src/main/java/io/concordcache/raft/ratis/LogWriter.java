@@ -14,9 +14,9 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Appends entries to the log: here if this member leads, else through the leader. Thread-safe. */
+/** Appends entries to the log: locally on the leader, otherwise by forwarding them to it. Thread-safe. */
 public final class LogWriter {
-    /** Decides on the leader whether an entry gets into the log. Must not block. */
+    /** Decides on the leader whether to admit an entry to the log. Must not block. */
     public interface Admission {
         /** Calls {@code append} with the entry, or fails as {@link GroupCommit.Log} describes. */
         CompletableFuture<Logged> admit(LogEntry entry, Function<LogEntry, CompletableFuture<Logged>> append);
@@ -31,11 +31,11 @@ public final class LogWriter {
     private final Traces traces;
 
     /**
-     * Appends as the member of these settings.
+     * Creates a writer for one member.
      *
-     * @param cluster null for a member that stands alone
-     * @param machine of the member as it runs now
-     * @param member as it runs now, null while it does not
+     * @param cluster null for a single node
+     * @param machine supplies the current state machine
+     * @param member supplies the running server, or null while there is none
      */
     public LogWriter(
             @Nullable ClusterSettings cluster,
@@ -71,7 +71,7 @@ public final class LogWriter {
         });
     }
 
-    /** Appends to the log of this member, which leads. */
+    /** Appends to the local log. This member must be the leader. */
     public CompletableFuture<Logged> append(RatisMember leading, LogEntry entry) {
         return admission.admit(
                 entry, admitted -> observers.appending(admitted.commands().size(), () -> leading.append(admitted)));

@@ -24,22 +24,22 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/** What a member asks the others, each over one connection. */
+/** Sends a member's requests to its peers, over one connection each. */
 public final class PeerClient implements AutoCloseable {
-    /** An entry that is not answered in this time is sent again, to whoever leads then; it is applied once. */
+    /** After this timeout an entry is resent to the current leader. It is still applied only once. */
     private static final Duration APPEND_TIMEOUT = Duration.ofSeconds(2);
 
     private static final Duration POSITION_TIMEOUT = Duration.ofSeconds(1);
 
     /**
-     * Bounds the clients' entries that await the leader's answer. They stay on the heap until then, and this member's own requests
-     * queue behind them on the connection. Above the largest log entry.
+     * Bounds the clients' entries that await the leader's response. They stay on the heap until then, and this member's
+     * own requests queue behind them on the connection. Larger than the largest log entry.
      */
     private static final int MAX_RELAYED_BYTES = 4 << 20;
 
     private final Channels channels;
     private final Semaphore relayedBytes = new Semaphore(MAX_RELAYED_BYTES);
-    /** What the leader has not answered: an entry of each {@link GroupCommit} of this member and its clients at most. */
+    /** The entries in flight to the leader: at most one per {@link GroupCommit} of this member and its clients. */
     private final Map<Long, CompletableFuture<Logged>> open = new ConcurrentHashMap<>();
 
     private final ExecutorService relayReplies = Executors.newCachedThreadPool(Threads.daemon("concord-relay"));
@@ -69,7 +69,7 @@ public final class PeerClient implements AutoCloseable {
         int bytes = (int) Math.min(size, MAX_RELAYED_BYTES); // the leader rejects an entry that is too large
         if (!relayedBytes.tryAcquire(bytes)) {
             return CompletableFuture.failedFuture(new GroupCommit.NotAppendedException(
-                    "member " + self.id() + " is forwarding too many writes to the leader; try again", null));
+                    "member " + self.id() + " is forwarding too many writes to the leader; retry later", null));
         }
         try {
             return send(leader, self, request.append(), () -> relayedBytes.release(bytes));
@@ -79,7 +79,7 @@ public final class PeerClient implements AutoCloseable {
         }
     }
 
-    /** For the replies to relayed entries, which may wait for their clients. */
+    /** Returns the executor for replies to relayed entries, which may block on their clients. */
     public Executor relayReplies() {
         return relayReplies;
     }
@@ -90,7 +90,7 @@ public final class PeerClient implements AutoCloseable {
         if (leader == null || leader.equals(self)) {
             released.run();
             return CompletableFuture.failedFuture(
-                    new GroupCommit.NotAppendedException("no leader is known; perhaps one is being elected", null));
+                    new GroupCommit.NotAppendedException("no leader is known; an election may be in progress", null));
         }
         CompletableFuture<Logged> result = channels.call(leader, request, APPEND_TIMEOUT)
                 .whenComplete((response, failure) -> released.run())
@@ -101,7 +101,7 @@ public final class PeerClient implements AutoCloseable {
         return result;
     }
 
-    /** Another member leads, so the one that was asked may never answer. */
+    /** Fails the entries in flight, because the previous leader may never respond. */
     public void leaderChanged() {
         open.values()
                 .forEach(entry ->
@@ -114,7 +114,7 @@ public final class PeerClient implements AutoCloseable {
                     if (response instanceof Response.Position position) {
                         return new Position(position.lastIndex(), position.configurationIndex());
                     }
-                    throw new IllegalStateException("answered " + response);
+                    throw new IllegalStateException("unexpected response " + response);
                 });
     }
 

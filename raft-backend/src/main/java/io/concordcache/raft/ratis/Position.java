@@ -1,4 +1,4 @@
 package io.concordcache.raft.ratis;
 
-/** How far a member is. */
+/** A member's log position: the index of its last entry, and of its newest configuration. */
 public record Position(long lastIndex, long configurationIndex) {}

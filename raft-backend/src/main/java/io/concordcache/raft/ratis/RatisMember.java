@@ -75,18 +75,18 @@ public final class RatisMember implements AutoCloseable {
     private static final long SNAPSHOT_TIMEOUT_MILLIS = 60_000;
 
     static {
-        // Ratis ends the JVM when something goes badly wrong, and when any thread at all ends with an exception: not in
-        // the JVM of a user.
+        // Ratis exits the JVM on fatal errors, and on an uncaught exception in any thread. An embedded library must
+        // not.
         Thread.UncaughtExceptionHandler users = Thread.getDefaultUncaughtExceptionHandler();
         ExitUtils.disableSystemExit();
         Thread.setDefaultUncaughtExceptionHandler(users);
     }
 
-    private static final long OLD_MILLIS = 1_000;
+    private static final long OUTDATED_MILLIS = 1_000;
 
     private final RaftServer server;
     private final RatisStateMachine stateMachine;
-    /** Connections of others to this member. */
+    /** The incoming connections. */
     private final Closeable links;
 
     private final RaftPeerId id;
@@ -95,14 +95,17 @@ public final class RatisMember implements AutoCloseable {
     private final AtomicLong callId = new AtomicLong();
     private final WriteBacklog backlog;
 
-    /** Since when the configuration that votes was found to be an old one, null if it was not at the last look. */
-    private @Nullable Timestamp oldSince;
+    /** When Ratis was first seen using an outdated configuration; null if it was current at the last check. */
+    private @Nullable Timestamp outdatedSince;
 
     private volatile RaftServer.@Nullable Division division;
-    /** The division as it takes requests without a hop to another thread; an interface that it does not declare. */
+    /**
+     * The division, cast to an interface that Ratis' API does not declare for it. Accepts requests without a thread
+     * handoff.
+     */
     private volatile @Nullable RaftClientAsynchronousProtocol requests;
 
-    /** Each write of a follower asks for it. */
+    /** Cached, because each write on a follower needs it. */
     private volatile @Nullable KnownLeader knownLeader;
 
     private record KnownLeader(RaftPeerId id, long configurationIndex, Member member) {}
@@ -120,17 +123,16 @@ public final class RatisMember implements AutoCloseable {
         return RaftGroupId.valueOf(UUID.nameUUIDFromBytes(("concord:" + clusterName).getBytes(StandardCharsets.UTF_8)));
     }
 
-    /** Where in the directory of a member Ratis keeps what is of this cluster. */
+    /** Returns the subdirectory in which Ratis stores this cluster's data. */
     public static Path groupDirectory(Path directory, String clusterName) {
         return directory.resolve(groupId(clusterName).getUuid().toString());
     }
 
-    /** Its name in Ratis. */
     public RaftGroupMemberId memberId() {
         return RaftGroupMemberId.valueOf(id, groupId);
     }
 
-    /** Starts a member that stands alone. It leads when the state machine hears so. */
+    /** Starts a single node. The state machine is notified when it has become leader. */
     public static RatisMember startAlone(MemberSettings settings, Path directory, RatisStateMachine stateMachine) {
         RaftGroupId groupId = groupId(settings.clusterName());
         RaftGroup group = RaftGroup.valueOf(
@@ -143,8 +145,8 @@ public final class RatisMember implements AutoCloseable {
     }
 
     /**
-     * Starts a member of a cluster. If its directory is new it is in no group yet and only answers requests; see {@link
-     * #form} and {@link #awaitJoin}.
+     * Starts a cluster member. With a new directory it has no group yet and only serves requests; see {@link #form} and
+     * {@link #awaitJoin}.
      *
      * @param initial the configuration of an existing group until its log has one
      */
@@ -234,7 +236,7 @@ public final class RatisMember implements AutoCloseable {
         division = entered;
     }
 
-    /** The shortest election timeout at present. */
+    /** Returns the current minimum election timeout. */
     public long electionTimeoutMillis() {
         RaftServer.Division now = division;
         return now == null ? ElectionTimeout.BASE_MILLIS : now.properties().minRpcTimeoutMs();
@@ -244,7 +246,7 @@ public final class RatisMember implements AutoCloseable {
         return division != null;
     }
 
-    /** Makes the group with these members; the same on each of them. */
+    /** Bootstraps the group with this membership, which must be the same on all its members. */
     public void form(Membership membership) throws IOException {
         addGroup(group(groupId, membership));
     }
@@ -264,12 +266,12 @@ public final class RatisMember implements AutoCloseable {
                 .build();
     }
 
-    /** Makes a group without members, in which this one waits until the leader of the cluster adds it. */
+    /** Creates an empty group, in which this member waits for the leader to add it. Does not wait itself. */
     public void awaitJoin() throws IOException {
         addGroup(RaftGroup.valueOf(groupId));
     }
 
-    /** As {@link #awaitJoin()}, where it is to be a replica first. */
+    /** As {@link #awaitJoin()}, for a member that joins as a learner. */
     public void awaitReplica(Member self) throws IOException {
         addGroup(RaftGroup.valueOf(groupId, replica(self)));
     }
@@ -284,15 +286,15 @@ public final class RatisMember implements AutoCloseable {
     }
 
     /**
-     * Puts an entry into the log, if this member leads; completes when it is applied here and stable.
+     * On the leader: appends an entry. Completes when it is applied here and stable.
      *
-     * @return fails with {@link GroupCommit.NotAppendedException} if it is surely not in the log
+     * @return fails with {@link GroupCommit.NotAppendedException} if the entry is definitely not in the log
      */
     public CompletableFuture<Logged> append(LogEntry entry) {
         RaftClientAsynchronousProtocol to = requests;
         if (to == null || !isLeader()) {
             return CompletableFuture.failedFuture(
-                    new GroupCommit.NotAppendedException("this member does not lead", null));
+                    new GroupCommit.NotAppendedException("this member is not the leader", null));
         }
         CompletableFuture<Logged> result = new CompletableFuture<>();
         EntryMessage message = new EntryMessage(entry, result);
@@ -314,7 +316,7 @@ public final class RatisMember implements AutoCloseable {
                 backlog.remove(bytes);
                 if (failure != null) {
                     result.completeExceptionally(failure);
-                } else if (reply.getException() != null) { // else the state machine answers
+                } else if (reply.getException() != null) { // on success the state machine completes the result
                     result.completeExceptionally(cause(reply.getException()));
                 }
             });
@@ -332,7 +334,7 @@ public final class RatisMember implements AutoCloseable {
                 : refusal;
     }
 
-    /** Whether this member leads a group without others. */
+    /** Returns whether this member is the leader and the only member. */
     public boolean leadsAlone() {
         return isLeader() && members().size() == 1;
     }
@@ -342,7 +344,7 @@ public final class RatisMember implements AutoCloseable {
         return in != null && in.getInfo().isLeader();
     }
 
-    /** Whether this member leads, and has applied all that was committed before it did. */
+    /** Returns whether this member is the leader and has applied all entries of earlier terms. */
     public boolean isReady() {
         RaftServer.Division in = division;
         return in != null && in.getInfo().isLeaderReady();
@@ -353,13 +355,13 @@ public final class RatisMember implements AutoCloseable {
         return in == null ? 0 : in.getInfo().getCurrentTerm();
     }
 
-    /** Up to where this member knows the log to be committed; -1 if it is in no group. */
+    /** Returns the local commit index, or -1 without a group. */
     public long commitIndex() {
         RaftServer.Division in = division;
         return in == null ? -1 : in.getRaftLog().getLastCommittedIndex();
     }
 
-    /** Since when the leader was not heard, in milliseconds; 0 on the leader, and where nobody is followed. */
+    /** Returns the time since the leader's last message; 0 on the leader, or if no leader is known. */
     public long leaderSilentMillis() {
         RaftServer.Division in = division;
         return in == null
@@ -371,7 +373,7 @@ public final class RatisMember implements AutoCloseable {
                         .getLastRpcElapsedTimeMs();
     }
 
-    /** The member that leads as far as this one knows, null for none. */
+    /** Returns the known leader, or null for none. */
     @Nullable
     public Member leader() {
         RaftServer.Division in = division;
@@ -393,13 +395,13 @@ public final class RatisMember implements AutoCloseable {
         return known == null ? null : known.member;
     }
 
-    /** Members of the newest configuration in the log, replicas too; empty for one that waits to join. */
+    /** Returns the voters and learners of the newest configuration; none while this member waits to join. */
     public List<Member> members() {
         RaftServer.Division in = division;
         return in == null ? List.of() : members(configuration(in).all());
     }
 
-    /** Who of them votes. */
+    /** Returns the newest configuration, split into voters and learners. */
     public Membership membership() {
         RaftServer.Division in = division;
         if (in == null) {
@@ -417,9 +419,9 @@ public final class RatisMember implements AutoCloseable {
     }
 
     /**
-     * The newest configuration. The one that Ratis uses may be older: a follower that cuts entries off forgets those that
-     * take their place, if a configuration is among them (Ratis 3.3.0, {@code ServerState.truncate} after {@code
-     * updateConfiguration}).
+     * Returns the newest configuration. Ratis may be using an older one: a follower that truncates its log forgets a
+     * configuration among the replacing entries (Ratis 3.3.0, {@code ServerState.truncate} after
+     * {@code updateConfiguration}).
      */
     private VoterConfiguration configuration(RaftServer.Division in) {
         VoterConfiguration used = VoterConfiguration.of(in.getRaftConf());
@@ -428,18 +430,19 @@ public final class RatisMember implements AutoCloseable {
     }
 
     /**
-     * Whether Ratis has voted by an old configuration with other members for a while, see {@link #configuration}; a restart mends
-     * it. For a moment it does so with each piece of a snapshot, too ({@code SnapshotInstallationHandler.installSnapshotImpl}).
+     * Returns whether Ratis has been using outdated voters for a second or more; see {@link #configuration}. A restart
+     * fixes that. It also happens briefly with each snapshot chunk
+     * ({@code SnapshotInstallationHandler.installSnapshotImpl}).
      */
     public synchronized boolean votesByOldConfiguration() {
         if (!usesOldConfiguration()) {
-            oldSince = null;
+            outdatedSince = null;
             return false;
         }
-        if (oldSince == null) {
-            oldSince = Timestamp.currentTime();
+        if (outdatedSince == null) {
+            outdatedSince = Timestamp.currentTime();
         }
-        return oldSince.elapsedTimeMs() >= OLD_MILLIS;
+        return outdatedSince.elapsedTimeMs() >= OUTDATED_MILLIS;
     }
 
     private boolean usesOldConfiguration() {
@@ -454,7 +457,7 @@ public final class RatisMember implements AutoCloseable {
                         && ids(used.previous()).equals(ids(newest.previous())));
     }
 
-    /** How far the log goes here, whether committed or not. */
+    /** Returns the local log position, including uncommitted entries. */
     public Position position() {
         RaftServer.Division in = division;
         if (in == null) {
@@ -467,7 +470,7 @@ public final class RatisMember implements AutoCloseable {
                 configuration(in).index());
     }
 
-    /** Term of the last log entry, or of the snapshot that replaced it; 0 for none. */
+    /** Returns the term of the last log entry, or of the snapshot that replaced it; 0 for none. */
     public long lastTerm() {
         RaftServer.Division in = division;
         TermIndex last = in == null ? null : in.getRaftLog().getLastEntryTermIndex();
@@ -475,7 +478,7 @@ public final class RatisMember implements AutoCloseable {
         return Math.max(last == null ? 0 : last.getTerm(), snapshot == null ? 0 : snapshot.getTerm());
     }
 
-    /** Who votes, be this member one of them or a replica; null if it is in no group, or not in it any more. */
+    /** Returns the voters, whether this member is a voter or a learner. Null if it has no group or was removed. */
     @Nullable
     public Voters voters() {
         RaftServer.Division in = division;
@@ -502,10 +505,9 @@ public final class RatisMember implements AutoCloseable {
     }
 
     /**
-     * Changes who belongs to the group; completes when each that is new has the log, and the change is committed. Only on the
-     * leader.
+     * On the leader: changes the membership. Completes when the new members have caught up and the change is committed.
      *
-     * @param now as the caller saw it; if it has changed since, nothing is done
+     * @param now the expected current membership; the change fails if it differs
      */
     public CompletableFuture<?> change(Membership now, Membership next) {
         SetConfigurationRequest.Arguments arguments = SetConfigurationRequest.Arguments.newBuilder()
@@ -523,22 +525,22 @@ public final class RatisMember implements AutoCloseable {
         return members.stream().map(MemberNames::peer).toList();
     }
 
-    /** Whether this is why a change of the members failed: the lead was lost meanwhile. */
+    /** Returns whether a membership change failed because leadership was lost. */
     public static boolean isLostLead(Throwable failure) {
         return failure instanceof NotLeaderException;
     }
 
-    /** Whether this is why a change of the members failed: another one is in progress. */
+    /** Returns whether a membership change failed because another is in progress. */
     public static boolean isChangeInProgress(Throwable failure) {
         return failure instanceof ReconfigurationInProgressException;
     }
 
-    /** Ids of the members that may lead on when this one does not, the best first; none if this one does not lead. */
+    /** Returns the ids of the candidates for a leadership transfer, best first; none on a follower. */
     public List<String> heirs() {
         return stateMachine.followers().heirs();
     }
 
-    /** Hands the lead over; completes when the other has it. Only on the leader. */
+    /** On the leader: transfers leadership. Completes when the target has become leader. */
     public CompletableFuture<?> transferLeadership(String to, long timeoutMillis) {
         stateMachine.handsOver(true);
         return done(() -> server.transferLeadershipAsync(new TransferLeadershipRequest(
@@ -564,29 +566,29 @@ public final class RatisMember implements AutoCloseable {
                 : CompletableFuture.failedFuture(reply.getException());
     }
 
-    /** Of this member to those who may ask it for its vote, or whom it may ask. */
+    /** Returns the connections that carry this member's vote requests. */
     public VoteConnections voteConnections() {
         return new VoteConnections(server, memberId());
     }
 
-    /** Tells Ratis of a snapshot that was taken, so that it drops the log before. Does not wait. */
+    /** Notifies Ratis of a new snapshot, so that it purges the log up to it. Does not block. */
     public void snapshotTaken() {
         try {
             var unused = server.snapshotManagementAsync(SnapshotManagementRequest.newCreate(
                             clientId, id, groupId, callId.incrementAndGet(), SNAPSHOT_TIMEOUT_MILLIS, 1))
                     .whenComplete((reply, failure) -> {
                         if (failure != null) {
-                            LOG.debug("the log was not shortened this time", failure);
+                            LOG.debug("the log was not purged after this snapshot", failure);
                         }
                     });
         } catch (CompletionException e) {
-            LOG.debug("the log was not shortened this time", e);
+            LOG.debug("the log was not purged after this snapshot", e);
         }
     }
 
     /**
-     * Gives this handler to the threads that Ratis runs for the group now; it starts new ones with each change of role. A {@link
-     * ThreadGroup} with a handler would need no repeated calls, but before JDK 19 it would keep this class loader alive for ever.
+     * Sets this handler on the group's current Ratis threads. Call repeatedly, because each role change starts new
+     * ones. A {@link ThreadGroup} with a handler would avoid that, but before JDK 19 it would leak this class loader.
      */
     public void reportUncaughtTo(Thread.UncaughtExceptionHandler handler) {
         RaftServer.Division in = division;
@@ -603,7 +605,7 @@ public final class RatisMember implements AutoCloseable {
         }
     }
 
-    /** Whether it runs; false when Ratis gave it up. */
+    /** Returns false once the server is closed, including by Ratis after a failure. */
     public boolean isRunning() {
         RaftServer.Division in = division;
         DivisionInfo info = in == null ? null : in.getInfo();
@@ -628,7 +630,7 @@ public final class RatisMember implements AutoCloseable {
         try {
             server.close();
         } catch (IOException | RuntimeException e) {
-            LOG.warn("the Raft server did not end cleanly", e);
+            LOG.warn("the Raft server did not close cleanly", e);
         }
     }
 }

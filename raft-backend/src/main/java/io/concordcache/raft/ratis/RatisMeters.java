@@ -16,7 +16,7 @@ import org.apache.ratis.thirdparty.com.codahale.metrics.Metric;
 import org.apache.ratis.thirdparty.com.codahale.metrics.Snapshot;
 import org.apache.ratis.thirdparty.com.codahale.metrics.Timer;
 
-/** What Ratis counts of a member: its registries are those of the JVM, each for one member. */
+/** Reads a member's metrics from Ratis' JVM-wide registries. */
 public final class RatisMeters {
     private static final double NANOS_PER_SECOND = TimeUnit.SECONDS.toNanos(1);
     private static final double MEDIAN = 0.5;
@@ -25,7 +25,7 @@ public final class RatisMeters {
 
     private RatisMeters() {}
 
-    /** Empty if the application has put other registries in place of those of Ratis. */
+    /** Returns the metrics; none if the application has replaced Ratis' default registries. */
     public static List<EngineMetric> of(RatisMember running) {
         RaftGroupMemberId member = running.memberId();
         List<EngineMetric> all = new ArrayList<>();

@@ -19,18 +19,18 @@ import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.util.SizeInBytes;
 import org.apache.ratis.util.TimeDuration;
 
-/** What we tell Ratis, where its defaults do not fit a cache. */
+/** Builds the Ratis configuration, overriding the defaults that do not suit a cache. */
 final class ServerProperties {
     private static final TimeDuration NEVER = TimeDuration.valueOf(36_500, TimeUnit.DAYS);
     private static final long ELECTION_MIN_MILLIS = ElectionTimeout.BASE_MILLIS;
     private static final long ELECTION_MAX_MILLIS = ELECTION_MIN_MILLIS + ElectionTimeout.JITTER_MILLIS;
 
-    /** One that joins may be silent for so long, while it is busy with a large snapshot. */
+    /** How long a joining member may be unresponsive while it installs a large snapshot. */
     private static final long STAGING_MILLIS = 60_000;
 
     /**
-     * The largest entry that any member may write, and what Ratis adds. Not what this member may write: it reads what it
-     * wrote under another setting, and what others send.
+     * The largest entry that any member may write, plus Ratis' overhead. Independent of this member's own limit,
+     * because it also reads entries from other members and from earlier settings.
      */
     private static final int MAX_ENTRY_BYTES = (4 << 20) + (64 << 10);
 
@@ -44,31 +44,34 @@ final class ServerProperties {
             inCluster(p, Objects.requireNonNull(settings.address()), settings.operationTimeout());
         }
         RaftServerConfigKeys.setStorageDir(p, List.of(directory.toFile()));
-        // StartupChecks says it better, but a group may be formed long after them.
+        // StartupChecks gives a better message, but a group may be formed long after those checks.
         RaftServerConfigKeys.setStorageFreeSpaceMin(p, SizeInBytes.valueOf(StartupChecks.MIN_FREE_BYTES));
 
-        // However long the JVM was paused: it comes back, and Raft sees to the rest.
+        // Never close the server after a JVM pause: Raft copes with a member that returns.
         RaftServerConfigKeys.setCloseThreshold(p, NEVER);
-        // Outcomes are kept in the state machine; Ratis' own cache of replies only gives the collector work.
+        // The state machine deduplicates retries; Ratis' retry cache would only add GC load.
         RaftServerConfigKeys.RetryCache.setExpiryTime(p, millis(1));
 
         RaftServerConfigKeys.Log.Appender.setBufferByteLimit(p, SizeInBytes.valueOf(MAX_ENTRY_BYTES));
-        // While a piece is on its way the leader hears nothing of that follower, and steps down if that takes too long.
+        // The leader receives nothing from a follower while a chunk is in flight, and steps down if that takes too
+        // long.
         RaftServerConfigKeys.Log.Appender.setSnapshotChunkSizeMax(p, SizeInBytes.valueOf(512 << 10));
-        // On, each commit would be followed by an entry that says how far it went, for a start without a leader.
+        // Otherwise each commit would append an entry with the commit index, which only serves a start without a
+        // leader.
         RaftServerConfigKeys.Log.setLogMetadataEnabled(p, false);
-        // Who is behind gets the snapshot; however few entries it has replaced, they may be large.
+        // Lagging followers get the snapshot. Purge even a few entries, because they may be large.
         RaftServerConfigKeys.Log.setPurgeUptoSnapshotIndex(p, true);
         RaftServerConfigKeys.Log.setPurgeGap(p, 1);
-        // The one before may be on its way to a follower. Temporary files may be in memory, so there a transfer
-        // that has not opened its file yet starts again.
+        // The previous snapshot may be in transfer to a follower. Temporary files may occupy memory, so durability
+        // memory keeps only one, and a transfer that has not opened its file yet restarts.
         RaftServerConfigKeys.Snapshot.setRetentionFileNum(p, settings.durability() == Durability.MEMORY ? 1 : 2);
         return p;
     }
 
     private static void alone(RaftProperties p) {
         RaftConfigKeys.Rpc.setType(p, new LocalRpcType());
-        // There is nobody to lose the lead to: looked after seldom, elected at once, and kept over every pause.
+        // A single node cannot lose leadership to anyone: check rarely, elect immediately, and never step down after a
+        // pause.
         RaftServerConfigKeys.Rpc.setTimeoutMin(p, millis(1000));
         RaftServerConfigKeys.Rpc.setTimeoutMax(p, millis(2000));
         RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMin(p, millis(1));
@@ -84,15 +87,15 @@ final class ServerProperties {
         RaftServerConfigKeys.Rpc.setTimeoutMax(p, millis(ELECTION_MAX_MILLIS));
         RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMin(p, millis(ELECTION_MIN_MILLIS / 5));
         RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMax(p, millis(ELECTION_MAX_MILLIS / 3));
-        // Nobody counts a vote that comes later.
+        // A later vote would not be counted.
         RaftServerConfigKeys.Rpc.setRequestTimeout(p, millis(2 * ELECTION_MAX_MILLIS));
-        // After a longer pause a leader steps down (RaftServerProxy.handleJvmPause): not before the followers would
-        // time out.
+        // A leader steps down after a longer JVM pause (RaftServerProxy.handleJvmPause): not before its followers time
+        // out.
         RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(
                 p, millis(ElectionTimeout.limitMillis(operationTimeout) + ElectionTimeout.JITTER_MILLIS));
         RaftServerConfigKeys.setStagingTimeout(p, millis(STAGING_MILLIS));
-        // On, it would take requests that begin with the same index for the same, whatever their terms and lengths, and
-        // answer nothing any more after a snapshot that comes in between. What it is for, FollowerLog does.
+        // Otherwise Ratis treats requests with the same first index as duplicates, whatever their terms and lengths,
+        // and stops responding if a snapshot comes in between. FollowerLog does this job instead.
         RaftServerConfigKeys.Log.setAppendEntriesComposeEnabled(p, false);
     }
 

@@ -14,42 +14,45 @@ import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
 import org.apache.ratis.server.protocol.TermIndex;
 
-/** The snapshot of this member, piece by piece, for a member whose own is damaged: see {@link io.concordcache.raft.ratis.storage.SnapshotRepair}. */
+/**
+ * Serves this member's snapshot in chunks to a member whose own is corrupt; see
+ * {@link io.concordcache.raft.ratis.storage.SnapshotRepair}.
+ */
 public final class SnapshotChunkReader {
-    private static final int PIECE_BYTES = 1 << 20;
+    private static final int CHUNK_BYTES = 1 << 20;
 
     private SnapshotChunkReader() {}
 
     /**
-     * Reads a piece; blocks.
+     * Reads a chunk. Blocks.
      *
-     * @param wanted has a snapshot taken soon
-     * @param members the file in which Raft keeps the newest configuration
-     * @throws StoreUnavailableException if no snapshot goes so far; one is taken then
+     * @param wanted requests a new snapshot
+     * @param members Ratis' configuration file
+     * @throws StoreUnavailableException if no snapshot reaches the requested index; one is then requested
      */
     public static Response read(
             RatisMember member, RatisStateMachine machine, Runnable wanted, Path members, Request.Fetch asked) {
         if (!member.hasGroup()) {
-            throw new StoreUnavailableException("this member is in no group yet");
+            throw new StoreUnavailableException("this member has not joined a Raft group yet");
         }
         TermIndex at = asked.index() < 0 ? machine.latestSnapshot() : TermIndex.valueOf(asked.term(), asked.index());
         if (at == null || at.getIndex() < asked.from()) {
             wanted.run();
-            throw new StoreUnavailableException("no snapshot goes up to " + asked.from() + " yet; ask again");
+            throw new StoreUnavailableException("no snapshot reaches index " + asked.from() + " yet; retry later");
         }
         try (FileChannel file =
                 FileChannel.open(machine.snapshotFile(at.getTerm(), at.getIndex()), StandardOpenOption.READ)) {
             long left = Math.max(0, file.size() - Math.max(0, asked.offset()));
-            ByteBuffer piece = ByteBuffer.allocate((int) Math.min(PIECE_BYTES, left));
-            for (int read = 0; read >= 0 && piece.hasRemaining(); ) {
-                read = file.read(piece, asked.offset() + piece.position());
+            ByteBuffer chunk = ByteBuffer.allocate((int) Math.min(CHUNK_BYTES, left));
+            for (int read = 0; read >= 0 && chunk.hasRemaining(); ) {
+                read = file.read(chunk, asked.offset() + chunk.position());
             }
             return new Response.Piece(
                     at.getTerm(),
                     at.getIndex(),
                     file.size(),
                     Bytes.wrap(Files.readAllBytes(members)),
-                    Bytes.wrap(Arrays.copyOf(piece.array(), piece.position())));
+                    Bytes.wrap(Arrays.copyOf(chunk.array(), chunk.position())));
         } catch (IOException | IllegalArgumentException e) {
             throw new StoreUnavailableException("the snapshot cannot be read: " + e, e);
         }

@@ -5,9 +5,10 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Who votes.
+ * The voting members of a configuration.
  *
- * @param previous of the configuration that is being left, empty if none is
+ * @param previous the old configuration's voters during joint consensus, otherwise empty
+ * @param others the voters of both, except this member
  */
 public record Voters(long configurationIndex, Set<String> current, Set<String> previous, List<Member> others) {
     public boolean isMajority(Set<String> of) {

@@ -4,14 +4,16 @@ import io.concordcache.raft.ratis.log.LogMemory;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Bounds and counts what a leader has taken in and not yet answered. Ratis has bounds of its own, 4,096 entries and 64 MB by default
- * ({@code raft.server.write.element-limit}, {@code byte-limit}), but its answer does not tell whether an entry is in the log;
- * so these are lower, and it is never asked for more. Thread-safe.
+ * Bounds and accounts for the entries that a leader has admitted but not yet completed. Ratis has its own limits, by
+ * default 4,096 entries and 64 MB ({@code raft.server.write.element-limit}, {@code byte-limit}), but its rejection does
+ * not say whether the entry is in the log. These limits are lower, so Ratis' are never reached. Thread-safe.
  */
 final class WriteBacklog {
     static final int MAX_ENTRIES = 4000;
 
-    /** Small entries, such as lease renewals, may exceed the limit by so much, so that large ones do not starve them. */
+    /**
+     * Small entries, such as lease renewals, may exceed the limit by this much, so that large ones do not starve them.
+     */
     static final long RESERVE_BYTES = 1 << 20;
 
     private static final long SMALL_BYTES = 64 << 10;
@@ -24,12 +26,12 @@ final class WriteBacklog {
         this.memory = memory;
     }
 
-    /** Takes an entry in; returns why it does not, in words, or null if it does. */
+    /** Admits an entry. Returns null on success, otherwise the reason for the rejection. */
     synchronized @Nullable String add(long size) {
         long limit = memory.inFlightLimit() + (size <= SMALL_BYTES ? RESERVE_BYTES : 0);
         if (entries >= MAX_ENTRIES || (bytes + size > limit && entries > 0)) {
             return "the leader has " + entries + " entries of " + bytes
-                    + " bytes under way, which is as much as it takes";
+                    + " bytes in flight, which is its limit";
         }
         entries++;
         bytes += size;
@@ -37,7 +39,7 @@ final class WriteBacklog {
         return null;
     }
 
-    /** One that was taken in is answered, or has failed. */
+    /** Releases an admitted entry that has completed or failed. */
     synchronized void remove(long size) {
         entries--;
         bytes -= size;

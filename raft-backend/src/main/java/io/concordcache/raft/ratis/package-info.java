@@ -1,4 +1,7 @@
-/** The adapter to Ratis' server: its state machine, its files, and what it sends to followers. */
+/**
+ * Runs a member's Ratis server: starts it, appends entries and changes its membership. Internal: not part of the public
+ * API.
+ */
 @NullMarked
 package io.concordcache.raft.ratis;
 

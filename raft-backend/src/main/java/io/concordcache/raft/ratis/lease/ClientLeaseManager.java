@@ -38,28 +38,29 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * The clock, the messages and the waiting for {@link SubLeases}: clients of this member answer linearizable reads from their own
- * memory, and no entry of the log counts as known here before they have dropped what it changes. Thread-safe.
+ * Drives {@link SubLeases} with a clock, messages and waits. Clients of this member serve linearizable reads from their
+ * near caches, so the member acknowledges a log entry only after they have invalidated the keys that it changes.
+ * Thread-safe.
  */
 public final class ClientLeaseManager implements RatisStateMachine.LogWatch {
     private static final Logger LOG = Log.of(ClientLeaseManager.class);
-    /** There while clients may have leases that a next life of this member would not know of. */
+    /** A marker file. It exists while clients may hold leases that this member would not know of after a restart. */
     private static final String FILE = "client-leases";
 
-    private static final int MOST_COPIES = 100_000;
-    /** So many drops go to a client on the thread that writes; if it answers none of them, the next go on another. */
-    private static final int UNANSWERED = 64;
-    /** A client that is granted nothing asks again after so long. */
-    private static final Duration NEVER = Duration.ofMinutes(1);
-    /** Clients are forgotten that have not asked for so many leases. */
-    private static final int FORGOTTEN = 10;
+    private static final int MAX_NEAR_ENTRIES = 100_000;
+    /** After this many unacknowledged invalidations to a client, further ones are sent off the writing thread. */
+    private static final int MAX_UNACKNOWLEDGED = 64;
+    /** How long a client waits before it retries a refused lease request. */
+    private static final Duration REFUSAL_BACKOFF = Duration.ofMinutes(1);
+    /** A client that has not renewed for this many lease periods is forgotten. */
+    private static final int MAX_IDLE_PERIODS = 10;
 
     private record Waiter(long index, CompletableFuture<Void> done) {}
 
     private static final class Client {
         private volatile Caller caller;
         private volatile long asked;
-        private final AtomicInteger unanswered = new AtomicInteger();
+        private final AtomicInteger unacknowledged = new AtomicInteger();
 
         Client(Caller caller, long asked) {
             this.caller = caller;
@@ -84,12 +85,12 @@ public final class ClientLeaseManager implements RatisStateMachine.LogWatch {
     private volatile boolean ended;
 
     /**
-     * Grants leases of this length at most; none if it is zero.
+     * Grants leases of at most {@code longest}; none if it is zero.
      *
-     * @param own for how many nanoseconds this member may count on its own lease at a time
-     * @param directory where a next life of this member finds that there were leases; null if it knows nothing of this one
-     * @param confirmed runs when more of the log may be confirmed; must not wait
-     * @param pool counts the index of the clients' copies
+     * @param own maps a time to the nanoseconds that then remain of this member's own lease
+     * @param directory holds the marker file for the next start; null if no state survives a restart
+     * @param confirmed runs when the confirmed index may have advanced; must not block
+     * @param pool accounts for the index of the clients' near-cache entries
      */
     public ClientLeaseManager(
             Duration longest,
@@ -107,14 +108,14 @@ public final class ClientLeaseManager implements RatisStateMachine.LogWatch {
         this.confirmed = confirmed;
     }
 
-    /** The log goes up to there; called before this member tells anybody of it. */
+    /** Called with the log's last index, before this member reports it to anyone. */
     @Override
     public synchronized void opened(long lastIndex) {
         if (longest.isZero() || leases != null) {
             return;
         }
         SubLeases granting =
-                new SubLeases(own, new SecureRandom().nextLong(), longest.toNanos(), MOST_COPIES, lastIndex, budget);
+                new SubLeases(own, new SecureRandom().nextLong(), longest.toNanos(), MAX_NEAR_ENTRIES, lastIndex, budget);
         if (file != null && Files.exists(file)) {
             granting.forgot(Math.max(longest.toNanos(), marked(file)), System.nanoTime());
         }
@@ -123,33 +124,33 @@ public final class ClientLeaseManager implements RatisStateMachine.LogWatch {
 
     // Clients
 
-    /** Answers a client that asks for a lease, or for more time. */
+    /** Handles a client's request for a new lease or a renewal. */
     public Response.Granted grant(String client, long lease, Caller caller) {
         SubLeases granting = leases;
         if (granting == null || ended || !mark()) {
-            return new Response.Granted(SubLeases.NONE, NEVER.toNanos(), null);
+            return new Response.Granted(SubLeases.NONE, REFUSAL_BACKOFF.toNanos(), null);
         }
         long now = System.nanoTime();
         Client known = clients.computeIfAbsent(client, name -> new Client(caller, now));
         known.caller = caller;
         known.asked = now;
-        clients.values().removeIf(each -> now - each.asked > FORGOTTEN * longest.toNanos());
+        clients.values().removeIf(each -> now - each.asked > MAX_IDLE_PERIODS * longest.toNanos());
         SubLeases.Granted granted = granting.renew(client, lease, now);
         Invalidation surplus = granted.surplus();
         return new Response.Granted(granted.lease(), granted.nanos(), surplus == null ? null : response(surplus));
     }
 
-    /** Leaves a mark for the next life of this member; false if that cannot be. */
+    /** Writes the marker file if necessary. Returns false if that fails. */
     private boolean mark() {
         return marked || file == null || markNow(file);
     }
 
-    /** How long the leases of an earlier life were at most, in nanoseconds. */
+    /** Returns the longest lease duration of the previous run, in nanoseconds. */
     private static long marked(Path mark) {
         try {
             return Long.parseLong(Files.readString(mark).strip());
         } catch (IOException | NumberFormatException e) {
-            LOG.debug("taken for leases as long as those of now", e);
+            LOG.debug("cannot read the lease marker file; assuming the current lease duration", e);
             return 0;
         }
     }
@@ -160,15 +161,15 @@ public final class ClientLeaseManager implements RatisStateMachine.LogWatch {
             marked = true;
             return true;
         } catch (IOException e) {
-            LOG.debug("clients get no leases", e);
+            LOG.debug("cannot write the lease marker file; refusing client leases", e);
             return false;
         }
     }
 
     /**
-     * Notes that a client may keep what was just read for it; false if it must not.
+     * Registers a value that was just read for a client. Returns false if the client must not cache it.
      *
-     * @param applied up to where the log was applied before
+     * @param applied the applied index before the read
      */
     public boolean keep(long lease, long cacheId, Bytes key, long applied, long expiresAtMillis) {
         SubLeases granting = leases;
@@ -176,7 +177,7 @@ public final class ClientLeaseManager implements RatisStateMachine.LogWatch {
                 && granting.keep(lease, new Slot(cacheId, key), applied, expiresAtMillis, System.nanoTime());
     }
 
-    /** A client has dropped what it was told to, or has ended its lease. */
+    /** Handles a client's acknowledgement of an invalidation, or the release of its lease if {@code number} is 0. */
     public void dropped(long lease, long number, boolean served, Caller caller) {
         SubLeases granting = leases;
         if (granting == null) {
@@ -189,7 +190,7 @@ public final class ClientLeaseManager implements RatisStateMachine.LogWatch {
         }
         clients.values().stream()
                 .filter(client -> client.caller.equals(caller))
-                .forEach(client -> client.unanswered.set(0));
+                .forEach(client -> client.unacknowledged.set(0));
         look();
     }
 
@@ -197,14 +198,14 @@ public final class ClientLeaseManager implements RatisStateMachine.LogWatch {
         for (Invalidation drop : drops) {
             Client client = clients.get(drop.client());
             if (client == null) {
-                continue; // its lease runs out
+                continue; // its lease will expire
             }
-            Response news = response(drop);
-            if (client.unanswered.incrementAndGet() <= UNANSWERED) {
-                client.caller.tell(news);
+            Response message = response(drop);
+            if (client.unacknowledged.incrementAndGet() <= MAX_UNACKNOWLEDGED) {
+                client.caller.tell(message);
             } else {
                 try {
-                    sender.execute(() -> client.caller.tell(news));
+                    sender.execute(() -> client.caller.tell(message));
                 } catch (RejectedExecutionException e) {
                     LOG.debug("the store is closing", e);
                 }
@@ -224,7 +225,7 @@ public final class ClientLeaseManager implements RatisStateMachine.LogWatch {
         return granting == null ? new SubLeases.Counts(0, 0, 0, 0) : granting.counts();
     }
 
-    // The log
+    // Log events
 
     @Override
     public void appending(long index, LogEntry entry) {
@@ -234,13 +235,15 @@ public final class ClientLeaseManager implements RatisStateMachine.LogWatch {
         }
     }
 
-    /** Up to which index of the log no client serves what it has changed; {@link Long#MAX_VALUE} for all of it. */
+    /**
+     * Returns the index up to which no client serves overwritten values, or {@link Long#MAX_VALUE} for the whole log.
+     */
     public long confirmed() {
         SubLeases granting = leases;
         return granting == null ? Long.MAX_VALUE : granting.confirmed(System.nanoTime());
     }
 
-    /** Completes when {@link #confirmed} has come there: when clients have answered, or their leases are over. */
+    /** Completes when {@link #confirmed} reaches this index, through acknowledgements or the expiry of leases. */
     public CompletableFuture<Void> await(long index) {
         if (confirmed() >= index) {
             return CompletableFuture.completedFuture(null);
@@ -274,7 +277,7 @@ public final class ClientLeaseManager implements RatisStateMachine.LogWatch {
         }
     }
 
-    /** Looks again when the next lease has ended. */
+    /** Schedules another check for when the next lease expires. */
     private void wakeLater() {
         SubLeases granting = leases;
         if (granting == null || !waking.compareAndSet(false, true)) {
@@ -298,7 +301,10 @@ public final class ClientLeaseManager implements RatisStateMachine.LogWatch {
         }
     }
 
-    /** A snapshot that goes up to this index takes the place of the log. Waits for the clients, or the end of their leases. */
+    /**
+     * Called before a snapshot up to this index replaces the log. Blocks until clients acknowledge or their leases
+     * expire.
+     */
     void replacing(long lastIndex) {
         SubLeases granting = leases;
         if (granting != null) {
@@ -312,7 +318,7 @@ public final class ClientLeaseManager implements RatisStateMachine.LogWatch {
         callBack();
     }
 
-    /** Calls all leases back; the member is not to count on its own any more. Does not wait. */
+    /** Revokes all client leases, because this member can no longer rely on its own. Does not block. */
     void callBack() {
         SubLeases granting = leases;
         if (granting != null) {
@@ -320,38 +326,38 @@ public final class ClientLeaseManager implements RatisStateMachine.LogWatch {
         }
     }
 
-    /** Calls all leases back, and waits until clients have answered or the leases are over. */
+    /** Revokes all client leases, and blocks until the clients acknowledge or the leases expire. */
     public void callBackAll() {
         callBack();
         var unused = awaitEnd(longest);
     }
 
-    /** Waits until no client has a lease, and no longer than that; returns whether there is none. */
-    private boolean awaitEnd(Duration patience) {
+    /** Waits until no client holds a lease or the timeout elapses. Returns whether none holds one. */
+    private boolean awaitEnd(Duration timeout) {
         SubLeases granting = leases;
         if (granting == null || granting.areOver(System.nanoTime())) {
             return true;
         }
         try {
-            await(Long.MAX_VALUE - 1).get(patience.toNanos(), TimeUnit.NANOSECONDS);
+            await(Long.MAX_VALUE - 1).get(timeout.toNanos(), TimeUnit.NANOSECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (java.util.concurrent.ExecutionException | java.util.concurrent.TimeoutException e) {
-            LOG.debug("clients have leases yet", e);
+            LOG.debug("clients still hold leases", e);
         }
         return granting.areOver(System.nanoTime());
     }
 
-    /** Grants no more, and calls back what there is; returns whether all that has ended in this time. */
-    boolean end(Duration patience) {
+    /** Stops granting leases and revokes the current ones. Returns whether all have ended within the timeout. */
+    boolean end(Duration timeout) {
         ended = true;
         callBack();
-        boolean over = awaitEnd(patience);
+        boolean over = awaitEnd(timeout);
         if (over && marked && file != null) {
             try {
                 Files.deleteIfExists(file);
             } catch (IOException e) {
-                LOG.debug("the next start waits for leases that have ended", e);
+                LOG.debug("cannot delete the lease marker file; the next start will wait one lease period", e);
             }
         }
         sender.shutdown();

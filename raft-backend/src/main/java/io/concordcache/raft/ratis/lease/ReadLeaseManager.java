@@ -27,17 +27,20 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * The thread, the clock and the messages for {@link ReadLeases}: asks for the lease of this member while linearizable reads come to
- * it, and on the leader sees up to where the log is stable.
+ * Drives {@link ReadLeases} with a timer, a clock and messages. Renews this member's lease while it receives
+ * linearizable reads, and advances the stable index on the leader.
  */
 public final class ReadLeaseManager implements HookedRpcType.Hooks {
     private static final Logger LOG = Log.of(ReadLeaseManager.class);
     private static final int COMMAND_BYTES = 256;
     private static final int LARGEST_GROUP = 7;
-    /** If wall clock and elapsed time differ by more between two looks, the machine may have been suspended. */
+    /**
+     * If the wall clock and the monotonic clock drift further apart between two checks, the machine may have been
+     * suspended.
+     */
     private static final long CLOCK_GAP_MILLIS = 200;
 
-    private static final long GIVE_BACK_MILLIS = 300;
+    private static final long RELEASE_MILLIS = 300;
 
     private final String self;
     private final Duration lease;
@@ -54,19 +57,20 @@ public final class ReadLeaseManager implements HookedRpcType.Hooks {
     private final Renewals renewals;
     private volatile boolean ended;
 
-    // Of the timer's thread
+    // Confined to the scheduler thread
 
-    /** Null while nobody reads here. */
-    private @Nullable Future<?> nextLook;
+    /** Null while this member serves no reads. */
+    private @Nullable Future<?> nextCheck;
 
     private long wallGap = wallGap();
 
     /**
-     * Keeps a lease of this length while there are 2 to 7 members; none if it is zero.
+     * Maintains a lease of this duration while there are 1 to 6 voters besides this member; none if the duration is
+     * zero.
      *
-     * @param machine of the member as it runs now
-     * @param member as it runs now, null while it does not
-     * @param clients who count on the lease of this member
+     * @param machine supplies the current state machine
+     * @param member supplies the running server, or null while there is none
+     * @param clients the client leases that depend on this member's lease
      */
     public ReadLeaseManager(
             String self,
@@ -91,7 +95,7 @@ public final class ReadLeaseManager implements HookedRpcType.Hooks {
         return notifier;
     }
 
-    /** A read came that no lease answers: one is asked for at once, unless that was in vain a moment ago. Does not wait. */
+    /** Requests a lease for a read that found none, unless a request has just failed. Does not block. */
     public void wanted() {
         if (lease.isZero() || asking.get()) {
             return;
@@ -106,7 +110,9 @@ public final class ReadLeaseManager implements HookedRpcType.Hooks {
         }
     }
 
-    /** Another member leads, so the lease has ended: asks for it again if reads come here. Does not wait. */
+    /**
+     * Requests a new lease after a leader change has ended the old one, if this member serves reads. Does not block.
+     */
     public void renew() {
         if (!lease.isZero()) {
             onTimer(() -> look(true));
@@ -126,14 +132,14 @@ public final class ReadLeaseManager implements HookedRpcType.Hooks {
     }
 
     /**
-     * Asks for the lease again if that is due, and looks again in a while, as long as there is a lease or somebody reads.
+     * Renews the lease if that is due, and reschedules itself while there is a lease or there are reads.
      *
-     * @param anew whether what was asked for before counts no more
+     * @param anew whether earlier requests are void, so that a renewal is due immediately
      */
     private void look(boolean anew) {
-        if (nextLook != null) {
-            nextLook.cancel(false);
-            nextLook = null;
+        if (nextCheck != null) {
+            nextCheck.cancel(false);
+            nextCheck = null;
         }
         long gap = wallGap();
         if (Math.abs(gap - wallGap) > CLOCK_GAP_MILLIS) {
@@ -151,13 +157,13 @@ public final class ReadLeaseManager implements HookedRpcType.Hooks {
             ask(leases);
         }
         if (wanted || asking.get() || leases.isHeld(now)) {
-            nextLook = scheduler.schedule(() -> look(false), renewals.period(), TimeUnit.NANOSECONDS);
+            nextCheck = scheduler.schedule(() -> look(false), renewals.period(), TimeUnit.NANOSECONDS);
         } else {
-            leases.revoke(); // what was asked for and is granted late would be a lease without a look at the clock
+            leases.revoke(); // a late grant would otherwise yield a lease without checks for clock jumps
         }
     }
 
-    /** Unless the last request is still under way. */
+    /** Requests a lease, unless a request is in flight. */
     private void ask(ReadLeases leases) {
         if (ended || !asking.compareAndSet(false, true)) {
             return;
@@ -186,27 +192,27 @@ public final class ReadLeaseManager implements HookedRpcType.Hooks {
         return others >= 1 && others < LARGEST_GROUP;
     }
 
-    /** Ends the lease of this member, if it may have one, so that nobody waits for it. */
+    /** Releases this member's lease, if it may hold one, so that writes need not wait for its expiry. */
     public void giveBack() {
         ended = true;
         ReadLeases leases = machine.get().leases();
         boolean mayHoldOne = asking.get() || leases.holders(System.nanoTime()).contains(self);
         leases.revoke();
-        // While clients count on the lease, others have to wait for it.
-        if (!clients.end(Duration.ofMillis(GIVE_BACK_MILLIS)) || !mayHoldOne) {
+        // While clients rely on the lease, it must run until it expires.
+        if (!clients.end(Duration.ofMillis(RELEASE_MILLIS)) || !mayHoldOne) {
             return;
         }
         try {
             var unused = commit.submit(new Command.RenewLease(self, 0, 0), COMMAND_BYTES)
-                    .get(GIVE_BACK_MILLIS, TimeUnit.MILLISECONDS);
+                    .get(RELEASE_MILLIS, TimeUnit.MILLISECONDS);
         } catch (ExecutionException | TimeoutException e) {
-            LOG.debug("the lease was not given back; it ends by itself", e);
+            LOG.debug("cannot release the read lease; it will expire", e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
     }
 
-    // What members tell each other of the log
+    // Replication hooks
 
     @Override
     public void appending(AppendEntriesRequestProto request) {
@@ -249,15 +255,15 @@ public final class ReadLeaseManager implements HookedRpcType.Hooks {
         return machine.get().leases().stable();
     }
 
-    // The leader
+    // Leader
 
-    /** Looks how far the log is stable; called whenever that may have changed. */
+    /** Advances the stable index. Call whenever it may have changed. */
     public void stabilize() {
         RatisStateMachine now = machine.get();
         ReadLeases leases = now.leases();
         long applied = Math.min(leases.applied(), clients.confirmed());
         long before = leases.stable();
-        // In this order: what was applied while this member led is what its followers match.
+        // The order matters: the followers' match indexes refer only to entries applied while this member led.
         if (applied <= before || !leads(now)) {
             return;
         }

@@ -6,24 +6,25 @@ import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Consecutive entries of one term in a {@link Segment}: the unit in which the log is cached and read from its files. Its segment
- * guards it, except for the content, which the {@link BlockCache} sets and drops.
+ * Consecutive entries of one term in a {@link Segment}: the unit in which the log is cached and read from its files.
+ * Guarded by its segment, except for the content, which the {@link BlockCache} sets and evicts.
  */
 final class Block {
-    /** No block is larger, unless it has one entry. */
+    /** Exceeded only by a block with a single entry. */
     static final int MAX_BYTES = 256 << 10;
 
     /**
-     * The entries as in the file. As objects they would be half a dozen for each entry, which the GC would copy again and again.
+     * The encoded entries, as in the file. Decoded, each entry would be half a dozen objects for the GC to copy
+     * repeatedly.
      *
      * @param bytes never overwritten, so that readers may share them
-     * @param ends where each entry ends in {@code bytes}
+     * @param ends the end offset of each entry in {@code bytes}
      */
     @SuppressWarnings("ArrayRecordComponent") // never compared
     record Content(byte[] bytes, int[] ends) {
         static final Content EMPTY = new Content(new byte[0], new int[0]);
 
-        /** Finds so many entries in the bytes of a block; null if one does not match its checksum. */
+        /** Locates {@code count} entries in the bytes of a block. Returns null if one does not match its checksum. */
         static @Nullable Content of(byte[] bytes, int count) {
             int[] ends = new int[count];
             for (int i = 0, at = 0; i < count; i++) {
@@ -37,7 +38,7 @@ final class Block {
             return new Content(bytes, ends);
         }
 
-        /** This content, or a copy with room for so many bytes and entries. */
+        /** Returns this content, or a copy with capacity for {@code length} bytes and {@code count} entries. */
         Content withRoom(int length, int count) {
             if (length <= bytes.length && count <= ends.length) {
                 return this;
@@ -49,7 +50,7 @@ final class Block {
                     count <= ends.length ? ends : Arrays.copyOf(ends, 2 * count));
         }
 
-        /** Where the entry begins that has so many before it. */
+        /** Returns the start offset of the entry at this zero-based position. */
         int start(int position) {
             return position == 0 ? 0 : ends[position - 1];
         }
@@ -66,13 +67,13 @@ final class Block {
     final long first;
     final long term;
 
-    /** Where it begins in the file. */
+    /** The block's offset in the file. */
     final int offset;
 
     int count;
     int length;
 
-    /** Null while the entries are in the file alone. */
+    /** Null while the block is not cached. */
     volatile @Nullable Content content;
 
     Block(long first, long term, int offset) {

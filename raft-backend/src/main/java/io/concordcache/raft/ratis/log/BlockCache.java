@@ -5,7 +5,10 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Counts the blocks of a log that are on the heap, and drops the oldest of those that a file has too. Thread-safe. */
+/**
+ * Accounts for a log's blocks on the heap, and evicts the oldest of those that can be reloaded from a file.
+ * Thread-safe.
+ */
 final class BlockCache {
     private final LogMemory memory;
     private final Set<Block> evictable = new LinkedHashSet<>();
@@ -15,7 +18,7 @@ final class BlockCache {
         this.memory = memory;
     }
 
-    /** Gives a block this content, which stays until {@link #unpin}; null drops it. */
+    /** Sets a block's content, which is not evicted until {@link #unpin}. Null frees the content. */
     synchronized void pin(Block block, Block.@Nullable Content content) {
         long before = heapBytes(block);
         if (evictable.remove(block)) {
@@ -25,7 +28,7 @@ final class BlockCache {
         memory.add(heapBytes(block) - before);
     }
 
-    /** The block can be read from its file, so its content may go. */
+    /** Makes a block evictable. It must be readable from its file. */
     synchronized void unpin(Block block) {
         if (evictable.add(block)) {
             evictableBytes += heapBytes(block);

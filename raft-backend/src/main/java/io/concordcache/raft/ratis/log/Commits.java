@@ -8,32 +8,35 @@ import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.jspecify.annotations.Nullable;
 
-/** Up to where a log is committed, and how far Ratis has followed. Thread-safe. */
+/** Tracks a log's commit index, and how far Ratis' state machine updater has followed it. Thread-safe. */
 final class Commits {
     private static final long NONE = RaftLog.INVALID_LOG_INDEX;
     private static final int FAR = 512;
 
     private final LongFunction<@Nullable TermIndex> log;
-    /** Entries that Ratis has to hear of when they are committed. Guards what is committed, too. */
+    /**
+     * Indexes of Ratis' own entries, such as configurations, whose commit Ratis must process. Also the lock for
+     * commits.
+     */
     private final NavigableSet<Long> ofRatis = new ConcurrentSkipListSet<>();
 
     private volatile long committed = NONE;
     private volatile long snapshot = NONE;
     private volatile long followed = NONE;
 
-    /** @param log the terms of its entries, null for one that it does not have */
+    /** @param log returns the term and index of an entry, or null if the log lacks it */
     Commits(LongFunction<@Nullable TermIndex> log) {
         this.log = log;
     }
 
-    /** The log is opened with a snapshot that goes up to there, -1 for none. */
+    /** Initializes the indexes from the snapshot with which the log is opened; -1 for none. */
     void begin(long snapshotIndex) {
         snapshot = snapshotIndex;
         committed = snapshotIndex;
         followed = snapshotIndex;
     }
 
-    /** This entry comes into the log. */
+    /** Records an appended entry. */
     void added(LogEntryProto entry) {
         if (!entry.hasStateMachineLogEntry()) {
             ofRatis.add(entry.getIndex());
@@ -52,12 +55,12 @@ final class Commits {
         return ofRatis.contains(index);
     }
 
-    /** Up to where the log is committed, -1 for nowhere. */
+    /** Returns the commit index, or -1 if nothing is committed. */
     long index() {
         return committed;
     }
 
-    /** Up to where the newest snapshot goes, -1 for none. */
+    /** Returns the last index of the newest snapshot, or -1 if there is none. */
     long snapshot() {
         return snapshot;
     }
@@ -69,15 +72,16 @@ final class Commits {
         }
     }
 
-    /** Whether the log has this entry. */
+    /** Returns whether the log contains the entry with this term and index. */
     boolean isOf(long term, long index) {
         TermIndex at = log.apply(index);
         return at != null && at.getTerm() == term;
     }
 
     /**
-     * Commits up to there, as Ratis says; a leader commits no entry of a term before its own, but with one that follows: Raft,
-     * 5.4.2. Returns whether Ratis has to follow at once, since the state machine does not apply all of it.
+     * Advances the commit index at Ratis' request. A leader commits entries of earlier terms only through an entry of
+     * its own term (Raft, section 5.4.2). Returns whether Ratis' updater must be woken, because the state machine may
+     * not apply all the newly committed entries by itself.
      */
     boolean update(long next, long term, boolean isLeader) {
         synchronized (ofRatis) {
@@ -92,9 +96,9 @@ final class Commits {
     }
 
     /**
-     * Commits what a majority has, as far as Ratis need not hear of it, on the leader of a term.
+     * On the leader: commits the entries that a quorum has, up to the first of Ratis' own entries.
      *
-     * @return whether there is more, which Ratis has to commit
+     * @return whether entries remain that Ratis must commit
      */
     boolean count(long reached, long term) {
         synchronized (ofRatis) {
@@ -107,7 +111,7 @@ final class Commits {
         }
     }
 
-    /** Up to where Ratis has followed what was applied, -1 for nowhere. */
+    /** Returns the last applied index that Ratis' updater has processed, or -1 for none. */
     long followed() {
         return followed;
     }
@@ -116,7 +120,7 @@ final class Commits {
         followed = index;
     }
 
-    /** Whether many entries were committed since. */
+    /** Returns whether the commit index is far ahead of Ratis' updater. */
     boolean isFarAhead() {
         return committed - followed >= FAR;
     }

@@ -25,7 +25,10 @@ public final class DurableFiles {
 
     private DurableFiles() {}
 
-    /** For tests that simulate a power loss: reports each file and directory just before its fsync. Null ends that. */
+    /**
+     * For tests that simulate a power loss: reports each file and directory just before its fsync. Null removes the
+     * observer.
+     */
     static void observe(@Nullable Consumer<Path> syncs) {
         observer = syncs;
     }
@@ -42,8 +45,8 @@ public final class DurableFiles {
     }
 
     /**
-     * Fsyncs the names in a directory. Does nothing where that is impossible: on Windows, in a directory that this user may not
-     * read, and on file systems that answer EINVAL, as some network file systems do.
+     * Fsyncs the names in a directory. Does nothing where that is impossible: on Windows, in a directory that this user
+     * may not read, and on file systems that return EINVAL, as some network file systems do.
      */
     public static void syncDirectory(Path directory) throws IOException {
         if (!isPosix(directory)) {

@@ -8,36 +8,36 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 
 /**
- * The file that the log is written to. Not a channel for writing: an interrupt of the application's thread, which writes, would
- * close that.
+ * The segment file that is open for writing. It is not written through a channel, because application threads write to
+ * it, and an interrupt would close a channel.
  */
 final class LogFile implements Closeable {
-    /** The JDK copies what is read or written through native memory, which it reallocates for each larger piece. */
+    /** The JDK copies I/O data through native memory, which it reallocates for each larger chunk. */
     static final int PIECE_BYTES = 64 << 10;
 
     private static final byte[] ZEROS = new byte[1 << 18];
 
     private final Path path;
     private final RandomAccessFile file;
-    /** Whether it is made longer in advance, so that a force has only entries to write. */
-    private final boolean inAdvance;
+    /** Whether the file is preallocated, so that an fsync writes only entries and no metadata. */
+    private final boolean preallocates;
 
     private long end;
     private long allocated;
     /** Guarded by this. */
     private boolean forcedAndClosed;
 
-    private LogFile(Path path, RandomAccessFile file, long end, boolean inAdvance) {
+    private LogFile(Path path, RandomAccessFile file, long end, boolean preallocates) {
         this.path = path;
         this.file = file;
         this.end = end;
         this.allocated = end;
-        this.inAdvance = inAdvance;
+        this.preallocates = preallocates;
     }
 
-    /** A new one, with the header. */
-    static LogFile create(Path path, boolean inAdvance) throws IOException {
-        LogFile created = new LogFile(path, new RandomAccessFile(path.toFile(), "rw"), 0, inAdvance);
+    /** Creates a file and writes its header. */
+    static LogFile create(Path path, boolean preallocates) throws IOException {
+        LogFile created = new LogFile(path, new RandomAccessFile(path.toFile(), "rw"), 0, preallocates);
         try {
             created.append(LogFormat.header(), 0, LogFormat.HEADER_BYTES);
             return created;
@@ -47,8 +47,8 @@ final class LogFile implements Closeable {
         }
     }
 
-    /** One that has entries up to there; what follows is cut off. Fsyncs it, which a killed process may not have done. */
-    static LogFile open(Path path, long end, boolean inAdvance) throws IOException {
+    /** Opens a file and truncates it at offset {@code end}. Fsyncs it, which a killed process may not have done. */
+    static LogFile open(Path path, long end, boolean preallocates) throws IOException {
         if (!Files.exists(path)) {
             throw new NoSuchFileException(path.toString()); // it would be created, and filled with zeros
         }
@@ -57,7 +57,7 @@ final class LogFile implements Closeable {
             file.setLength(end);
             file.seek(end);
             DurableFiles.syncFile(path);
-            return new LogFile(path, file, end, inAdvance);
+            return new LogFile(path, file, end, preallocates);
         } catch (IOException e) {
             file.close();
             throw e;
@@ -65,7 +65,7 @@ final class LogFile implements Closeable {
     }
 
     void append(byte[] bytes, int from, int length) throws IOException {
-        if (inAdvance && end + length > allocated) {
+        if (preallocates && end + length > allocated) {
             file.seek(allocated);
             file.write(ZEROS);
             allocated += ZEROS.length;
@@ -94,7 +94,10 @@ final class LogFile implements Closeable {
         }
     }
 
-    /** As {@link #forceAndClose}, on any thread; its errors lack the reason. Waits for a {@link #force} in progress. */
+    /**
+     * As {@link #forceAndClose}, but safe on any thread; its errors lack the reason. Waits for a running
+     * {@link #force}.
+     */
     synchronized void forceAndCloseUninterruptibly() throws IOException {
         try (file) {
             DurableFiles.beforeSync(path);
@@ -103,7 +106,7 @@ final class LogFile implements Closeable {
         }
     }
 
-    /** Cuts off what was written in advance. */
+    /** Truncates the unused preallocated space. */
     void trim() throws IOException {
         if (allocated > end) {
             file.setLength(end);

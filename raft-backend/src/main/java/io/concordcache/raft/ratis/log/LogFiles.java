@@ -16,9 +16,9 @@ import java.util.regex.Pattern;
 import org.slf4j.Logger;
 
 /**
- * Checks the files of a log before it is opened. A {@link TornWrites torn write} is dropped if it is the last entry, or lies
- * beyond the {@link SyncedIndexFile last fsync}; then all that follows it is dropped too. Any other damage is refused, because it
- * would silently take acknowledged entries away.
+ * Checks the files of a log before it is opened. A {@link TornWrites torn write} is dropped, with all that follows it,
+ * if it is the last entry or lies beyond the {@link SyncedIndexFile last fsync}. Any other corruption is refused,
+ * because dropping it would silently lose acknowledged entries.
  */
 public final class LogFiles {
     private static final Logger LOG = Log.of(LogFiles.class);
@@ -27,7 +27,7 @@ public final class LogFiles {
 
     private LogFiles() {}
 
-    /** Entries of the log from the first to the last, of which nothing is known while the file is open. */
+    /** A segment file and its index range. The last index is unknown while the file has its open name. */
     record Segment(Path path, long first, long last) {
         boolean isOpen() {
             return last == Long.MAX_VALUE;
@@ -37,9 +37,9 @@ public final class LogFiles {
     /**
      * Checks all files, and drops a torn tail.
      *
-     * @param snapshotIndex up to where a snapshot goes, -1 for none
-     * @return index of the last entry, -1 if there is none
-     * @throws CorruptDataException if an entry is damaged or missing
+     * @param snapshotIndex the last index of the snapshot, or -1 for none
+     * @return the index of the last entry, or -1 if there is none
+     * @throws CorruptDataException if an entry is corrupt or missing
      */
     public static long check(Path current, long snapshotIndex) throws IOException {
         long recorded = SyncedIndexFile.read(current);
@@ -69,7 +69,7 @@ public final class LogFiles {
                 break;
             }
             if (segment.isOpen() && last >= segment.first && !later.isEmpty() && later.get(0).first == next) {
-                // The process ended between a rollover and its fsync.
+                // The process crashed between a rollover and its fsync.
                 DurableFiles.syncFile(segment.path);
                 DurableFiles.move(segment.path, segment.path.resolveSibling("log_" + segment.first + "-" + last));
             }
@@ -77,13 +77,13 @@ public final class LogFiles {
         return last;
     }
 
-    /** The index of the first entry that the log has, or that one without entries would have after a snapshot. */
+    /** Returns the index of the first entry, or the index after the snapshot if the log is empty. */
     public static long first(Path current, long snapshotIndex) throws IOException {
         List<Segment> segments = segments(current);
         return segments.isEmpty() ? snapshotIndex + 1 : segments.get(0).first;
     }
 
-    /** Removes a log of which a snapshot has all. */
+    /** Deletes a log that a snapshot covers completely. */
     public static void delete(Path current) throws IOException {
         for (Segment segment : segments(current)) {
             Files.delete(segment.path);
@@ -92,13 +92,13 @@ public final class LogFiles {
         DurableFiles.syncDirectory(current);
     }
 
-    /** The files of a log, in its order. */
+    /** Returns the segment files in log order. */
     static List<Segment> segments(Path current) throws IOException {
         List<Segment> segments = new ArrayList<>();
         try (DirectoryStream<Path> files = Files.newDirectoryStream(current, "log_*")) {
             for (Path file : files) {
                 Matcher name = NAME.matcher(String.valueOf(file.getFileName()));
-                // A crash may leave an open one without content.
+                // A crash may leave an empty open segment.
                 if (name.matches() && (name.group(1) != null || Files.size(file) > 0)) {
                     segments.add(
                             name.group(1) == null
@@ -115,7 +115,7 @@ public final class LogFiles {
     private record Valid(long last, int bytes, boolean isTorn) {}
 
     /**
-     * @param synced up to which index damage cannot be a torn write, except in the last entry of the log
+     * @param synced the index up to which corruption cannot be a torn write, except in the last entry of the log
      * @param isLast whether no file follows
      */
     private static Valid scan(Segment segment, byte[] bytes, long synced, boolean isLast) {
@@ -124,7 +124,7 @@ public final class LogFiles {
         if (header >= 0) {
             boolean isUnwritten = segment.first > synced && TornWrites.hasZeroSector(bytes, header, header + 1);
             if (!segment.isOpen() || (written > header && !isUnwritten)) {
-                throw corrupt(segment, 0, "its header is damaged");
+                throw corrupt(segment, 0, "its header is invalid");
             }
             return new Valid(segment.first - 1, 0, written > header);
         }
@@ -150,21 +150,21 @@ public final class LogFiles {
             }
         }
         if (hasLength) {
-            throw corrupt(segment, at, "entry " + index + " is damaged");
+            throw corrupt(segment, at, "entry " + index + " is invalid");
         }
         throw corrupt(
                 segment,
                 at,
                 segment.isOpen()
-                        ? "something follows the end of the entries, which is before entry " + index
-                        : "it ends before entry " + index + ", but should go on to " + segment.last);
+                        ? "unexpected data where the file should end or continue with entry " + index
+                        : "it ends before entry " + index + ", but should continue to entry " + segment.last);
     }
 
     /** Deletes the last file first, so that a crash leaves no gap. */
     private static void dropUnsynced(List<Segment> tail) throws IOException {
         for (int i = tail.size() - 1; i >= 0; i--) {
             Path file = tail.get(i).path;
-            LOG.warn("{} is dropped: it follows entries that a power loss took before their fsync", file);
+            LOG.warn("deleting {}: it follows unsynced entries that were lost in a power failure", file);
             Files.delete(file);
             DurableFiles.syncParent(file);
         }
@@ -172,7 +172,7 @@ public final class LogFiles {
 
     private static void truncate(Segment segment, Valid valid) throws IOException {
         LOG.warn(
-                "{} ends with a torn write, as a crash leaves it; the log is truncated before entry {}",
+                "{} ends with a torn write from a crash; truncating the log before entry {}",
                 segment.path,
                 valid.last + 1);
         try (RandomAccessFile file = new RandomAccessFile(segment.path.toFile(), "rw")) {

@@ -10,30 +10,33 @@ import org.apache.ratis.thirdparty.com.google.protobuf.CodedOutputStream;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 
 /**
- * The bytes of a file of the log, as Ratis 3.3.0 writes them ({@code SegmentedRaftLogOutputStream}): 8 bytes of header,
- * entries, and perhaps zeros. An entry is its length (a varint), as many bytes of a message, and 4 bytes CRC-32C of both.
+ * The format of a segment file, as Ratis 3.3.0 writes it ({@code SegmentedRaftLogOutputStream}): an 8-byte header,
+ * entries, and optional zero padding. An entry is a varint length, a Protobuf message of that length, and a 4-byte
+ * CRC-32C of both.
  */
 final class LogFormat {
     private static final byte[] HEADER = "RaftLog1".getBytes(StandardCharsets.US_ASCII);
     static final int HEADER_BYTES = HEADER.length;
     static final int LONGEST_LENGTH = 5;
-    /** Smaller entries are copied: Ratis keeps parts of its own entries for ever, and with them it would keep the whole file. */
+    /**
+     * Smaller entries are copied: Ratis retains parts of its own entries indefinitely, which would pin the whole
+     * buffer.
+     */
     private static final int SHARED_BYTES = 16 << 10;
 
     private LogFormat() {}
 
-    /** What a file begins with. */
     static byte[] header() {
         return HEADER.clone();
     }
 
-    /** The length of an entry in the file. */
+    /** Returns the size of an entry in the file. */
     static int size(LogEntryProto entry) {
         int message = entry.getSerializedSize();
         return CodedOutputStream.computeUInt32SizeNoTag(message) + message + Integer.BYTES;
     }
 
-    /** Writes an entry of this {@link #size} to a place in an array, which has room for it. */
+    /** Encodes an entry of this {@link #size} at an offset of an array, which must be large enough. */
     static void encode(LogEntryProto entry, int size, byte[] into, int at) throws IOException {
         int checked = size - Integer.BYTES;
         CodedOutputStream out = CodedOutputStream.newInstance(into, at, checked);
@@ -43,7 +46,7 @@ final class LogFormat {
         ByteBuffer.wrap(into).putInt(at + checked, sum(into, at, at + checked));
     }
 
-    /** Reads the entry that lies between two places of a file. A large one goes on using these bytes. */
+    /** Decodes the entry between two offsets. A large entry shares {@code bytes} instead of copying them. */
     static LogEntryProto decode(byte[] bytes, int at, int end) throws IOException {
         CodedInputStream in = UnsafeByteOperations.unsafeWrap(bytes, at, end - Integer.BYTES - at)
                 .newCodedInput();
@@ -52,7 +55,7 @@ final class LogFormat {
         return LogEntryProto.parseFrom(in);
     }
 
-    /** Where the entry ends that begins there, -1 if not within the file. */
+    /** Returns the end offset of the entry at {@code at}, or -1 if it lies beyond {@code bytes}. */
     static int end(byte[] bytes, int at) {
         long length = 0;
         for (int i = 0; i < LONGEST_LENGTH && at + i < bytes.length; i++) {

@@ -11,7 +11,7 @@ public final class LogMemory {
     /** An entry in flight is on the heap twice: encoded and decoded. */
     public static final int COPIES_IN_FLIGHT = 2;
 
-    /** Ratis takes 64 MB; it counts in whole megabytes, and for a moment the newest entry twice. */
+    /** Below Ratis' limit of 64 MB: Ratis counts whole megabytes, and briefly counts the newest entry twice. */
     public static final long MAX_IN_FLIGHT_BYTES = 56L << 20;
 
     /** Two entries of the default size limit. */
@@ -28,7 +28,7 @@ public final class LogMemory {
     private long counted;
     private boolean closed;
 
-    /** Counts against this budget until it is closed. */
+    /** Charges this budget until {@link #close}. */
     public LogMemory(MemoryBudget budget) {
         this.budget = budget;
     }
@@ -37,17 +37,17 @@ public final class LogMemory {
         return (long) (budget.bufferLimit() * SHARE_OF_BUFFERS / 2);
     }
 
-    /** Bytes of entries that stay cached, besides those that are being written. */
+    /** Returns the byte limit for cached entries, excluding those that are being written. */
     long cacheLimit() {
         return Math.max(MIN_CACHE_BYTES, Math.min(MAX_CACHE_BYTES, half()));
     }
 
-    /** Encoded bytes of the entries that a member may hold between their arrival and their application. */
+    /** Returns the limit for the encoded bytes of entries that a member has received but not yet applied. */
     public long inFlightLimit() {
         return Math.max(MIN_IN_FLIGHT_BYTES, Math.min(MAX_IN_FLIGHT_BYTES, half() / COPIES_IN_FLIGHT));
     }
 
-    /** Counts heap bytes; negative for those that were freed. */
+    /** Charges heap bytes to the budget; a negative delta releases them. */
     public synchronized void add(long delta) {
         if (!closed) {
             counted += delta;
@@ -55,7 +55,7 @@ public final class LogMemory {
         }
     }
 
-    /** Takes back all that was counted, and counts nothing more. */
+    /** Releases all charged bytes, and ignores later calls to {@link #add}. */
     public synchronized void close() {
         add(-counted);
         closed = true;

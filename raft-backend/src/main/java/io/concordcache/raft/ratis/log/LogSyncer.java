@@ -15,30 +15,30 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * The thread that has the disk keep what was written to the log. One force serves all that was written before it: where
- * somebody waits for the disk it begins at once, else a tenth of a second later. It closes files, too, so that nobody who writes
- * waits for the disk.
+ * The fsync thread of a log. One fsync covers all earlier writes. It starts immediately if writes wait for durability,
+ * and otherwise after 100 ms. The thread also closes files, so that writers never block on the disk.
  */
 final class LogSyncer {
     private static final Logger LOG = Log.of(LogSyncer.class);
     private static final RateLimitedLogger FAILED = new RateLimitedLogger(LOG);
     private static final long PERIOD_MILLIS = 100;
-    private static final long END_SECONDS = 3;
+    private static final long CLOSE_SECONDS = 3;
 
-    /** What is forced. */
+    /** The log to fsync. */
     interface Target {
         /**
-         * A force begins, which covers what was written until now.
+         * Called when an fsync begins, which covers all writes so far.
          *
-         * @return the current file at that instant, null for none; all earlier files have been passed to {@link LogSyncer#ended}
+         * @return the current file at that instant, or null for none; all earlier files have been passed to
+         *     {@link LogSyncer#ended}
          */
         @Nullable
         LogFile begins();
 
-        /** The content of all files written before {@link #begins} is fsynced. An exception counts as a failed fsync. */
+        /** Called when all files written before {@link #begins} are fsynced. An exception fails the fsync. */
         void done() throws IOException;
 
-        /** The disk may have kept nothing since the last force that was done. */
+        /** Called when an fsync fails. All writes since the last successful one may be lost. */
         void failed(IOException cause);
     }
 
@@ -51,7 +51,7 @@ final class LogSyncer {
     /** A failed fsync may have dropped its pages, so no later one proves that the log is durable. */
     private volatile @Nullable IOException failure;
 
-    /** @param isAwaited whether somebody waits for the disk */
+    /** @param isAwaited whether writes wait for their fsync */
     LogSyncer(Target target, boolean isAwaited) {
         this(target, isAwaited, File.separatorChar == '/');
     }
@@ -64,18 +64,18 @@ final class LogSyncer {
         this.thread = Threads.timer("concord-disk");
     }
 
-    /** Something was written. */
+    /** Schedules an fsync after a write. */
     void wrote() {
         if (!due.get() && due.compareAndSet(false, true)) {
             try {
                 var unused = thread.schedule(this::force, isAwaited ? 0 : PERIOD_MILLIS, TimeUnit.MILLISECONDS);
             } catch (RejectedExecutionException e) {
-                LOG.debug("the log is closing, and forces its file then", e);
+                LOG.debug("fsync not scheduled: the log is closing and runs a final one", e);
             }
         }
     }
 
-    /** Nothing more is written to this file, which may be moved then. */
+    /** Fsyncs and closes a file that is no longer written. The caller may rename or delete it afterwards. */
     void ended(LogFile file) throws IOException {
         if (!movesOpenFiles) {
             try {
@@ -91,7 +91,7 @@ final class LogSyncer {
     }
 
     private void force() {
-        due.set(false); // what comes from here on is for the next time
+        due.set(false); // later writes schedule another fsync
         LogFile file = target.begins();
         try {
             for (LogFile last = ended.poll(); last != null; last = ended.poll()) {
@@ -112,25 +112,25 @@ final class LogSyncer {
                 target.failed(cause);
             } else if (FAILED.isDue()) {
                 LOG.warn(
-                        "the log was not forced to the disk, so its end may be lost with the power{}",
+                        "fsync of the log failed; a power failure may lose its newest entries{}",
                         FAILED.others(),
                         e);
             }
         }
     }
 
-    /** Forces what is left, and waits for that a few seconds at most. */
+    /** Runs a final fsync, and waits a few seconds at most for it. */
     void close() {
         try {
             thread.execute(this::force);
         } catch (RejectedExecutionException e) {
-            return; // closed before
+            return; // already closed
         }
         thread.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
         thread.shutdown();
         try {
-            if (!thread.awaitTermination(END_SECONDS, TimeUnit.SECONDS)) {
-                LOG.warn("the disk has not taken the end of the log within {} s", END_SECONDS);
+            if (!thread.awaitTermination(CLOSE_SECONDS, TimeUnit.SECONDS)) {
+                LOG.warn("the final fsync of the log did not finish within {} s", CLOSE_SECONDS);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -35,37 +35,41 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * The log of a member, in place of that of Ratis, whose files it reads and writes. An entry is in its file when the call returns
- * that appends it: no thread is woken for it, but where the disk has to keep it first. Where nothing is kept there are no files.
+ * A member's Raft log. It replaces Ratis' segmented log and uses the same file format. An append writes to the file on
+ * the calling thread, and involves another thread only for the fsync. With durability {@code memory} there are no
+ * files.
  *
- * <p>Ratis appends on one thread at a time; all else may be called by any.
+ * <p>Ratis appends on one thread at a time; any thread may call the other methods.
  */
 public final class MemberLog implements RaftLog {
-    /** The file of the term and the vote, as Ratis names it ({@code RaftStorageDirectoryImpl}). */
+    /** Ratis' name for the file that stores the term and the vote ({@code RaftStorageDirectoryImpl}). */
     public static final String VOTE_FILE = "raft-meta";
 
     private static final Logger LOG = Log.of(MemberLog.class);
     private static final long NONE = RaftLog.INVALID_LOG_INDEX;
     private static final long CLOSE_SECONDS = 3;
 
-    /** Hears of the log. */
+    /** Receives the log's events. */
     public interface Listener {
-        /** The leader is about to write what this request brought. */
+        /** Called on the leader before it writes the entry of this request. */
         void appending(LogEntryProto entry, TransactionContext request);
 
-        /** An entry that is none of the state machine is in the log. */
+        /** Called after one of Ratis' own entries, such as a configuration, was appended. */
         void configured();
 
-        /** The disk keeps more than before, where somebody waits for that. */
+        /** Called after each fsync, with durability {@code fsync} only. */
         void forced();
 
-        /** The leader's snapshot is in place. It must be durable when this returns, because the log before it is deleted next. */
+        /**
+         * Called when the leader's snapshot is in place. Must make it durable, because the log before it is deleted
+         * next.
+         */
         default void snapshotInstalled() throws IOException {}
 
         /**
-         * Nothing more is written.
+         * Called when the log fails. It accepts no more writes.
          *
-         * @param entry that could not be written, null if it was another failure
+         * @param entry the entry that could not be written, or null for another failure
          */
         void failed(IOException cause, @Nullable LogEntryProto entry);
     }
@@ -74,16 +78,16 @@ public final class MemberLog implements RaftLog {
 
     private final SegmentedRaftLogMetrics metrics;
     private final RaftStorage storage;
-    /** Null where nothing is kept. */
+    /** Null for a log without files. */
     private final @Nullable Path directory;
 
     private final boolean isForced;
-    private final @Nullable LogSyncer forcing;
+    private final @Nullable LogSyncer syncer;
     private final @Nullable SyncedIndexFile syncedIndex;
     private final RetainedFiles retained;
     private final Listener listener;
 
-    /** Guards what is written. */
+    /** The write lock. */
     private final ReentrantLock writing = new ReentrantLock();
 
     private final SegmentDeleter deleter;
@@ -94,23 +98,25 @@ public final class MemberLog implements RaftLog {
 
     private volatile @Nullable TermIndex last;
     private volatile long flushed = NONE;
-    /** Up to where a snapshot of a leader goes that took the place of the log. */
+    /** The last index of the leader's snapshot that replaced the log. */
     private volatile long installed = NONE;
-    /** As {@link #installed}, or up to where the snapshot went with which the log was opened. */
+    /** As {@link #installed}, or the last index of the snapshot with which the log was opened. */
     private volatile long replaced = NONE;
-    /** Up to where the force that goes on covers the log. */
+    /** The last index that the running fsync covers. */
     private volatile long covered = NONE;
 
     private volatile boolean opened;
     private volatile boolean closed;
     private volatile @Nullable IOException failure;
 
-    /** The log in this storage, which is opened later. What it does is counted for this member. */
+    /** Creates an unopened log in this storage. Its metrics are registered for {@code member}. */
     public MemberLog(RaftGroupMemberId member, RaftStorage storage, Durability durability, Listener listener) {
         this(member, storage, durability, RetainedFiles.none(), new LogMemory(MemoryBudget.unshared()), listener);
     }
 
-    /** One whose segments and vote file are retained there, and whose cached entries count against that memory. */
+    /**
+     * Also retains the segments and the vote file in {@code retained}, and charges cached entries to {@code memory}.
+     */
     public MemberLog(
             RaftGroupMemberId member,
             RaftStorage storage,
@@ -127,14 +133,14 @@ public final class MemberLog implements RaftLog {
         this.directory = durability == Durability.MEMORY
                 ? null
                 : storage.getStorageDir().getCurrentDir().toPath();
-        this.forcing = directory == null ? null : new LogSyncer(new Forced(), isForced);
+        this.syncer = directory == null ? null : new LogSyncer(new Forced(), isForced);
         this.syncedIndex = directory == null ? null : new SyncedIndexFile(directory);
-        this.files = new SegmentFiles(directory, isForced, forcing, retained, memory);
+        this.files = new SegmentFiles(directory, isForced, syncer, retained, memory);
     }
 
-    // Start and end
+    // Lifecycle
 
-    /** Reads what the files have, which {@link LogFiles#check} has looked at. */
+    /** Loads the segment files, which {@link LogFiles#check} has validated. */
     @Override
     public void open(long snapshotIndex, Consumer<LogEntryProto> configurations) throws IOException {
         commits.begin(snapshotIndex);
@@ -165,7 +171,7 @@ public final class MemberLog implements RaftLog {
         return opened && !closed && failure == null;
     }
 
-    /** Waits a few seconds at most for a disk that takes nothing. */
+    /** Waits a few seconds at most if the disk hangs. */
     @Override
     public void close() {
         closed = true;
@@ -178,31 +184,34 @@ public final class MemberLog implements RaftLog {
                 }
             }
         } catch (IOException e) {
-            LOG.warn("the end of the log in {} was not closed cleanly", directory, e);
+            LOG.warn("the last segment of the log in {} did not close cleanly", directory, e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
-        if (forcing != null) {
-            forcing.close();
+        if (syncer != null) {
+            syncer.close();
         }
         if (syncedIndex != null) {
             try {
                 syncedIndex.close(getNextIndex() - 1);
             } catch (IOException e) {
-                LOG.debug("the next start takes the log in {} for one that crashed", directory, e);
+                LOG.debug("the next start will treat the log in {} as crashed", directory, e);
             }
         }
         metrics.unregister();
     }
 
-    /** Whether nobody writes to its files any more. */
+    /** Returns whether the log is closed and no thread changes its files any more. */
     public boolean hasEnded() {
-        return closed && !writing.isLocked() && !deleter.isDeleting() && (forcing == null || forcing.hasEnded());
+        return closed && !writing.isLocked() && !deleter.isDeleting() && (syncer == null || syncer.hasEnded());
     }
 
-    // What it has
+    // Reading
 
-    /** Null for what a snapshot replaces: a file that goes on behind it may have other entries there than were committed. */
+    /**
+     * Returns null for indexes that a snapshot replaced: a segment that extends beyond it may hold uncommitted entries
+     * there.
+     */
     private @Nullable Segment segment(long index) {
         return index <= replaced ? null : files.floor(index);
     }
@@ -245,7 +254,7 @@ public final class MemberLog implements RaftLog {
         };
     }
 
-    /** Those that it has of these. */
+    /** Skips the entries of the range that the log lacks. */
     @Override
     public LogEntryHeader[] getEntries(long from, long to) {
         List<LogEntryHeader> headers = new ArrayList<>();
@@ -290,8 +299,8 @@ public final class MemberLog implements RaftLog {
     }
 
     /**
-     * Up to where a snapshot of a leader goes that has taken the place of the log since it was opened, -1 for none. Entries up to
-     * there count as committed, but those that are still in the log need not be the ones that were.
+     * Returns the last index of a leader's snapshot that has replaced the log since it was opened, or -1 for none. That
+     * index is committed, but entries up to it that remain in the log may differ from the committed ones.
      */
     public long installedIndex() {
         return installed;
@@ -311,7 +320,7 @@ public final class MemberLog implements RaftLog {
                 DurableFiles.syncDirectory(directory); // Ratis fsyncs the content, but not the rename
             }
         } catch (NoSuchFileException | FileNotFoundException deleted) {
-            failNow(deleted); // Ratis would go on in a term that is in no file
+            failNow(deleted); // otherwise Ratis would continue in a term that is not persisted
             throw deleted;
         }
     }
@@ -321,37 +330,37 @@ public final class MemberLog implements RaftLog {
         return storage.getMetadataFile().getMetadata();
     }
 
-    // What is committed
+    // Committing
 
     @Override
     public long getLastCommittedIndex() {
         return commits.index();
     }
 
-    /** Returns whether Ratis has to follow at once, since the state machine does not apply all of it. */
+    /** Returns whether Ratis' updater must be woken; see {@link Commits#update}. */
     @Override
     public boolean updateCommitIndex(long majority, long term, boolean isLeader) {
         return commits.update(Math.min(majority, flushed), term, isLeader);
     }
 
     /**
-     * Commits up to this entry on a follower, whose leader has said that it is committed: if the entry is here, so is all that the
-     * leader has before it. Returns what {@link #updateCommitIndex} does.
+     * On a follower: commits up to an entry that the leader has reported committed, if the log has it. By the Log
+     * Matching property it then has all the earlier ones too. Returns as {@link #updateCommitIndex}.
      */
     public boolean commitTold(long term, long index) {
         return commits.isOf(term, index) && updateCommitIndex(index, term, false);
     }
 
     /**
-     * Commits what a majority has, as far as Ratis need not hear of it, on the leader of a term.
+     * On the leader: commits the entries that a quorum has, up to the first of Ratis' own entries.
      *
-     * @return whether there is more, which Ratis has to commit
+     * @return whether entries remain that Ratis must commit
      */
     public boolean commit(long majority, long term) {
         return commits.count(Math.min(majority, flushed), term);
     }
 
-    /** Ratis has followed up to there what was applied. */
+    /** Records that Ratis' updater has processed this index. A log without files purges the segments up to it. */
     public void followed(long index) {
         commits.followed(index);
         Segment oldest = directory == null ? files.oldest() : null;
@@ -360,19 +369,19 @@ public final class MemberLog implements RaftLog {
         }
     }
 
-    /** Up to where Ratis has followed, -1 for nowhere. */
+    /** Returns the last index that Ratis' updater has processed, or -1 for none. */
     public long followedIndex() {
         return commits.followed();
     }
 
-    /** Whether Ratis has so much to follow that it should begin. */
+    /** Returns whether Ratis' updater lags so far that it should be woken. */
     public boolean isFarAhead() {
         Segment now = files.newest();
         return commits.isFarAhead()
                 || (now != null && commits.followed() < Math.min(commits.index(), now.lastOfFullBlocks()));
     }
 
-    // What is written
+    // Writing
 
     private void checkOpen() throws RaftLogIOException {
         IOException cause = failure;
@@ -384,7 +393,7 @@ public final class MemberLog implements RaftLog {
         }
     }
 
-    /** Appends what a request brought, on the leader. */
+    /** On the leader: appends the entry of a request. */
     @Override
     public long append(long term, TransactionContext request) throws StateMachineException {
         try {
@@ -407,7 +416,7 @@ public final class MemberLog implements RaftLog {
         return entry.getIndex();
     }
 
-    /** Writes none: how far the log is committed is not kept. */
+    /** Writes nothing: the commit index is not persisted. */
     @Override
     public long appendMetadata(long term, long newCommitIndex) {
         return NONE;
@@ -423,7 +432,10 @@ public final class MemberLog implements RaftLog {
         }
     }
 
-    /** Appends what a leader has sent, on a follower; what it has already stays, and what differs from there on goes. */
+    /**
+     * On a follower: appends the leader's entries. Skips those that the log has, and truncates it at the first
+     * conflict.
+     */
     @Override
     public List<CompletableFuture<Long>> append(List<LogEntryProto> entries) {
         try {
@@ -484,8 +496,8 @@ public final class MemberLog implements RaftLog {
         }
         timed.stop();
         metrics.onRaftLogAppendEntry();
-        if (forcing != null) {
-            forcing.wrote();
+        if (syncer != null) {
+            syncer.wrote();
         }
         if (!entry.hasStateMachineLogEntry()) {
             listener.configured();
@@ -502,7 +514,10 @@ public final class MemberLog implements RaftLog {
         }
     }
 
-    /** Nothing more is taken in. Called under the lock, as the listener must hear of it before anybody is answered. */
+    /**
+     * Rejects all further writes. Call under the lock, so that the listener is notified before any writer gets a
+     * response.
+     */
     private void fail(IOException cause, @Nullable LogEntryProto entry) {
         if (closed || failure != null) {
             return;
@@ -528,7 +543,7 @@ public final class MemberLog implements RaftLog {
         ended.forEach(waiter -> waiter.written.completeExceptionally(why));
     }
 
-    // What is dropped
+    // Truncating and purging
 
     @Override
     public CompletableFuture<Long> truncate(long index) {
@@ -540,16 +555,16 @@ public final class MemberLog implements RaftLog {
         }
     }
 
-    /** Removes this entry and those behind it. */
+    /** Removes this entry and all later ones. */
     private void cutOff(long index) throws IOException {
         if (index <= commits.index()) {
-            throw new IllegalStateException("entry " + index + " is committed, and another comes in its place");
+            throw new IllegalStateException("entry " + index + " is committed and cannot be truncated");
         }
         writing.lock();
         try {
             checkOpen();
-            // Their leader must not count this member: what it sent is not here any more.
-            endWaiters(index, new IOException("the entry was replaced by that of a newer leader"));
+            // Their leader must not count this member towards a quorum: it no longer has them.
+            endWaiters(index, new IOException("the entry was overwritten by a newer leader"));
             files.releaseFile();
             covered = Math.min(covered, index - 1);
             if (syncedIndex != null) {
@@ -566,14 +581,17 @@ public final class MemberLog implements RaftLog {
         }
     }
 
-    /** Drops the segments that have nothing behind this index, but for the one that is written to. Completes when their files are gone. */
+    /**
+     * Purges the segments that end at or before this index, except the current one. Completes when their files are
+     * deleted.
+     */
     @Override
     public CompletableFuture<Long> purge(long index) {
         writing.lock();
         try {
             forgetUpTo(index);
             if (directory == null) {
-                deleter.delete(); // no file, so no thread
+                deleter.delete(); // no files, so no background thread is needed
             }
         } catch (IOException e) {
             return CompletableFuture.failedFuture(e);
@@ -597,7 +615,7 @@ public final class MemberLog implements RaftLog {
         commits.snapshot(index);
     }
 
-    /** A snapshot of the leader takes the place of all up to there. */
+    /** Replaces the log up to this index with the leader's snapshot. */
     @Override
     public CompletableFuture<Long> onSnapshotInstalled(long index) {
         writing.lock();
@@ -605,11 +623,11 @@ public final class MemberLog implements RaftLog {
             listener.snapshotInstalled();
             files.endUpTo(index);
             flushed = Math.max(flushed, index);
-            installed = index; // before it counts as committed
+            installed = index; // before the commit index advances
             replaced = index;
             updateSnapshotIndex(index);
             forgetUpTo(index);
-            deleter.delete(); // before the next entry, which would leave a gap behind them
+            deleter.delete(); // before the next append, which would leave a gap after these files
             return CompletableFuture.completedFuture(index);
         } catch (IOException e) {
             fail(e, null);
@@ -619,7 +637,7 @@ public final class MemberLog implements RaftLog {
         }
     }
 
-    /** What is forced: all that was written when the force began, but for what was cut off meanwhile. */
+    /** The fsync callbacks. An fsync covers all entries written before it began, except those truncated meanwhile. */
     private final class Forced implements LogSyncer.Target {
         private Timekeeper.@Nullable Context timed;
 

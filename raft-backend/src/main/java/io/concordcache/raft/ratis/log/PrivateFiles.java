@@ -9,7 +9,10 @@ import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
 import org.slf4j.Logger;
 
-/** Files and directories that only their owner may access. Without POSIX permissions they inherit those of their parent. */
+/**
+ * Creates files and directories that only their owner may access. Without POSIX permissions they inherit their
+ * parent's.
+ */
 public final class PrivateFiles {
     private static final Logger LOG = Log.of(PrivateFiles.class);
     private static final String DIRECTORY_MODE = "rwx------";
@@ -17,7 +20,7 @@ public final class PrivateFiles {
 
     private PrivateFiles() {}
 
-    /** The attributes that create this file with mode 0600. */
+    /** Returns the attributes that create this file with mode 0600. */
     public static FileAttribute<?>[] fileAttributes(Path file) {
         return attributes(file, FILE_MODE);
     }
@@ -61,7 +64,7 @@ public final class PrivateFiles {
         try {
             Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString(DIRECTORY_MODE));
         } catch (IOException | UnsupportedOperationException e) {
-            LOG.debug("{} keeps its permissions", directory, e);
+            LOG.debug("cannot restrict the permissions of {}", directory, e);
         }
     }
 }

@@ -40,27 +40,30 @@ public final class RetainedFiles implements AutoCloseable {
         this.enabled = enabled;
     }
 
-    /** Retains nothing: for a directory that an operator looks after. */
+    /** Returns an instance that retains nothing, for a directory that an operator manages. */
     public static RetainedFiles none() {
         return new RetainedFiles(false);
     }
 
-    /** For this temporary directory. Retains nothing on Windows, where open files would keep Ratis from renaming theirs. */
+    /**
+     * Returns an instance for a temporary directory. It retains nothing on Windows, where Ratis could not rename open
+     * files.
+     */
     public static RetainedFiles in(Path directory) {
         return new RetainedFiles(DurableFiles.isPosix(directory));
     }
 
     /**
-     * Releases the files of the previous server, for one that starts.
+     * Releases the files of the previous server. Call when a server starts.
      *
-     * @param onLoss told once if a file is deleted; must not block
+     * @param onLoss notified once if a file is deleted; must not block
      */
     public synchronized void reset(Consumer<IOException> onLoss) {
         releaseAll();
         this.onLoss = onLoss;
     }
 
-    /** Retains the file that has this name now, in place of one that had it before. */
+    /** Retains the file that now has this name, and releases any earlier file of that name. */
     public synchronized void retain(Path file) throws IOException {
         if (enabled) {
             closeQuietly(files.put(file, new RandomAccessFile(file.toFile(), "r")));
@@ -80,12 +83,14 @@ public final class RetainedFiles implements AutoCloseable {
         }
     }
 
-    /** The server no longer needs this file. */
+    /** Releases a file that the server no longer needs. */
     public synchronized void release(Path file) {
         closeQuietly(files.remove(file));
     }
 
-    /** Reports a file that is missing at two consecutive calls; at a single one the server may be replacing it. */
+    /**
+     * Reports a file that is missing in two consecutive calls. In a single call the server may just be replacing it.
+     */
     public void check() {
         List<Path> expected;
         synchronized (this) {
@@ -108,7 +113,7 @@ public final class RetainedFiles implements AutoCloseable {
                 lost.toString(), null, "deleted, probably by a cleaner of temporary files; it will be restored"));
     }
 
-    /** Writes the missing files again. Only while no server runs. */
+    /** Recreates the missing files. Call only while no server runs. */
     public void restore() throws IOException {
         Map<Path, RandomAccessFile> retained;
         synchronized (this) {

@@ -14,8 +14,8 @@ import org.apache.ratis.server.protocol.TermIndex;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Entries of the log that follow each other, and lie in one file if they are kept. Written by one thread at a time and read by
- * any. It keeps nothing on the heap per entry, except in the {@link Block}s that are cached.
+ * A range of consecutive log entries, stored in one file unless the log has no files. Written by one thread at a time
+ * and read by any. It keeps nothing on the heap per entry, except in cached {@link Block}s.
  */
 final class Segment {
     /** A larger entry is decoded from its block without a copy, and would keep its whole request alive. */
@@ -24,24 +24,24 @@ final class Segment {
     private final long first;
     private final BlockCache cache;
 
-    /** Null where nothing is kept. */
+    /** Null for a log without files. */
     private volatile @Nullable Path path;
 
-    /** Written last, and read first. */
+    /** Written last and read first, so that it publishes an entry. */
     private volatile int count;
 
     private volatile int bytes = LogFormat.HEADER_BYTES;
 
-    /** In the order of the log; replaced, never changed. */
+    /** In log order; copy-on-write. */
     private volatile Block[] blocks = new Block[0];
 
     /** The block that is written to; null for none. Guarded by this. */
     private @Nullable Block open;
 
-    /** The entry that was written last, which is asked for most; null if it is large. Guarded by this. */
+    /** The last entry written, which is read most often; null if it is large. Guarded by this. */
     private @Nullable LogEntryProto written;
 
-    /** An empty one that begins with this index. */
+    /** Creates an empty segment that begins at this index. */
     Segment(long first, @Nullable Path path, BlockCache cache) {
         this.first = first;
         this.path = path;
@@ -52,12 +52,12 @@ final class Segment {
         return first;
     }
 
-    /** The index of the last entry, one less than the first if there is none. */
+    /** Returns the index of the last entry, or {@code first - 1} if the segment is empty. */
     long last() {
         return first + count - 1;
     }
 
-    /** The last index before the block that is still filling. */
+    /** Returns the last index before the block that is still filling. */
     long lastOfFullBlocks() {
         Block[] all = blocks;
         if (all.length == 0) {
@@ -71,12 +71,12 @@ final class Segment {
         return count == 0;
     }
 
-    /** So many bytes the file has. */
+    /** Returns the size of the file's content. */
     int bytes() {
         return bytes;
     }
 
-    /** Null if it has no such entry. */
+    /** Returns null if the segment lacks this entry. */
     private @Nullable Block block(long index) {
         if (index > last()) {
             return null;
@@ -90,15 +90,15 @@ final class Segment {
         return null;
     }
 
-    /** Null if it has no such entry. */
+    /** Returns null if the segment lacks this entry. */
     @Nullable
     TermIndex termIndex(long index) {
         Block block = block(index);
         return block == null ? null : TermIndex.valueOf(block.term, index);
     }
 
-    /** Writes the next entry behind the others, also to the file if there is one. Nobody reads it until it is {@link #added}. */
-    @SuppressWarnings("ReferenceEquality") // the same instance if it had room
+    /** Appends an entry, also to the file if there is one. Readers see it only after {@link #added}. */
+    @SuppressWarnings("ReferenceEquality") // the same instance if it had the capacity
     void write(LogEntryProto entry, int size, @Nullable LogFile file) throws IOException {
         Block.Content room;
         int at;
@@ -134,7 +134,7 @@ final class Segment {
         return next;
     }
 
-    /** The next entry begins a new block, and the current one may leave the heap. */
+    /** Closes the current block, which makes it evictable. The next entry begins a new one. */
     synchronized void endBlock() {
         Block ended = open;
         if (ended != null && path != null) {
@@ -144,7 +144,7 @@ final class Segment {
         written = null;
     }
 
-    /** The next so many bytes are an entry of this term: one that was just written, or found in the file before any was. */
+    /** Publishes the next entry, which was either just written or found while the file was loaded. */
     synchronized void added(long term, int size) {
         Block block = blockFor(term, size);
         block.count++;
@@ -153,7 +153,7 @@ final class Segment {
         count = (int) (block.first - first) + block.count;
     }
 
-    /** Removes this entry and those behind it; the first entry must stay. */
+    /** Removes this entry and all later ones. The segment's first entry must remain. */
     synchronized void truncate(long index) throws IOException {
         endBlock();
         Block kept = Objects.requireNonNull(block(index - 1));
@@ -166,7 +166,7 @@ final class Segment {
         blocks = Arrays.stream(blocks).filter(block -> block.first < index).toArray(Block[]::new);
     }
 
-    /** Null if it has no such entry, or not any more. */
+    /** Returns null if the segment lacks this entry or has been deleted. */
     @Nullable
     LogEntryProto get(long index) throws IOException {
         Block block;
@@ -183,7 +183,7 @@ final class Segment {
             try {
                 content = content(block);
             } catch (NoSuchFileException e) {
-                return null; // dropped meanwhile
+                return null; // purged meanwhile
             }
         }
         return content.entry((int) (index - block.first));
@@ -204,7 +204,7 @@ final class Segment {
         return content;
     }
 
-    /** Not through a channel, which an interrupt would fail, and which keeps a direct buffer of this size for each thread. */
+    /** Avoids a channel, which fails on an interrupt and caches a direct buffer of this size per thread. */
     private byte[] read(Block block) throws IOException {
         Path from = path;
         if (from == null) {

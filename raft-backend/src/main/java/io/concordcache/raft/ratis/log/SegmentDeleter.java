@@ -29,12 +29,12 @@ final class SegmentDeleter {
         this.retained = retained;
     }
 
-    /** Call in the order of the log. Does not block. */
+    /** Queues segments for deletion. Call in log order. Does not block. */
     void add(List<Segment> segments) {
         purged.addAll(segments);
     }
 
-    /** Deletes all that were added on another thread. Gigabytes take seconds, for which the log cannot wait. */
+    /** Deletes the queued segments on another thread: gigabytes take seconds, and the log cannot wait that long. */
     CompletableFuture<Void> deleteInBackground() {
         if (purged.isEmpty()) {
             return CompletableFuture.completedFuture(null);
@@ -45,7 +45,7 @@ final class SegmentDeleter {
                 delete();
                 done.complete(null);
             } catch (IOException e) {
-                LOG.warn("A file of the log could not be deleted; the next snapshot tries again", e);
+                LOG.warn("cannot delete a log segment; retrying after the next snapshot", e);
                 done.completeExceptionally(e);
             }
         });
@@ -54,7 +54,7 @@ final class SegmentDeleter {
         return done;
     }
 
-    /** Deletes all that were added on this thread. */
+    /** Deletes the queued segments on the calling thread. */
     void delete() throws IOException {
         deleting.lock();
         try {
@@ -67,7 +67,7 @@ final class SegmentDeleter {
         }
     }
 
-    /** Whether files may still be deleted. */
+    /** Returns whether a deletion is in progress. */
     boolean isDeleting() {
         Thread thread = latest;
         return deleting.isLocked() || (thread != null && thread.isAlive());

@@ -16,37 +16,38 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * The segments of a log and their files: which exist, which one is written to, and what they are named. It
- * does not know what is committed or acknowledged.
+ * Manages a log's segments and their files: creation, rollover, naming and truncation. It does not know what is
+ * committed or acknowledged.
  *
- * <p>Any thread may look segments up and read entries. All changes need the log's write lock, unless a method says otherwise.
+ * <p>Any thread may look segments up and read entries. All changes need the log's write lock, unless a method says
+ * otherwise.
  */
 final class SegmentFiles {
     private static final Logger LOG = Log.of(SegmentFiles.class);
     private static final int SEGMENT_BYTES = 4 << 20;
-    /** Where nothing is kept the log is dropped sooner. */
+    /** Smaller, so that a log without files frees its entries sooner. */
     private static final int MEMORY_SEGMENT_BYTES = 1 << 18;
-    /** Null where nothing is kept. */
+    /** Null for a log without files. */
     private final @Nullable Path directory;
 
     private final boolean isForced;
-    private final @Nullable LogSyncer forcing;
+    private final @Nullable LogSyncer syncer;
     private final RetainedFiles retained;
 
     private final NavigableMap<Long, Segment> segments = new ConcurrentSkipListMap<>();
     private final BlockCache cache;
     /** Full segments that keep their open name until they are fsynced: a closed name promises all its entries. */
     private final List<Segment> unsealed = new ArrayList<>();
-    /** Those of them that the running fsync covers. */
+    /** The unsealed segments that the running fsync covers. */
     private final List<Segment> sealable = new ArrayList<>();
     /** Counts the files created, so that the fsync thread knows when the directory needs an fsync. */
     private long createdFiles;
-    /** How many of them the running fsync covers. Used by the fsync thread. */
+    /** How many created files the running fsync covers. Used by the fsync thread. */
     private long coveredFiles;
-    /** How many of them have a durable name. Used by the fsync thread. */
+    /** How many created files have a durable name. Used by the fsync thread. */
     private long syncedFiles;
 
-    /** The one that is written to, null before the first entry. */
+    /** The segment that is written to; null before the first entry. */
     private volatile @Nullable Segment newest;
 
     private volatile @Nullable LogFile file;
@@ -55,13 +56,13 @@ final class SegmentFiles {
     SegmentFiles(
             @Nullable Path directory,
             boolean isForced,
-            @Nullable LogSyncer forcing,
+            @Nullable LogSyncer syncer,
             RetainedFiles retained,
             LogMemory memory) {
         this.cache = new BlockCache(memory);
         this.directory = directory;
         this.isForced = isForced;
-        this.forcing = forcing;
+        this.syncer = syncer;
         this.retained = retained;
     }
 
@@ -141,7 +142,7 @@ final class SegmentFiles {
         return to;
     }
 
-    /** The segment that takes this entry. All entries of one are of one term. */
+    /** Returns the segment for this entry, rolling over if necessary. A segment holds entries of a single term. */
     private Segment room(LogEntryProto entry, int size, @Nullable TermIndex previous) throws IOException {
         Segment now = newest;
         int most = directory == null ? MEMORY_SEGMENT_BYTES : SEGMENT_BYTES;
@@ -173,7 +174,7 @@ final class SegmentFiles {
         }
     }
 
-    /** Ends the file that is written to, which keeps its open name. */
+    /** Closes the current file, which keeps its open name. */
     void close() throws IOException {
         endFile(true);
     }
@@ -185,10 +186,10 @@ final class SegmentFiles {
         if (full == null) {
             return;
         }
-        if (ended != null && forcing != null) {
+        if (ended != null && syncer != null) {
             ended.trim();
             file = null;
-            forcing.ended(ended);
+            syncer.ended(ended);
             if (!isLast) {
                 unsealed.add(full);
             }
@@ -198,7 +199,7 @@ final class SegmentFiles {
 
     // The steps of an fsync, on its thread
 
-    /** Notes what the fsync that begins covers. Returns the file that is written to; null for none. */
+    /** Records what the starting fsync covers. Returns the current file, or null for none. */
     @Nullable
     LogFile beginSync() {
         coveredFiles = createdFiles;
@@ -211,7 +212,7 @@ final class SegmentFiles {
     void seal(Path in) throws IOException {
         try {
             for (Segment full : sealable) {
-                if (full.equals(segments.get(full.first()))) { // else it was purged or truncated away
+                if (full.equals(segments.get(full.first()))) { // otherwise it was purged or truncated
                     full.moveTo(in.resolve("log_" + full.first() + "-" + full.last()), retained);
                 }
             }
@@ -228,22 +229,22 @@ final class SegmentFiles {
         }
     }
 
-    // Dropping
+    // Truncating and purging
 
     /** Hands the current file to the fsync thread, which closes it; {@link #truncate} must follow. */
     void releaseFile() throws IOException {
         LogFile open = file;
         file = null;
-        if (open != null && forcing != null) {
-            forcing.ended(open);
+        if (open != null && syncer != null) {
+            syncer.ended(open);
         }
     }
 
     /**
-     * Removes this entry and those behind it. What is left of a file is written to again. The last file goes first, and each
-     * step is fsynced, so that a power loss leaves neither a gap nor old entries behind new ones.
+     * Removes this entry and all later ones, and reopens the last remaining segment for writing. The last file is
+     * deleted first and each step is fsynced, so that a power loss leaves neither a gap nor old entries after new ones.
      *
-     * @return the last entry that is left; null for none
+     * @return the last remaining entry, or null for none
      */
     @Nullable
     TermIndex truncate(long index) throws IOException {

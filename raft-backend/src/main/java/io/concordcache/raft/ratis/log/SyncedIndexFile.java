@@ -11,9 +11,9 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records up to which index an open log is fsynced, so that the next start can tell a torn write from damage. The file is
- * overwritten after each fsync of the log but not fsynced itself, which would double the cost of a write; after a power loss it
- * is a lower bound. It is deleted when the log is closed cleanly. Thread-safe.
+ * Records up to which index an open log is fsynced, so that the next start can distinguish a torn write from
+ * corruption. The file is overwritten after each fsync of the log but not fsynced itself, which would double the cost
+ * of a write; after a power loss it is a lower bound. It is deleted when the log is closed cleanly. Thread-safe.
  */
 final class SyncedIndexFile {
     static final String NAME = "raft-synced";
@@ -30,7 +30,7 @@ final class SyncedIndexFile {
         this.path = directory.resolve(NAME);
     }
 
-    /** The index recorded in this log directory; {@link #ALL} if the file is missing or damaged. */
+    /** Returns the index recorded in this log directory, or {@link #ALL} if the file is missing or corrupt. */
     static long read(Path directory) throws IOException {
         try {
             byte[] content = Files.readAllBytes(directory.resolve(NAME));

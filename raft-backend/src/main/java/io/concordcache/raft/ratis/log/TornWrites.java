@@ -5,12 +5,12 @@ import java.util.Arrays;
 import java.util.zip.CRC32C;
 
 /**
- * Tells a torn write from damage in the bytes of an open log segment. A power loss truncates the file or leaves unwritten sectors
- * as zeros, in any order; it does not flip bits.
+ * Distinguishes a torn write from corruption in an open log segment. A power loss truncates the file or leaves
+ * unwritten sectors as zeros, in any order; it does not flip bits.
  */
 final class TornWrites {
     private static final int SECTOR_BYTES = 512;
-    /** What each message begins with: the tag of its first field, the term. */
+    /** The first byte of every message: the Protobuf tag of the term. */
     private static final byte FIRST_TAG = 0x08;
 
     private TornWrites() {}
@@ -61,7 +61,7 @@ final class TornWrites {
         return difference >>> (Byte.SIZE * missing) == 0 && Integer.bitCount(difference) > 1;
     }
 
-    /** Whether an entry begins anywhere from there on, so that what is before was not the last. */
+    /** Whether a valid entry begins at or after this offset, which proves that the invalid one was not the last. */
     private static boolean hasEntry(byte[] bytes, int from) {
         for (int at = from; at < bytes.length; at++) {
             int end = bytes[at] == 0 ? -1 : LogFormat.end(bytes, at);
@@ -76,7 +76,7 @@ final class TornWrites {
         return false;
     }
 
-    /** Whether the last entry is all there, and only says that it is longer: a crash does not leave this. */
+    /** Whether the last entry is intact except for its length field. A crash does not cause that. */
     private static boolean isWholeButForItsLength(byte[] bytes, int at) {
         int written = lengthWithoutZeros(bytes);
         int last = Math.min(written + Integer.BYTES, bytes.length); // the checksum may end with zeros

@@ -1,4 +1,4 @@
-/** The log of a member in files, written on the threads that append to it. */
+/** The Raft log and its segment files, written on the appending thread. Internal: not part of the public API. */
 @NullMarked
 package io.concordcache.raft.ratis.log;
 

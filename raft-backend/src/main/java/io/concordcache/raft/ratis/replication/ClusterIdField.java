@@ -6,7 +6,10 @@ import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnknownFieldSet;
 import org.jspecify.annotations.Nullable;
 
-/** The sender's cluster id in a request of Ratis: a Protobuf field that Ratis and older releases do not know, and so ignore. */
+/**
+ * Carries the sender's cluster id in a Ratis request, as an unknown Protobuf field that Ratis and older releases
+ * ignore.
+ */
 public final class ClusterIdField {
     /** Far from the numbers that Ratis uses. */
     private static final int FIELD = 7800;
@@ -38,7 +41,7 @@ public final class ClusterIdField {
                 .build();
     }
 
-    /** Null if the sender is of release 0.2.0 or older. */
+    /** Returns null if the sender runs release 0.2.0 or older. */
     public static @Nullable ClusterId of(RaftRpcRequestProto request) {
         List<Long> values = request.getUnknownFields().getField(FIELD).getVarintList();
         return values.size() < 2 ? null : new ClusterId(values.get(0), values.get(1));

@@ -9,8 +9,8 @@ import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 
 /**
- * Commits what a majority of the members has in its log, on the thread of the leader that hears of it: Raft, 5.3. What comes
- * seldom is left to Ratis: entries of its own, members that change, and a leader that hands over.
+ * Advances the leader's commit index to what a quorum has stored (Raft, section 5.3), on the thread that receives the
+ * acknowledgement. Rare cases are left to Ratis: its own entries, membership changes and leadership transfers.
  */
 public final class CommitIndexAdvancer {
     private final RaftServer.Division server;
@@ -23,7 +23,7 @@ public final class CommitIndexAdvancer {
         this.followers = followers;
     }
 
-    /** Commits what it can; returns whether nothing is left to Ratis. */
+    /** Commits as much as possible. Returns false if Ratis must commit the rest. */
     public boolean commit() {
         DivisionInfo info = server.getInfo();
         long term = info.getCurrentTerm();
@@ -41,11 +41,11 @@ public final class CommitIndexAdvancer {
         }
         Arrays.sort(written);
         long majority = written[(written.length - 1) / 2];
-        // Who leads now in the term of before has led all the time, so all that was looked at is of this term.
+        // Still leader in the same term means leader throughout, so all indexes read above belong to this term.
         return info.isLeader() && info.getCurrentTerm() == term && !log.commit(majority, term);
     }
 
-    /** Whether there is no other member, so that nobody answers to what is appended. */
+    /** Returns whether this is the only voter, so that no acknowledgement will trigger a commit. */
     public boolean isAlone() {
         RaftConfiguration members = server.getRaftConf();
         return members.getCurrentPeers().size() == 1

@@ -16,22 +16,22 @@ import org.apache.ratis.server.leader.LogAppender;
 import org.apache.ratis.util.TimeDuration;
 
 /**
- * Tells followers what is committed when no entry follows that would: Ratis itself waits for the next entry or heartbeat.
- * Under load entries follow, and nothing is sent.
+ * Sends followers the commit index when no further entry carries it; Ratis would wait for the next entry or heartbeat.
+ * Under load it sends nothing.
  */
 public final class CommitNotifier {
     private static final long PAUSE_MICROS = 1000;
-    /** While entries follow each other, so that the timer itself costs little. */
-    private static final long LONGEST_PAUSE_MICROS = 4000;
+    /** The backoff limit under load, which keeps the timer cheap. */
+    private static final long MAX_PAUSE_MICROS = 4000;
 
     private static final TimeDuration QUIET = TimeDuration.valueOf(PAUSE_MICROS, TimeUnit.MICROSECONDS);
 
     private final Supplier<FollowerTracker> followers;
     private final ScheduledExecutorService scheduler;
-    /** What followers may be told. */
+    /** The highest commit index that followers may receive. */
     private final LongSupplier stable;
 
-    /** How many entries are under way of each that has sent any. */
+    /** The number of forwarded entries in flight, by sender. */
     private final Map<String, Integer> senders = new ConcurrentHashMap<>();
 
     private final AtomicBoolean scheduled = new AtomicBoolean();
@@ -44,7 +44,7 @@ public final class CommitNotifier {
         this.stable = stable;
     }
 
-    /** There is something to tell: those who have not heard of it in a while are told. */
+    /** Schedules a notification of the followers whose commit index is behind. */
     public void due() {
         if (!followers.get().isEmpty() && scheduled.compareAndSet(false, true)) {
             try {
@@ -63,13 +63,13 @@ public final class CommitNotifier {
         for (LogAppender appender : behind) {
             told |= tell(appender);
         }
-        pauseMicros = told ? PAUSE_MICROS : Math.min(2 * pauseMicros, LONGEST_PAUSE_MICROS);
+        pauseMicros = told ? PAUSE_MICROS : Math.min(2 * pauseMicros, MAX_PAUSE_MICROS);
         if (!behind.isEmpty()) {
             due();
         }
     }
 
-    /** False if it is busy: an entry that was just sent is answered soon, and the next will tell. */
+    /** Triggers a heartbeat. Returns false if the appender is busy: its next request will carry the commit index. */
     private static boolean tell(LogAppender appender) {
         boolean quiet = !appender.hasAppendEntries()
                 && appender.getFollower().getLastRpcSendTime().elapsedTime().compareTo(QUIET) >= 0;
@@ -79,7 +79,9 @@ public final class CommitNotifier {
         return quiet;
     }
 
-    /** Appends an entry that another has sent. If that is a follower, it waits until it has the entry in its own log. */
+    /**
+     * Appends a forwarded entry, and marks its sender as waiting meanwhile: a follower needs the entry in its own log.
+     */
     public CompletableFuture<Logged> appendFor(String sender, Supplier<CompletableFuture<Logged>> append) {
         senders.merge(sender, 1, Integer::sum);
         CompletableFuture<Logged> appended;
@@ -92,17 +94,17 @@ public final class CommitNotifier {
                 (logged, failure) -> senders.computeIfPresent(sender, (same, count) -> count == 1 ? null : count - 1));
     }
 
-    /** Whether this follower waits for an entry of its own. */
+    /** Returns whether this follower is waiting for an entry that it forwarded. */
     public boolean isWaiting(String followerId) {
         return senders.containsKey(followerId);
     }
 
-    /** Whether the log of a follower is known to have all up to there. */
+    /** Returns whether the follower's match index has reached this index. */
     public boolean has(String followerId, long index) {
         return followers.get().matching(followerId) >= index;
     }
 
-    /** Tells one follower at once, which waits for it. */
+    /** Immediately sends a waiting follower its pending entries and the commit index. */
     public void now(String followerId) {
         followers
                 .get()

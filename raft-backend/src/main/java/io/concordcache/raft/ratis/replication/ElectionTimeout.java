@@ -13,32 +13,38 @@ import org.apache.ratis.util.TimeDuration;
  * pause after a resize, and in mixed collections after overwrites. See ADR 37. Thread-safe.
  */
 public final class ElectionTimeout implements DivisionProperties {
-    /** The shortest timeout of a small store. Ratis' 150 ms cause needless elections on two busy cores. */
+    /** The minimum timeout of a small store. Ratis' 150 ms cause needless elections on two busy cores. */
     public static final long BASE_MILLIS = 500;
 
-    /** By how much a timeout is lengthened at random. */
+    /** The maximum random addition to a timeout. */
     public static final long JITTER_MILLIS = 400;
 
-    /** The shortest timeout is {@link #BASE_MILLIS} for each so many entries. */
+    /** The minimum timeout grows by {@link #BASE_MILLIS} per this many entries. */
     private static final long ENTRIES_PER_BASE = 1_000_000;
 
-    /** Of {@code operation-timeout}. A follower may take two timeouts to notice, and a call should outlast the failover. */
+    /**
+     * The maximum share of {@code operation-timeout}. A follower may take two timeouts to notice a failure, and a call
+     * should outlast the failover.
+     */
     private static final double MAX_SHARE = 0.4;
 
-    /** Two timeouts must end before members take the lack of a leader for the loss of their quorum. */
+    /** Two timeouts must elapse before members interpret the lack of a leader as quorum loss. */
     private static final long MAX_MILLIS = 3000;
 
     private final DivisionProperties configured;
     private final long limitMillis;
     private final LongSupplier entries;
 
-    /** Never falls: Ratis reads the minimum, then the maximum, and the follower's timer dies if that is less. */
+    /**
+     * Never decreases: Ratis reads the minimum, then the maximum, and the follower's timer dies if the maximum is
+     * smaller.
+     */
     private final AtomicLong minMillis = new AtomicLong(BASE_MILLIS);
 
     /**
      * Overrides the timeouts of {@code configured}.
      *
-     * @param entries in all caches; asked by any thread
+     * @param entries the number of entries in all caches; called by any thread
      */
     public ElectionTimeout(DivisionProperties configured, Duration operationTimeout, LongSupplier entries) {
         this.configured = configured;
@@ -46,13 +52,13 @@ public final class ElectionTimeout implements DivisionProperties {
         this.entries = entries;
     }
 
-    /** The most that the shortest timeout grows to. */
+    /** Returns the upper limit of the minimum timeout. */
     public static long limitMillis(Duration operationTimeout) {
         long share = (long) (operationTimeout.toMillis() * MAX_SHARE);
         return Math.max(BASE_MILLIS, Math.min(MAX_MILLIS, share));
     }
 
-    /** The longest pause that may cause no election now; it must not cost a connection either. */
+    /** Returns the longest pause that may currently pass without an election. It must not close a connection either. */
     static long toleratedPauseNanos(RaftServer.Division server) {
         return TimeUnit.MILLISECONDS.toNanos(server.properties().maxRpcTimeoutMs());
     }
@@ -75,7 +81,7 @@ public final class ElectionTimeout implements DivisionProperties {
 
     @Override
     public int minRpcTimeoutMs() {
-        return (int) minMillis(); // asked for each request to a follower
+        return (int) minMillis(); // called for each request to a follower
     }
 
     @Override

@@ -19,15 +19,15 @@ import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.leader.LogAppender;
 import org.jspecify.annotations.Nullable;
 
-/** The followers of this member while it leads, as Ratis' appenders know them. */
+/** Tracks the followers' progress while this member is the leader, through their log appenders. */
 public final class FollowerTracker {
-    /** A follower silent for so long is left to Ratis. */
+    /** A follower that has not responded for this long is not considered alive. */
     private static final long SILENT_MILLIS = 300;
 
-    /** They are sent during a leadership transfer. */
+    /** A lag of this many entries can be made up during a leadership transfer. */
     private static final long FEW_ENTRIES = 100;
 
-    /** One time of leading; its appenders in the order in which their followers came. */
+    /** One term of leadership, with its appenders in the order in which the followers were added. */
     private record Lead(
             LeaderState state, RaftServer.Division division, long term, long beganNanos, List<LogAppender> appenders) {
         boolean isNow() {
@@ -43,7 +43,10 @@ public final class FollowerTracker {
 
     private volatile @Nullable Lead lead;
 
-    /** Ratis makes them when this member leads already, in its new term ({@code RaftServerImpl.changeToLeader}). */
+    /**
+     * Registers an appender. Ratis creates them when this member already leads the new term
+     * ({@code RaftServerImpl.changeToLeader}).
+     */
     public synchronized void add(RaftServer.Division division, LeaderState state, LogAppender appender) {
         Lead known = lead;
         if (known == null || known.state != state) {
@@ -65,7 +68,7 @@ public final class FollowerTracker {
         appenders.add(appender);
     }
 
-    /** Another member leads. */
+    /** Forgets the followers if the tracked leadership has ended. */
     public synchronized void clear() {
         Lead known = lead;
         if (known != null && !known.isNow()) {
@@ -73,12 +76,12 @@ public final class FollowerTracker {
         }
     }
 
-    /** The Raft server of this member has ended, which may still say that it leads. */
+    /** Forgets the followers after the Raft server has stopped, even if it still reports itself as leader. */
     public synchronized void end() {
         lead = null;
     }
 
-    /** Whether this member leads, in the term of which {@link #matching} speaks. */
+    /** Returns whether this member is still the leader of the term to which {@link #matching} refers. */
     public boolean areLed() {
         Lead now = lead;
         return now != null && now.isNow();
@@ -93,7 +96,7 @@ public final class FollowerTracker {
         return appenders().isEmpty();
     }
 
-    /** For how long this one has not answered; {@link Long#MAX_VALUE} if nothing is known of it. */
+    /** Returns the time since this follower's last response, or {@link Long#MAX_VALUE} for an unknown follower. */
     public long silentMillis(String id) {
         Lead now = lead;
         for (LogAppender appender : appenders()) {
@@ -108,7 +111,7 @@ public final class FollowerTracker {
         return Long.MAX_VALUE;
     }
 
-    /** Up to where the log of a member is known to match that of this one, {@link Long#MIN_VALUE} if nothing is. */
+    /** Returns a follower's match index, or {@link Long#MIN_VALUE} for an unknown follower. */
     public long matching(String id) {
         for (LogAppender appender : appenders()) {
             if (MemberNames.memberId(appender.getFollowerId()).equals(id)) {
@@ -118,7 +121,7 @@ public final class FollowerTracker {
         return Long.MIN_VALUE;
     }
 
-    /** As {@link #matching(String)}, if this is the term in which they are led. */
+    /** As {@link #matching(String)}, but only for the leadership of this term. */
     long matching(RaftPeerId id, long term) {
         Lead now = lead;
         if (now != null && now.term == term) {
@@ -132,9 +135,9 @@ public final class FollowerTracker {
     }
 
     /**
-     * How soon a follower needs new entries.
+     * Returns how soon a follower needs new entries.
      *
-     * @param isAwaited whether writes wait for the member of an id, whoever else has them
+     * @param isAwaited tests whether writes wait for a member even if a quorum has them
      */
     public ReplicationPriority urgency(FollowerInfo follower, Predicate<String> isAwaited) {
         Lead now = lead;
@@ -148,7 +151,7 @@ public final class FollowerTracker {
         }
         if (members.getPeer(follower.getId()) == null
                 || !members.getPreviousPeers().isEmpty()) {
-            return ReplicationPriority.AT_ONCE; // the members change
+            return ReplicationPriority.AT_ONCE; // a membership change is in progress
         }
         List<ReplicationPriority.Progress> others = new ArrayList<>();
         for (LogAppender other : now.appenders) {
@@ -166,12 +169,12 @@ public final class FollowerTracker {
                 follower.getLastRpcResponseTime());
     }
 
-    /** Those that Ratis sends to. */
+    /** Returns the running appenders. */
     public Stream<LogAppender> running() {
         return appenders().stream().filter(LogAppender::isRunning);
     }
 
-    /** Ids of the followers that may lead on, the best first. */
+    /** Returns the ids of the candidates for a leadership transfer, best first. */
     public List<String> heirs() {
         Lead now = lead;
         return now == null
@@ -183,14 +186,14 @@ public final class FollowerTracker {
                         .toList());
     }
 
-    /** One that answers and votes. */
+    /** A responsive voter and its match index. */
     record Heir(String id, long matching) {}
 
     /**
-     * First those that have the log but for a few entries, and of these the one that came last: where all members are replaced one
-     * after the other, it stays longest.
+     * Ranks the candidates that are nearly caught up first, and among them the one added last: in a rolling replacement
+     * of all members it stays longest.
      *
-     * @param heirs in the order in which they came
+     * @param heirs in the order in which they were added
      */
     static List<String> heirs(List<Heir> heirs) {
         long most = heirs.stream().mapToLong(Heir::matching).max().orElse(0);
@@ -200,7 +203,7 @@ public final class FollowerTracker {
         return lastFirst.stream().map(Heir::id).toList();
     }
 
-    /** Those that answer. */
+    /** Returns the appenders whose followers have responded recently. */
     Stream<LogAppender> alive() {
         return running()
                 .filter(appender ->

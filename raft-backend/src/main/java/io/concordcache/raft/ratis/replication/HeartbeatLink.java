@@ -17,32 +17,40 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * A second connection to a follower, for heartbeats while the first is busy. There a heartbeat waits until large entries are sent,
- * and until the threads that read on either side have applied what is committed. That can outlast an election timeout, although both
- * members are healthy.
+ * A second connection to a follower, for heartbeats while the main one is busy. On the main connection a heartbeat
+ * waits until large entries are sent, and until the reader threads on both sides have applied the committed entries.
+ * That can outlast an election timeout, although both members are healthy.
  *
- * <p>Its heartbeats name no entry and no commit index, so their order relative to entries does not matter, and their replies prove
- * only that the follower is reachable. It is opened when it is first needed.
+ * <p>Its heartbeats carry no previous entry and no commit index, so their order relative to entries does not matter,
+ * and their replies prove only that the follower is reachable. The connection is opened on first use.
  */
 final class HeartbeatLink {
     private static final Logger LOG = Log.of(HeartbeatLink.class);
 
-    /** A heartbeat on the first connection is due after half of the base election timeout, and takes far less than the rest. */
+    /**
+     * The main connection sends a heartbeat after half the base election timeout, and the reply normally follows well
+     * within this.
+     */
     private static final long SILENT_MILLIS = 300;
 
     private static final long PERIOD_MILLIS = 100;
-    private static final long ANSWER_NANOS = TimeUnit.MILLISECONDS.toNanos(1500);
+    private static final long REPLY_TIMEOUT_NANOS = TimeUnit.MILLISECONDS.toNanos(1500);
 
-    /** A first connection that has had no reply for so long is stuck, not busy: another member may be able to lead. */
+    /**
+     * A main connection without a reply for this long is stuck, not busy. Heartbeats then stop, so that another member
+     * can lead.
+     */
     private static final long STUCK_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private final LogAppender appender;
     private final SnapshotSender.Dialer dialer;
     private final ScheduledExecutorService timer;
-    private final BooleanSupplier isFirstConnected;
+    private final BooleanSupplier isMainConnected;
     private final AtomicBoolean connecting = new AtomicBoolean();
 
-    /** Since when a heartbeat is unanswered; 0 if none is. With one at a time, sending never blocks the timer. */
+    /**
+     * When the outstanding heartbeat was sent; 0 for none. With only one outstanding, sending never blocks the timer.
+     */
     private volatile long unansweredSince;
 
     private volatile @Nullable Link link;
@@ -53,11 +61,11 @@ final class HeartbeatLink {
             LogAppender appender,
             SnapshotSender.Dialer dialer,
             ScheduledExecutorService timer,
-            BooleanSupplier isFirstConnected) {
+            BooleanSupplier isMainConnected) {
         this.appender = appender;
         this.dialer = dialer;
         this.timer = timer;
-        this.isFirstConnected = isFirstConnected;
+        this.isMainConnected = isMainConnected;
     }
 
     /** Watches the follower until {@link #close}. */
@@ -65,7 +73,7 @@ final class HeartbeatLink {
         checkAfter(SILENT_MILLIS);
     }
 
-    /** The follower has answered entries, a heartbeat on the first connection, or a piece of a snapshot. */
+    /** Records a reply to entries, to a heartbeat on the main connection, or to a snapshot chunk. */
     void progressed() {
         progressNanos = System.nanoTime();
     }
@@ -84,7 +92,7 @@ final class HeartbeatLink {
         }
         long untilLate =
                 SILENT_MILLIS - appender.getFollower().getLastRpcResponseTime().elapsedTimeMs();
-        if (untilLate <= 0 && isFirstConnected.getAsBoolean() && System.nanoTime() - progressNanos < STUCK_NANOS) {
+        if (untilLate <= 0 && isMainConnected.getAsBoolean() && System.nanoTime() - progressNanos < STUCK_NANOS) {
             Link to = link;
             if (to != null && to.isOpen()) {
                 send(to);
@@ -99,7 +107,7 @@ final class HeartbeatLink {
         long since = unansweredSince;
         if (since != 0) {
             if (System.nanoTime() - since
-                    > Math.max(ANSWER_NANOS, ElectionTimeout.toleratedPauseNanos(appender.getServer()))) {
+                    > Math.max(REPLY_TIMEOUT_NANOS, ElectionTimeout.toleratedPauseNanos(appender.getServer()))) {
                 to.abandon();
             }
             return;
@@ -160,7 +168,7 @@ final class HeartbeatLink {
         public void received(Link.Kind kind, long id, ByteBuffer body) throws IOException {
             unansweredSince = 0;
             if (kind != Link.Kind.APPEND_ENTRIES_REPLY) {
-                return; // the first connection reports why the follower fails
+                return; // the main connection reports the follower's failure
             }
             AppendEntriesReplyProto reply = AppendEntriesReplyProto.parseFrom(LinkServer.in(body));
             if (reply.getResult() == AppendEntriesReplyProto.AppendResult.NOT_LEADER) {

@@ -9,8 +9,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * Bounds the bytes of large requests that a member reads and serves at the same time. The others wait in their sockets, in the
- * order of arrival. A permit stops counting after a while, so that a stalled sender cannot block the others. Thread-safe.
+ * Bounds the bytes of large requests that a member reads and serves concurrently. The others wait in their sockets, in
+ * order of arrival. Permits expire, so that a stalled sender cannot block the others. Thread-safe.
  */
 final class LargeCallLimiter {
     /** The right to read and serve one request. */
@@ -38,10 +38,10 @@ final class LargeCallLimiter {
     private final Deque<Permit> granted = new ArrayDeque<>();
 
     /**
-     * Creates a limiter without permits.
+     * Creates a limiter.
      *
-     * @param maxBytes of all permits together; one request may be larger
-     * @param lifetime for how long a permit counts
+     * @param maxBytes the limit for all permits together; a single request may exceed it
+     * @param lifetime the time after which a permit expires
      */
     LargeCallLimiter(LongSupplier maxBytes, Duration lifetime, Duration maxWait) {
         this.maxBytes = maxBytes;
@@ -50,9 +50,9 @@ final class LargeCallLimiter {
     }
 
     /**
-     * Waits for the turn of a request.
+     * Blocks until the request may be read.
      *
-     * @throws IOException if that takes too long
+     * @throws IOException if the wait times out
      */
     synchronized Permit acquire(long bytes) throws IOException {
         Permit permit = new Permit(bytes);
@@ -62,7 +62,7 @@ final class LargeCallLimiter {
             for (long now = System.nanoTime(); !isDue(permit, now); now = System.nanoTime()) {
                 if (now - deadline >= 0) {
                     throw new IOException("a request of " + bytes + " bytes has waited " + maxWait.toMillis()
-                            + " ms behind other large ones; write less at a time, or give the member more heap");
+                            + " ms behind other large requests; write less at a time, or give the member more heap");
                 }
                 Permit oldest = granted.peek();
                 long untilExpiry = oldest == null ? lifetimeNanos : oldest.grantedNanos + lifetimeNanos - now;

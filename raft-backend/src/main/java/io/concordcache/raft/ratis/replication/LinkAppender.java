@@ -43,26 +43,27 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Sends the log of a leader to one follower over a {@link Link}. New entries leave on the thread that appended them; a thread
- * of its own connects, sends heartbeats, snapshots and what has to wait.
+ * Replicates the leader's log to one follower over a {@link Link}. New entries are sent inline, on the appending
+ * thread. The appender's own thread connects, and sends heartbeats, snapshots and the entries that cannot be sent
+ * inline.
  */
 public final class LinkAppender extends LogAppenderBase {
     private static final Logger LOG = Log.of(LinkAppender.class);
     private static final RateLimitedLogger NOT_SENT = new RateLimitedLogger(LOG);
-    /** Requests with entries under way at most. */
+    /** The maximum number of requests with entries in flight. */
     private static final int MAX_OUTSTANDING = 8;
     /**
-     * So many bytes fit into the buffers of the socket, so that who appends need not wait for the follower to read. Ratis
-     * notifies appenders under the lock of the server, which all that the leader does waits for.
+     * This many bytes fit in the socket buffers, so an inline send does not wait for the follower to read. It must not:
+     * Ratis notifies appenders under the server lock, which blocks all other work of the leader.
      */
     private static final long INLINE_BYTES = 64 << 10;
-    /** What is so near the end of the log is in memory. */
+    /** Entries this close to the end of the log are in memory. */
     private static final long INLINE_ENTRIES = 32;
-    /** A connection that leaves a request without an answer for so long is given up; for large ones see {@link AdaptiveTimeout}. */
-    private static final long ANSWER_NANOS = TimeUnit.MILLISECONDS.toNanos(1500);
+    /** The connection is abandoned if a reply takes longer. For large requests see {@link AdaptiveTimeout}. */
+    private static final long REPLY_TIMEOUT_NANOS = TimeUnit.MILLISECONDS.toNanos(1500);
 
-    /** No more entries than these are kept waiting for others. */
-    private static final long MOST_GATHERED = 512;
+    /** The maximum number of entries that are held back for batching. */
+    private static final long MAX_BATCHED_ENTRIES = 512;
 
     private static final long HEARTBEAT_MILLIS = ElectionTimeout.BASE_MILLIS / 2;
     private static final long LONGEST_WAIT_MILLIS = 100;
@@ -70,10 +71,10 @@ public final class LinkAppender extends LogAppenderBase {
     private static final long LONGEST_PAUSE_MILLIS = 200;
 
     /**
-     * A request under way.
+     * A request in flight.
      *
-     * @param firstIndex of its entries, or which they would have if it had any: an idle leader finds out by requests without
-     *     entries, too, that the log of a follower ends sooner
+     * @param firstIndex the index of its first entry, or for a heartbeat the index after its previous entry: an idle
+     *     leader also learns from heartbeats that a follower's log is shorter
      */
     private record Sent(long firstIndex, boolean hasEntries, long bytes, Timestamp at, long nanos) {}
 
@@ -82,30 +83,30 @@ public final class LinkAppender extends LogAppenderBase {
     private final @Nullable Tls tls;
     private final Supplier<ReplicationPriority> urgency;
     private final Supplier<ClusterId> clusterId;
-    private final AtomicBoolean gathering = new AtomicBoolean();
+    private final AtomicBoolean batchScheduled = new AtomicBoolean();
     private final long maxBytes;
-    /** Guards what follows, and the follower's next index. */
+    /** Guards the fields below, and the follower's next index. */
     private final ReentrantLock lock = new ReentrantLock();
 
     private final Map<Long, Sent> outstanding = new HashMap<>();
     private int outstandingWithEntries;
     private long outstandingBytes;
-    /** Since when the oldest request under way is the next that is to be answered; later ones wait behind it. */
+    /** When the oldest request in flight became the oldest. Later requests queue behind it. */
     private long oldestSince;
 
     private long lastCallId;
     private int failures;
-    private final AdaptiveTimeout patience = new AdaptiveTimeout(ANSWER_NANOS);
+    private final AdaptiveTimeout replyTimeout = new AdaptiveTimeout(REPLY_TIMEOUT_NANOS);
     private final HeartbeatLink heartbeats;
     private volatile @Nullable Link link;
 
-    /** Whether the last entries were too large to be sent inline, so that the next are not read for it in vain. */
+    /** Whether the last entries were too large to send inline. Avoids reading the next ones inline in vain. */
     private volatile boolean sendsLarge;
 
     /**
-     * An appender that starts when told to.
+     * Creates an appender, which Ratis starts.
      *
-     * @param timer watches links
+     * @param timer monitors the links
      * @param urgency how soon the follower needs the newest entries
      */
     public LinkAppender(
@@ -156,7 +157,10 @@ public final class LinkAppender extends LogAppenderBase {
         return (left, right) -> Long.signum(left - right);
     }
 
-    /** As often as for the base election timeout: a longer one is meant for pauses, and not for fewer heartbeats. */
+    /**
+     * Keeps the heartbeat rate of the base election timeout: a longer timeout tolerates pauses, and must not thin out
+     * heartbeats.
+     */
     @Override
     public long getHeartbeatWaitTimeMs() {
         FollowerInfo follower = getFollower();
@@ -167,34 +171,34 @@ public final class LinkAppender extends LogAppenderBase {
                 Math.max(HEARTBEAT_MILLIS - sinceReply, HEARTBEAT_MILLIS / 2 - sinceHeartbeat));
     }
 
-    /** There is something to send. May be called under locks of Ratis, so it waits for nothing. */
+    /** Signals that there is something to send. Never blocks, because Ratis may hold its locks. */
     @Override
     public void notifyLogAppender() {
-        // Who has appended something sees it here, so nothing is missed.
+        // The appending thread sees its own entry here, so no signal is lost.
         if (shouldSendAppendEntries() && !gather()) {
             sendNow();
         }
     }
 
-    /** Sends what there is, or has it sent by the thread of this appender; does not wait. */
+    /** Sends pending entries inline, or wakes the appender's thread. Does not block. */
     void sendNow() {
         if (shouldSendAppendEntries() && !sendInline()) {
             getEventAwaitForSignal().signal();
         }
     }
 
-    /** Whether the new entries are sent a little later, with those that come meanwhile. */
+    /** Defers the new entries for batching if the follower's priority allows it. Returns whether it did. */
     private boolean gather() {
         ReplicationPriority now = urgency.get();
         if (now == ReplicationPriority.AT_ONCE
-                || getRaftLog().getNextIndex() - getFollower().getNextIndex() > MOST_GATHERED) {
+                || getRaftLog().getNextIndex() - getFollower().getNextIndex() > MAX_BATCHED_ENTRIES) {
             return false;
         }
-        if (gathering.compareAndSet(false, true)) {
+        if (batchScheduled.compareAndSet(false, true)) {
             try {
                 var unused = timer.schedule(
                         () -> {
-                            gathering.set(false);
+                            batchScheduled.set(false);
                             sendNow();
                         },
                         now.delayMicros(),
@@ -226,7 +230,7 @@ public final class LinkAppender extends LogAppenderBase {
         return getRaftLog().getNextIndex() - getFollower().getNextIndex() <= INLINE_ENTRIES;
     }
 
-    /** Sends what is due, as long as no more bytes are under way then; false if not all was sent. */
+    /** Sends pending requests while at most {@code maxBytes} are in flight. Returns false if some remain unsent. */
     private boolean sendAll(Link to, long maxBytes) throws IOException {
         while (shouldSendAppendEntries()) {
             boolean heartbeat = getHeartbeatWaitTimeMs() <= 0;
@@ -245,7 +249,7 @@ public final class LinkAppender extends LogAppenderBase {
         return true;
     }
 
-    /** Whether the log no longer has what the follower needs, or perhaps; a cheap look. */
+    /** A cheap check of whether the follower may need entries that were purged. */
     private boolean needsSnapshot() {
         return getLeaderState().isFollowerBootstrapping(getFollower())
                 ? !getFollower().hasAttemptedToInstallSnapshot()
@@ -253,10 +257,10 @@ public final class LinkAppender extends LogAppenderBase {
     }
 
     /**
-     * The next request for the follower; null if there is nothing to send, or a snapshot has to go first.
+     * Returns the next request, or null if there is nothing to send or a snapshot must be sent first.
      *
-     * <p>That of Ratis 3.3.0 reads entries into a buffer which stays as it is when one cannot be read, since the log has deleted the
-     * file meanwhile, and then fails for as long as this member leads.
+     * <p>Ratis 3.3.0's implementation does not clear its buffer when an entry was purged while being read, and then
+     * fails for the rest of the leadership.
      */
     @Override
     public @Nullable AppendEntriesRequestProto newAppendEntriesRequest(long callId, boolean heartbeat)
@@ -276,7 +280,7 @@ public final class LinkAppender extends LogAppenderBase {
                 : getLeaderState().newAppendEntriesRequestProto(follower, entries, previous, callId);
     }
 
-    /** From there on as many entries as one request may have, and as can be read before the next heartbeat is due. */
+    /** Reads as many entries as fit in one request and can be read before the next heartbeat is due. */
     private List<LogEntryProto> read(long first) throws RaftLogIOException {
         List<LogEntryProto> entries = new ArrayList<>();
         long half = getHeartbeatWaitTimeMs() / 2;
@@ -285,7 +289,7 @@ public final class LinkAppender extends LogAppenderBase {
         for (long index = first; index < end && (entries.isEmpty() || getHeartbeatWaitTimeMs() > half); index++) {
             LogEntryProto entry = getRaftLog().get(index);
             if (entry == null) {
-                throw new RaftLogIOException("the log has no entry " + index + " any more");
+                throw new RaftLogIOException("the log no longer has entry " + index);
             }
             bytes += entry.getSerializedSize();
             if (bytes > maxBytes && !entries.isEmpty()) {
@@ -326,7 +330,10 @@ public final class LinkAppender extends LogAppenderBase {
         }
     }
 
-    /** Elections and the next leader wait until this has ended, and so must not wait for a follower that reads nothing. */
+    /**
+     * Closes the connections too: elections wait for the appender to stop, and must not wait for a follower that is not
+     * reading.
+     */
     @Override
     public CompletableFuture<LifeCycle.State> stopAsync() {
         CompletableFuture<LifeCycle.State> ended = super.stopAsync();
@@ -361,7 +368,7 @@ public final class LinkAppender extends LogAppenderBase {
         }
     }
 
-    /** Connects if need be and sends what is due; returns for how long to do nothing, in milliseconds. */
+    /** Connects if necessary and sends pending requests. Returns the backoff in milliseconds. */
     private long attempt() {
         Link to = link;
         try {
@@ -394,11 +401,11 @@ public final class LinkAppender extends LogAppenderBase {
         }
     }
 
-    /** Followers come and go; that this member cannot read its own log is worth a line. */
+    /** Logs a send failure. An unreachable follower is routine, but a local failure deserves a warning. */
     private void tell(Exception failure) {
         boolean isOwn = failure instanceof RaftLogIOException || failure instanceof RuntimeException;
         if (isOwn && isRunning()) {
-            Throwable cause = failure.getCause(); // Ratis tells there what it could not read
+            Throwable cause = failure.getCause(); // Ratis reports there what it could not read
             NOT_SENT.warn("{} could not send: {}", this, String.valueOf(cause == null ? failure : cause));
         } else {
             LOG.debug("{} could not send", this, failure);
@@ -432,8 +439,8 @@ public final class LinkAppender extends LogAppenderBase {
         try {
             Sent oldest = outstanding.isEmpty() ? null : outstanding.get(oldest());
             long toleratedPause = ElectionTimeout.toleratedPauseNanos(getServer());
-            if (oldest != null && now - oldestSince > Math.max(patience.nanos(oldest.bytes), toleratedPause)) {
-                patience.late(oldest.bytes);
+            if (oldest != null && now - oldestSince > Math.max(replyTimeout.nanos(oldest.bytes), toleratedPause)) {
+                replyTimeout.late(oldest.bytes);
                 to.abandon();
             }
         } finally {
@@ -441,7 +448,7 @@ public final class LinkAppender extends LogAppenderBase {
         }
     }
 
-    /** The connection ended: what was under way is sent again. */
+    /** Handles a closed connection: the requests in flight will be resent. */
     private void forget(@Nullable Link ended) {
         lock.lock();
         try {
@@ -473,7 +480,7 @@ public final class LinkAppender extends LogAppenderBase {
             if (sent != null) {
                 if (isOldest) {
                     long now = System.nanoTime();
-                    patience.answered(sent.bytes, now - oldestSince);
+                    replyTimeout.answered(sent.bytes, now - oldestSince);
                     oldestSince = now;
                 }
                 outstandingBytes -= sent.bytes;
@@ -487,7 +494,7 @@ public final class LinkAppender extends LogAppenderBase {
         }
     }
 
-    /** What comes back over one connection. */
+    /** Receives the replies of one connection. */
     private final class Answers implements Link.Receiver {
         private volatile @Nullable Link of;
 
@@ -498,7 +505,7 @@ public final class LinkAppender extends LogAppenderBase {
                 throw new IOException("the follower failed: " + StandardCharsets.UTF_8.decode(body));
             }
             if (kind != Link.Kind.APPEND_ENTRIES_REPLY) {
-                throw new IOException("an answer of kind " + kind);
+                throw new IOException("unexpected reply of kind " + kind);
             }
             replied(AppendEntriesReplyProto.parseFrom(LinkServer.in(body)), sent);
         }
@@ -532,7 +539,7 @@ public final class LinkAppender extends LogAppenderBase {
                 }
             }
             case INCONSISTENCY -> inconsistent(reply, sent);
-            case UNRECOGNIZED -> LOG.warn("{}: an unknown reply {}", this, reply.getResultValue());
+            case UNRECOGNIZED -> LOG.warn("{}: unknown reply result {}", this, reply.getResultValue());
         }
         getLeaderState().onAppendEntriesReply(this, reply);
         if (shouldSendAppendEntries()) {
@@ -541,10 +548,11 @@ public final class LinkAppender extends LogAppenderBase {
     }
 
     /**
-     * Up to where a successful reply proves that the logs match. Ratis reports nothing for a heartbeat, so after a lost reply an
-     * idle leader would never learn that a follower has caught up. Only committed entries count, so this commits nothing.
+     * Returns the index up to which a successful reply proves that the logs match. Ratis reports no match index for a
+     * heartbeat, so after a lost reply an idle leader would never learn that a follower has caught up. Only committed
+     * entries are inferred, so this commits nothing.
      *
-     * @param firstIndex of the request's entries, or the one that follows its previous entry
+     * @param firstIndex the index of the request's first entry, or the index after its previous entry
      */
     static long matched(AppendEntriesReplyProto reply, long firstIndex) {
         return Math.max(reply.getMatchIndex(), Math.min(firstIndex - 1, reply.getFollowerCommit()));
@@ -559,17 +567,18 @@ public final class LinkAppender extends LogAppenderBase {
         }
     }
 
-    /** The log of the follower differs, so requests behind this one are of no use either. */
+    /** Handles a log mismatch, which also invalidates all later requests in flight. */
     private void inconsistent(AppendEntriesReplyProto reply, @Nullable Sent sent) {
         lock.lock();
         try {
             if (sent == null) {
-                return; // it was behind one that was
+                return; // already discarded after an earlier mismatch
             }
             outstanding.clear();
             outstandingWithEntries = 0;
             outstandingBytes = 0;
-            // A follower that asks for more than this log has is diverged, and learns so from the last entry here.
+            // A follower whose next index lies beyond this log has diverged, and detects that from this log's last
+            // entry.
             long wanted = Math.min(reply.getNextIndex(), getRaftLog().getNextIndex());
             getFollower().setNextIndex(getNextIndexForInconsistency(sent.firstIndex, wanted));
         } finally {

@@ -49,28 +49,30 @@ import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
-/** What a member answers over the {@link Link}s that others made to it. */
+/**
+ * Serves a member's incoming {@link Link}s: replication requests from the leader, and calls from members and clients.
+ */
 public final class LinkServer implements Closeable, SharedPort.Links {
     private static final Logger LOG = Log.of(LinkServer.class);
 
-    /** The part of Raft that others call. */
+    /** The follower side of replication. */
     public interface Raft {
         CompletableFuture<AppendEntriesReplyProto> append(AppendEntriesRequestProto request) throws IOException;
 
-        /** Applies what is committed, of which a request has told that was appended. */
+        /** Applies the entries that this accepted request reported committed. */
         void apply(AppendEntriesRequestProto request) throws IOException;
 
-        /** May take long. */
+        /** May block for a long time. */
         InstallSnapshotReplyProto installSnapshot(InstallSnapshotRequestProto request) throws IOException;
 
-        /** Whether this member has begun to close; what then fails, fails for that. */
+        /** Returns whether the server is closing, which then explains any failure. */
         boolean isEnding();
     }
 
     private static final int MAX_HANDSHAKES = 256;
     private static final Duration LARGE_CALL_LIFETIME = Duration.ofSeconds(1);
 
-    /** About when its sender gives the connection up. */
+    /** Roughly the time after which the sender abandons the connection. */
     private static final Duration LARGE_CALL_WAIT = Duration.ofSeconds(4);
 
     private static final RateLimitedLogger REFUSED = new RateLimitedLogger(LOG);
@@ -97,7 +99,7 @@ public final class LinkServer implements Closeable, SharedPort.Links {
             @Nullable Tls tls,
             MemberCheck members,
             LogMemory memory) {
-        // Half, so that the backlog has room for what was answered and is not released yet.
+        // Half, so that the backlog has capacity for entries that are acknowledged but not yet released.
         this.largeCalls = new LargeCallLimiter(() -> memory.inFlightLimit() / 2, LARGE_CALL_LIFETIME, LARGE_CALL_WAIT);
         this.cluster = cluster;
         this.handler = handler;
@@ -107,17 +109,16 @@ public final class LinkServer implements Closeable, SharedPort.Links {
         timer.setRemoveOnCancelPolicy(true);
     }
 
-    /** Watches links; must not be blocked. */
+    /** Returns the timer that monitors links. Its tasks must not block. */
     public ScheduledExecutorService timer() {
         return timer;
     }
 
-    /** Compression that the member uses. */
     public LinkCompression compression() {
         return compression;
     }
 
-    /** TLS of the member, for incoming and outgoing connections; null for none. */
+    /** Returns the member's TLS for incoming and outgoing connections, or null for none. */
     public @Nullable Tls tls() {
         return tls;
     }
@@ -126,7 +127,7 @@ public final class LinkServer implements Closeable, SharedPort.Links {
         return members;
     }
 
-    /** Sets what {@link #close} runs last; that is called whether or not the Raft server has started. */
+    /** Sets the action that {@link #close} runs last, whether or not the Raft server has started. */
     public void onClose(Runnable action) {
         onClose = action;
     }
@@ -151,24 +152,24 @@ public final class LinkServer implements Closeable, SharedPort.Links {
     @Override
     public void refuse(SocketChannel channel) {
         String why = tls == null
-                ? "this member does not use TLS; connect without, or give the member its certificates (tls.enabled)"
-                : "this member speaks TLS alone; set tls.enabled and what belongs to it here too";
+                ? "this member does not use TLS; connect without TLS, or enable it on the member (tls.enabled)"
+                : "this member accepts only TLS; set tls.enabled and the related tls settings here too";
         onHandshakeThread(channel, () -> {
             channel.write(Link.refusal(why));
             channel.shutdownOutput();
-            // Closed with bytes unread it would be reset, and the words might be lost.
+            // Drain the socket: closing it with unread bytes resets the connection, which may discard the refusal.
             byte[] rest = new byte[1 << 10];
             for (int read = 0;
                     read >= 0;
                     read = channel.socket().getInputStream().read(rest)) {
-                LOG.trace("{} bytes of a connection that is refused", read);
+                LOG.trace("discarded {} bytes of a refused connection", read);
             }
             return channel.socket()::close;
         });
     }
 
     private interface Start {
-        /** Talks to the other side, and returns what is to be done then. */
+        /** Performs the handshake, and returns the action that follows it. */
         Then run() throws IOException;
     }
 
@@ -176,12 +177,12 @@ public final class LinkServer implements Closeable, SharedPort.Links {
         void run() throws IOException;
     }
 
-    /** On a thread of its own, and not for long, nor for too many at once. */
+    /** Runs a handshake on its own thread, with a timeout and a limit on concurrent handshakes. */
     private void onHandshakeThread(SocketChannel channel, Start start) {
         if (handshakes.incrementAndGet() > MAX_HANDSHAKES) {
             handshakes.decrementAndGet();
             REFUSED.warn(
-                    "a connection from {} is closed: {} are in their handshake already",
+                    "closed a connection from {}: {} handshakes are already in progress",
                     channel.socket().getRemoteSocketAddress(),
                     MAX_HANDSHAKES);
             close(channel);
@@ -200,7 +201,7 @@ public final class LinkServer implements Closeable, SharedPort.Links {
                     then.run();
                 } catch (IOException | RejectedExecutionException e) {
                     REFUSED.warn(
-                            "a connection from {} is refused: {}",
+                            "refused a connection from {}: {}",
                             channel.socket().getRemoteSocketAddress(),
                             String.valueOf(e.getMessage()));
                     close(channel);
@@ -254,7 +255,7 @@ public final class LinkServer implements Closeable, SharedPort.Links {
         return ByteBuffer.wrap(message.toByteArray());
     }
 
-    /** Reads a message that goes on using these bytes. */
+    /** Returns a stream whose parsed messages share these bytes. */
     static CodedInputStream in(ByteBuffer body) {
         CodedInputStream in = UnsafeByteOperations.unsafeWrap(body).newCodedInput();
         in.enableAliasing(true);
@@ -265,10 +266,10 @@ public final class LinkServer implements Closeable, SharedPort.Links {
         private final Link link;
         private final Caller caller;
         private final ReplyBuffers.Connection buffers;
-        /** As which member the caller has been let in. Guarded by the reader thread. */
+        /** The member id that the caller was authorized for. Confined to the reader thread. */
         private @Nullable ByteString member;
 
-        /** Of the large call that is being read; null for none. Guarded by the reader thread. */
+        /** The permit of the large call that is being read; null for none. Confined to the reader thread. */
         private LargeCallLimiter.@Nullable Permit permit;
 
         Connection(Link link, Caller caller) {
@@ -278,13 +279,13 @@ public final class LinkServer implements Closeable, SharedPort.Links {
             caller.hears(this::tell);
         }
 
-        private void tell(Response news) {
+        private void tell(Response notification) {
             try {
-                if (!link.send(Link.Kind.ANSWER, Link.UNASKED, ResponseCodec.encode(news))) {
-                    LOG.debug("the caller is gone");
+                if (!link.send(Link.Kind.ANSWER, Link.UNASKED, ResponseCodec.encode(notification))) {
+                    LOG.debug("the caller has disconnected");
                 }
             } catch (IOException e) {
-                LOG.debug("the caller is gone", e);
+                LOG.debug("the caller has disconnected", e);
             }
         }
 
@@ -309,11 +310,11 @@ public final class LinkServer implements Closeable, SharedPort.Links {
                 case INSTALL_SNAPSHOT -> install(id, InstallSnapshotRequestProto.parseFrom(in(body)));
                 case CALL -> call(id, body);
                 case APPEND_ENTRIES_REPLY, INSTALL_SNAPSHOT_REPLY, ANSWER, FAILURE, COMPRESS, COMPRESS_REPLY ->
-                    throw new IOException("an answer of kind " + kind + " to nothing");
+                    throw new IOException("unsolicited reply of kind " + kind);
             }
         }
 
-        /** On the thread that reads, so in the order in which they were sent. */
+        /** Runs on the reader thread, so requests are appended in the order in which they were sent. */
         private void append(long id, AppendEntriesRequestProto request) {
             CompletableFuture<AppendEntriesReplyProto> reply;
             try {
@@ -322,14 +323,15 @@ public final class LinkServer implements Closeable, SharedPort.Links {
             } catch (IOException | RuntimeException e) {
                 reply = CompletableFuture.failedFuture(e);
             }
-            // The leader waits for an answer to entries. That to nothing but news of what is committed can wait itself.
-            boolean isNews = request.getEntriesCount() == 0;
-            // A heartbeat that names no entry commits nothing, and its thread must stay free: see HeartbeatLink.
-            if (isNews && request.hasPreviousLog()) {
+            // The leader waits for a reply to entries, so that is sent before applying. A reply to a commit
+            // notification can wait.
+            boolean isHeartbeat = request.getEntriesCount() == 0;
+            // A heartbeat without a previous entry commits nothing, and its thread must stay free: see HeartbeatLink.
+            if (isHeartbeat && request.hasPreviousLog()) {
                 var unused = reply.thenAccept(appended -> apply(request));
             }
             answer(Link.Kind.APPEND_ENTRIES_REPLY, id, reply.thenApply(LinkServer::bytes));
-            if (!isNews) {
+            if (!isHeartbeat) {
                 var unused = reply.thenAccept(appended -> apply(request));
             }
         }
@@ -338,7 +340,7 @@ public final class LinkServer implements Closeable, SharedPort.Links {
             try {
                 raft().apply(request);
             } catch (IOException e) {
-                LOG.debug("nothing is applied: the member is ending", e);
+                LOG.debug("entries not applied: the member is closing", e);
             }
         }
 
@@ -396,7 +398,7 @@ public final class LinkServer implements Closeable, SharedPort.Links {
         private void answer(Link.Kind kind, long id, CompletableFuture<ByteBuffer> reply, Runnable written) {
             var unused = reply.whenComplete((body, failure) -> {
                 if (isEnding(failure)) {
-                    link.close(); // as if the process had ended: nothing that the others would have to be told
+                    link.close(); // looks like a stopped process to the peer; a shutdown is not an error to report
                     return;
                 }
                 try {
@@ -404,10 +406,10 @@ public final class LinkServer implements Closeable, SharedPort.Links {
                             ? link.send(kind, id, body, written)
                             : link.send(Link.Kind.FAILURE, id, text(failure), written);
                     if (!sent) {
-                        LOG.debug("the caller is gone");
+                        LOG.debug("the caller has disconnected");
                     }
                 } catch (IOException | RuntimeException e) {
-                    LOG.debug("the caller is gone", e);
+                    LOG.debug("the caller has disconnected", e);
                 }
             });
         }

@@ -4,18 +4,21 @@ import java.util.List;
 import org.apache.ratis.util.Timestamp;
 
 /**
- * How soon a follower is sent new entries. Those that no write waits for get many in one message: else each write would wake every member.
- * See docs/adr/0030-fewer-messages-under-load.md.
+ * How soon new entries are sent to a follower. Followers that no write waits for receive them in batches; otherwise
+ * each write would wake every member. See docs/adr/0030-fewer-messages-under-load.md.
  */
 public enum ReplicationPriority {
-    /** A write may wait for it. */
+    /** A follower that a write may wait for. */
     AT_ONCE(0),
-    /** It votes, but quicker ones are a majority. When one of those stalls, a write takes so much longer. */
+    /**
+     * A voter that is not needed because faster ones form a quorum. If one of those stalls, writes are delayed by this
+     * much.
+     */
     SPARE(2_000),
-    /** It does not vote. */
+    /** A learner. */
     REPLICA(10_000);
 
-    /** Where entries come so seldom there is nothing to join. */
+    /** After this much idle time there is nothing to batch. */
     private static final long IDLE_MILLIS = 3;
 
     private final long delayMicros;
@@ -24,17 +27,17 @@ public enum ReplicationPriority {
         this.delayMicros = delayMicros;
     }
 
-    /** For how long entries wait at most. */
+    /** Returns the maximum batching delay. */
     long delayMicros() {
         return delayMicros;
     }
 
     /**
-     * How far a follower is.
+     * A follower's replication progress.
      *
-     * @param matching up to where it has confirmed the log
-     * @param isAwaited whether it gets entries at once anyway
-     * @param answered when it was heard last
+     * @param matching its match index
+     * @param isAwaited whether it receives entries immediately anyway
+     * @param answered the time of its last response
      */
     record Progress(long matching, boolean isAwaited, Timestamp answered) {
         private boolean isAheadOf(Progress other) {
@@ -45,10 +48,10 @@ public enum ReplicationPriority {
     }
 
     /**
-     * Of a follower that votes, and that is not awaited.
+     * Returns the priority of a voter that no write specifically waits for.
      *
-     * @param idleMillis since it was last sent anything
-     * @param others the other followers that vote
+     * @param idleMillis the time since the last request to it
+     * @param others the other voting followers
      */
     static ReplicationPriority ofVoter(Progress follower, long idleMillis, List<Progress> others) {
         int ahead = 1; // the leader

@@ -22,12 +22,15 @@ import org.slf4j.Logger;
 /** Sends one snapshot to one follower, over a connection of its own, chunk by chunk. */
 final class SnapshotSender implements Link.Receiver {
     private static final Logger LOG = Log.of(SnapshotSender.class);
-    /** The last chunk is answered when the follower has the file in place; it loads it afterwards. */
-    private static final long ANSWER_SECONDS = 300;
+    /** The follower replies to the last chunk once the file is in place, and loads it afterwards. */
+    private static final long REPLY_TIMEOUT_SECONDS = 300;
 
-    private static final long LOOK_MILLIS = 200;
-    /** Chunks are large and few, so the first should be compressed too. */
-    private static final long AGREE_MILLIS = 500;
+    private static final long POLL_MILLIS = 200;
+    /**
+     * How long to wait for compression to be negotiated: chunks are large and few, so the first should be compressed
+     * too.
+     */
+    private static final long NEGOTIATION_MILLIS = 500;
 
     /** Connects to the follower. */
     interface Dialer {
@@ -48,15 +51,15 @@ final class SnapshotSender implements Link.Receiver {
     }
 
     /**
-     * Sends it and waits until the follower has it, or has one as good.
+     * Sends the snapshot, and blocks until the follower has it or an equivalent state.
      *
-     * @throws IOException if it does not answer as it should
+     * @throws IOException if the follower rejects it or does not respond
      */
     void send(ClusterId clusterId) throws IOException {
         FollowerInfo follower = appender.getFollower();
         LOG.info("{} needs the snapshot at {}", follower.getName(), snapshot.getTermIndex());
         try (Link link = dialer.connect("concord-snapshot-link", this)) {
-            link.awaitCompression(AGREE_MILLIS);
+            link.awaitCompression(NEGOTIATION_MILLIS);
             long id = 0;
             for (InstallSnapshotRequestProto chunk :
                     appender.newInstallSnapshotRequests(UUID.randomUUID().toString(), snapshot)) {
@@ -78,20 +81,20 @@ final class SnapshotSender implements Link.Receiver {
         LOG.info("{} has the snapshot", follower.getName());
     }
 
-    /** Null if this member does not lead any more. */
+    /** Waits for a reply. Returns null if this member is no longer the leader. */
     private @Nullable InstallSnapshotReplyProto await(Link link) throws IOException {
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(ANSWER_SECONDS);
+        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(REPLY_TIMEOUT_SECONDS);
         while (appender.isRunning()) {
             try {
-                InstallSnapshotReplyProto reply = next.get(LOOK_MILLIS, TimeUnit.MILLISECONDS);
+                InstallSnapshotReplyProto reply = next.get(POLL_MILLIS, TimeUnit.MILLISECONDS);
                 appender.getFollower().updateLastRpcResponseTime();
                 progressed.run();
                 return reply;
             } catch (TimeoutException e) {
                 if (!link.isOpen() || System.nanoTime() - deadline >= 0) {
-                    throw new IOException("the follower did not answer", e);
+                    throw new IOException("the follower did not respond", e);
                 }
-                // It is busy with the snapshot, and lives as long as the connection does.
+                // The follower is busy with the snapshot, and presumed alive while the connection is open.
             } catch (ExecutionException e) {
                 throw new IOException(e.getCause());
             } catch (InterruptedException e) {
@@ -113,7 +116,7 @@ final class SnapshotSender implements Link.Receiver {
                 return true;
             }
             case ALREADY_INSTALLED, SNAPSHOT_INSTALLED -> {
-                // It has committed as much. To a chunk it does not say how much, which reads as 0.
+                // It has committed at least this far. Its reply to a chunk omits the index, which reads as 0.
                 long index = Math.max(snapshot.getTermIndex().getIndex(), reply.getSnapshotIndex());
                 follower.setSnapshotIndex(index);
                 follower.setAttemptedToInstallSnapshot();
@@ -125,7 +128,7 @@ final class SnapshotSender implements Link.Receiver {
                 var unused = appender.onFollowerTerm(reply.getTerm());
                 return false;
             }
-            default -> throw new IOException("the follower did not take the snapshot: " + reply.getResult());
+            default -> throw new IOException("the follower rejected the snapshot: " + reply.getResult());
         }
     }
 
@@ -137,7 +140,7 @@ final class SnapshotSender implements Link.Receiver {
             next.completeExceptionally(new IOException(
                     kind == Link.Kind.FAILURE
                             ? "the follower failed: " + StandardCharsets.UTF_8.decode(body)
-                            : "an answer of kind " + kind));
+                            : "unexpected reply of kind " + kind));
         }
     }
 

@@ -1,4 +1,7 @@
-/** Sends the leader's log and snapshots to followers, and advances the commit index. Internal. */
+/**
+ * Sends the leader's log and snapshots to followers, and advances the commit index. Internal: not part of the public
+ * API.
+ */
 @NullMarked
 package io.concordcache.raft.ratis.replication;
 

@@ -10,17 +10,17 @@ import org.apache.ratis.server.protocol.TermIndex;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Log entries as they came in, so that they need not be decoded when they are applied. A follower that lags keeps only the oldest,
- * and reads the others from its log. Thread-safe.
+ * Caches decoded log entries from their arrival until they are applied, to avoid decoding them again. A lagging
+ * follower keeps only the oldest, and reads the others from its log. Thread-safe.
  */
 final class DecodedEntryCache {
-    /** Bytes that the objects of the smallest entry take. */
+    /** The heap size of the smallest decoded entry. */
     private static final int ENTRY_OVERHEAD = 256;
 
-    /** @param caller who waits for it here, null for nobody */
+    /** @param caller the local future that waits for the entry, or null */
     record Written(LogEntry entry, @Nullable CompletableFuture<Logged> caller) {}
 
-    /** @param size 0 on the leader, where the {@link io.concordcache.raft.ratis.WriteBacklog} counts it */
+    /** @param size 0 on the leader, where the {@link io.concordcache.raft.ratis.WriteBacklog} accounts for it */
     private record Placed(long term, Written written, long size) {}
 
     private final LogMemory memory;
@@ -31,15 +31,16 @@ final class DecodedEntryCache {
         this.memory = memory;
     }
 
-    /** This member, which leads, writes this entry. */
+    /** On the leader: caches an entry that is being appended. */
     synchronized void written(TermIndex at, Written entry) {
         uncount(entries.put(at.getIndex(), new Placed(at.getTerm(), entry, 0)));
     }
 
     /**
-     * The leader has sent this entry. One that was applied before was sent again, and nobody would take it out.
+     * On a follower: caches a received entry. Ignores a resent one that is already applied, which would never be
+     * removed.
      *
-     * @return false if there is no room for it or a copy is here already, so that nobody else should keep it either
+     * @return false if the cache is full or already has the entry, in which case the caller should not retain it either
      */
     synchronized boolean sent(TermIndex at, LogEntry entry, long encodedBytes, long applied) {
         if (at.getIndex() <= applied) {
@@ -55,14 +56,14 @@ final class DecodedEntryCache {
         return true;
     }
 
-    /** The entry that is applied now; null if it is not known here. */
+    /** Removes and returns the entry to apply, or null if it is not cached. */
     synchronized @Nullable Written take(TermIndex at) {
         while (!entries.isEmpty() && entries.firstKey() < at.getIndex()) {
-            uncount(entries.remove(entries.firstKey())); // it came again while it was applied, or a snapshot loaded
+            uncount(entries.remove(entries.firstKey())); // resent while being applied, or covered by a snapshot
         }
         Placed placed = entries.remove(at.getIndex());
         uncount(placed);
-        // If the terms differ, another came in its place.
+        // If the terms differ, the cached entry was overwritten in the log.
         return placed != null && placed.term == at.getTerm() ? placed.written : null;
     }
 

@@ -8,13 +8,13 @@ import org.apache.ratis.protocol.Message;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 
-/** A log entry on its way to a leader in this JVM: the bytes for the log, the object for the state machine. */
+/** A log entry submitted to a leader in this JVM: encoded for the log, and decoded for the state machine. */
 public final class EntryMessage implements Message {
     private final LogEntry entry;
     private final ByteString content;
     private final CompletableFuture<Logged> caller;
 
-    /** @param caller completes with what comes of it */
+    /** @param caller completed with the entry's result */
     public EntryMessage(LogEntry entry, CompletableFuture<Logged> caller) {
         this.entry = entry;
         this.content = UnsafeByteOperations.unsafeWrap(CommandCodec.encodeRequest(entry));

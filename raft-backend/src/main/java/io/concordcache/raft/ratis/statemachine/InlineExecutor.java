@@ -5,11 +5,10 @@ import java.util.concurrent.AbstractExecutorService;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
 
-/** An executor that runs a task at once where the caller says so, and leaves all others to another. */
+/** An executor that runs tasks on the calling thread within {@link #during}, and delegates them otherwise. */
 public final class InlineExecutor extends AbstractExecutorService {
     private static final ThreadLocal<Boolean> AT_ONCE = ThreadLocal.withInitial(() -> false);
 
-    /** Something that may fail. */
     public interface Work<T, E extends Exception> {
         T run() throws E;
     }
@@ -20,7 +19,7 @@ public final class InlineExecutor extends AbstractExecutorService {
         this.others = others;
     }
 
-    /** Runs this, and on the same thread what it leaves to such an executor meanwhile. */
+    /** Runs {@code work}. Tasks that it submits to any inline executor run on this thread. */
     public static <T, E extends Exception> T during(Work<T, E> work) throws E {
         AT_ONCE.set(true);
         try {

@@ -11,20 +11,21 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Applies what is committed, in the order of the log, on the thread that hears of it first. The thread of Ratis that would do it
- * follows later, many entries at once; it alone knows entries of Ratis' own, so the others wait for it there.
+ * Applies committed entries in log order, on the thread that first learns of the commit. Ratis' updater thread, which
+ * would normally apply them, follows later in batches. Only that thread can process Ratis' own entries, so the others
+ * stop at those.
  */
 final class LogApplier {
     private static final Logger LOG = Log.of(LogApplier.class);
     private static final long HALT_SECONDS = 5;
 
-    /** What entries are applied to. */
+    /** The state machine. */
     interface Machine {
-        /** Applies the next entry; returns what is to be done when others may go on. */
+        /** Applies the next entry. Returns an action to run after the lock is released. */
         Runnable apply(LogEntryProto entry);
     }
 
-    /** Slows the log down. Only Ratis' thread waits for it: the others also answer heartbeats. */
+    /** Applies backpressure. Only Ratis' updater waits for it, because the other threads also handle heartbeats. */
     interface Throttle {
         /** Whether the next entry should wait. */
         boolean isActive();
@@ -33,7 +34,6 @@ final class LogApplier {
         void pause();
     }
 
-    /** Something that may fail. */
     interface Work<E extends Exception> {
         void run() throws E;
     }
@@ -44,17 +44,17 @@ final class LogApplier {
     private final AppliedIndex applied;
     private final Machine machine;
     private final Throttle throttle;
-    /** Nobody who holds the lock of the server may wait for this one: who applies may have to wait for that. */
+    /** Never wait for this lock while holding the server lock: the applying thread may need the server lock. */
     private final ReentrantLock applying = new ReentrantLock();
 
-    /** Why nothing more can be applied. */
+    /** The failure that stopped the applier; null while it runs. */
     private volatile @Nullable Throwable failure;
 
     /**
-     * Applies to this machine what the log has.
+     * Creates an applier for this log and state machine.
      *
-     * @param serverLock that of Ratis' server
-     * @param ratis has Ratis follow at once
+     * @param serverLock the monitor of Ratis' server
+     * @param ratis wakes Ratis' updater
      */
     LogApplier(
             Object serverLock,
@@ -71,10 +71,10 @@ final class LogApplier {
         this.throttle = throttle;
     }
 
-    /** Applies all that is committed, unless another thread is at it, which then does. */
+    /** Applies all committed entries, unless another thread is applying and will do so. */
     void advance() {
         if (applying.isHeldByCurrentThread()) {
-            return; // what was called meanwhile comes back here, and the loop goes on
+            return; // a reentrant call; the outer loop continues
         }
         if (Thread.holdsLock(serverLock)) {
             ratis.run();
@@ -108,7 +108,7 @@ final class LogApplier {
         return failure == null && applied.get() < log.getLastCommittedIndex();
     }
 
-    /** Null if the next entry is left to Ratis. */
+    /** Returns null if the next entry is left to Ratis. */
     private @Nullable Runnable applyNext() {
         long committed = log.getLastCommittedIndex();
         long next = applied.get() + 1;
@@ -116,16 +116,16 @@ final class LogApplier {
             return LogApplier::nothing;
         }
         if (next <= log.installedIndex()) {
-            return null; // a snapshot is about to be loaded, and what the log has there need not be what was committed
+            return null; // a snapshot is about to be loaded, and the log's entry may not be the committed one
         }
         try {
             LogEntryProto entry = log.get(next);
             return entry == null || !entry.hasStateMachineLogEntry() ? null : apply(entry);
         } catch (RaftLogIOException e) {
-            LOG.debug("left to Ratis, which closes the server if it cannot read it either", e);
+            LOG.debug("cannot read the next entry; leaving it to Ratis, which closes the server if it fails too", e);
             return null;
         } catch (RuntimeException | Error e) {
-            return null; // Ratis is told when it comes here
+            return null; // rethrown to Ratis when its updater arrives
         }
     }
 
@@ -141,7 +141,7 @@ final class LogApplier {
         }
     }
 
-    /** Called by Ratis, for each entry of the state machine; throws if it cannot be applied. */
+    /** Called by Ratis' updater for each state machine entry. Applies it if necessary, and throws if that fails. */
     void follow(LogEntryProto entry) {
         if (throttle.isActive() && entry.getIndex() > applied.get()) {
             throttle.pause();
@@ -151,7 +151,7 @@ final class LogApplier {
         try {
             Throwable before = failure;
             if (before != null) {
-                throw new IllegalStateException("an entry before could not be applied", before);
+                throw new IllegalStateException("an earlier entry could not be applied", before);
             }
             if (entry.getIndex() > applied.get()) {
                 after = apply(entry);
@@ -163,7 +163,7 @@ final class LogApplier {
         followed(entry.getIndex());
     }
 
-    /** Does what belongs to an entry of Ratis' own, or to a snapshot, while nothing else is applied. Called by Ratis. */
+    /** Processes one of Ratis' own entries, or a snapshot, while no entry is applied. Called by Ratis' updater. */
     <E extends Exception> void exclusively(Work<E> work) throws E {
         applying.lock();
         try {
@@ -174,7 +174,7 @@ final class LogApplier {
         followed(applied.get());
     }
 
-    /** Applies nothing more. Returns false if another thread is still applying after some seconds. */
+    /** Stops applying. Returns false if another thread is still applying after a few seconds. */
     boolean halt(Throwable why) {
         failure = why;
         try {

@@ -16,7 +16,7 @@ import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.util.MemoizedSupplier;
 import org.slf4j.Logger;
 
-/** What a server of Ratis 3.3.0 has no method for that others may call. */
+/** Reflective access to the internals of a Ratis 3.3.0 server. */
 public final class RatisInternals {
     private static final Logger LOG = Log.of(RatisInternals.class);
 
@@ -27,9 +27,9 @@ public final class RatisInternals {
     private final MethodHandle configure;
 
     /**
-     * Looks into this server.
+     * Resolves the fields and methods of this server.
      *
-     * @throws StartException if it is of another version of Ratis
+     * @throws StartException if this is another version of Ratis
      */
     public RatisInternals(RaftServer.Division server) {
         this.server = server;
@@ -44,8 +44,8 @@ public final class RatisInternals {
     }
 
     /**
-     * Tells Ratis that a replica has all that it needs to belong to the group. It only sees that of members that vote, and the next one
-     * that comes would wait for each replica that is away, for a minute.
+     * Marks a learner as caught up. Ratis does so only for voters, so the next joining member would wait a minute for
+     * each unreachable learner.
      */
     public static void caughtUp(FollowerInfo replica) {
         try {
@@ -92,7 +92,7 @@ public final class RatisInternals {
     }
 
     /**
-     * Makes this the log of the server, before it has made one.
+     * Installs this log in the server, which must not have created its own yet.
      *
      * @throws StartException if this is another version of Ratis
      */
@@ -100,7 +100,7 @@ public final class RatisInternals {
         try {
             MemoizedSupplier<?> supplier = (MemoizedSupplier<?>) get(field(state.getClass(), "log"), state);
             if (supplier.isInitialized()) {
-                throw new IllegalStateException("the server has a log already");
+                throw new IllegalStateException("the server already has a log");
             }
             field(MemoizedSupplier.class.getSuperclass(), "value").set(supplier, log);
         } catch (ReflectiveOperationException | RuntimeException e) {
@@ -109,20 +109,20 @@ public final class RatisInternals {
     }
 
     /**
-     * Has the server answer leaders on the thread that took in what they sent. It does so by an executor of its own; where that
-     * cannot be replaced each answer wakes a thread more.
+     * Makes the server reply to the leader on the receiving thread, by wrapping its executor. If that fails, each reply
+     * costs an extra thread handoff.
      */
     void answerAtOnce() {
         try {
             Field executor = field(server.getClass(), "serverExecutor");
             executor.set(server, new InlineExecutor((ExecutorService) get(executor, server)));
         } catch (ReflectiveOperationException | RuntimeException e) {
-            LOG.warn("this JVM lets nobody change how Ratis answers: writes are slower than they could be", e);
+            LOG.warn("cannot replace Ratis' server executor in this JVM; write latency will be higher", e);
         }
     }
 
     /**
-     * Makes the server ask this for its election timeouts; Ratis reads its configuration only once.
+     * Makes the server take its election timeouts from {@code timeout}; Ratis reads its configuration only once.
      *
      * @throws StartException if this is another version of Ratis
      */
@@ -138,17 +138,17 @@ public final class RatisInternals {
         }
     }
 
-    /** The newest configuration is in this entry of the log. */
+    /** Makes the configuration in this log entry the server's current one. */
     void configured(LogEntryProto entry) {
         call(configure, entry);
     }
 
-    /** Has the server look, on the leader, whether more is committed; soon, on a thread of its own. */
+    /** On the leader: makes Ratis recompute the commit index, asynchronously. */
     void lookForCommits() {
         call(submitCommit);
     }
 
-    /** Has the server follow what is committed now; else it looks ten times a second. */
+    /** Wakes Ratis' state machine updater, which otherwise polls every 100 ms. */
     void follow() {
         call(wakeUpdater);
     }

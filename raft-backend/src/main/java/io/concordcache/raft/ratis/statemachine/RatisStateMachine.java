@@ -71,57 +71,60 @@ import org.apache.ratis.util.LifeCycle;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
-/** Carries the log to a {@link CacheMachine} and guards those who read it meanwhile. */
+/** The Ratis state machine: applies the log to a {@link CacheMachine}, and loads and takes its snapshots. */
 public final class RatisStateMachine extends BaseStateMachine {
 
-    /** Hears what the log brings; called on the apply thread or another of Ratis', must not block. */
+    /** Receives the state machine's events, on the apply thread or a Ratis thread. Must not block. */
     public interface Listener {
         default void applied(Applied applied, CacheState state, long index) {}
 
-        /** The log went on, be it by an entry of Raft's own. */
+        /** Called when the applied index advances, including for Ratis' own entries. */
         default void advanced() {}
 
-        /** This member is the leader and has applied all that came before. */
+        /** Called when this member is the leader and has applied all entries of earlier terms. */
         default void leading() {}
 
         default void notLeading() {}
 
-        /** Another member leads, or none. */
+        /** Called when the leader changes or becomes unknown. */
         default void leaderChanged() {}
 
-        /** The state was replaced by a snapshot of the leader: changes were missed. */
+        /** Called after the leader's snapshot replaced the state. The changes in between are not reported. */
         default void replaced(CacheState state) {}
 
-        /** A snapshot of the leader cannot be loaded, and this replica has no state until it is restarted. */
+        /** Called if the leader's snapshot cannot be loaded. This replica has no state until it restarts. */
         default void installFailed(Throwable cause) {}
 
-        /** The log takes nothing more in; what is applied stays true. */
+        /** Called when the log accepts no more entries. The applied state remains valid. */
         default void logFailed(Throwable cause) {}
 
-        /** An entry cannot be applied, so this replica is of no use any more. */
+        /** Called if an entry cannot be applied, which makes this replica unusable. */
         default void applyFailed(String what, Throwable cause) {}
 
-        /** The leader's log conflicts with entries that this member has applied; it needs a new copy of the data. */
+        /**
+         * Called if the leader's log conflicts with entries that this member has applied. It needs a new copy of the
+         * data.
+         */
         default void diverged(String why) {}
     }
 
-    /** Looks at what comes into the log of this member, whether it goes on to listen or not. */
+    /** Observes the entries that enter this member's log, even after the {@link Listener} is detached. */
     public interface LogWatch {
-        /** The log is open, and goes up to there. */
+        /** Called when the log has been opened. */
         default void opened(long lastIndex) {}
 
-        /** This entry is about to be taken into the log. Must not wait. */
+        /** Called before this entry is appended. Must not block. */
         default void appending(long index, LogEntry entry) {}
 
-        /** The state of this member is wrong, and so may be all that was read from it. Must not wait. */
+        /** Called when this member's state, and so anything read from it, turns out to be wrong. Must not block. */
         default void diverged() {}
     }
 
     private static final Logger LOG = Log.of(RatisStateMachine.class);
-    /** Ratis waits for an answer to each entry, and nobody waits for that. */
+    /** Ratis requires a reply for each entry, but callers get their results elsewhere. */
     private static final CompletableFuture<Message> FOLLOWED = CompletableFuture.completedFuture(Message.EMPTY);
 
-    /** Keeps the term of a recovery apart from those of elections that others may hold meanwhile. */
+    /** Keeps a recovery's term clear of the terms of elections that other members may hold meanwhile. */
     private static final long RECOVERY_TERMS = 100;
 
     private final LogWatch watch;
@@ -133,7 +136,7 @@ public final class RatisStateMachine extends BaseStateMachine {
     private final StampedLock guard = new StampedLock();
 
     private final AppliedIndex applied = new AppliedIndex();
-    /** Index of the entry that is being applied, or was applied last: readers may see its effects. */
+    /** The index of the entry that is being applied, or was applied last: readers may see its effects. */
     private volatile long newest = -1;
     /** Up to where the log is stable, see {@link ReadLeases}. */
     private final AppliedIndex stable = new AppliedIndex();
@@ -142,9 +145,9 @@ public final class RatisStateMachine extends BaseStateMachine {
     private final boolean alone;
     private final Durability durability;
     private final Duration operationTimeout;
-    /** Null where nothing is kept on disk. */
+    /** Null for a log without files. */
     private volatile @Nullable MembersFile members;
-    /** Null where nothing is kept on disk. */
+    /** Null for a log without files. */
     private volatile @Nullable GroupDirectory directory;
 
     private volatile RetainedFiles retained = RetainedFiles.none();
@@ -152,14 +155,14 @@ public final class RatisStateMachine extends BaseStateMachine {
     private final LogMemory logMemory;
     private final NearCachePool nearCaches;
     private final DecodedEntryCache incoming;
-    /** Used in the order of the log. */
+    /** Used in log order. */
     private final Forecast forecast = new Forecast();
 
     private final FollowerTracker followers = new FollowerTracker();
     /** Null before the server starts. */
     private volatile @Nullable Engine engine;
 
-    /** The parts around the log of the server that feeds this machine. */
+    /** The components that exist once the server has started. */
     private record Engine(RatisInternals internals, MemberLog log, LogApplier applier, CommitIndexAdvancer commits) {}
 
     /** The configuration to write at this start; null unless this is a recovery. */
@@ -233,13 +236,14 @@ public final class RatisStateMachine extends BaseStateMachine {
         directory = opened;
     }
 
-    /** Before the start: the server's files are retained there. */
+    /** Sets where the server's files are retained. Call before the start. */
     public void retainFilesIn(RetainedFiles files) {
         retained = files;
     }
 
     /**
-     * Before the start: this configuration replaces that of the log. The members that it drops must be lost for good.
+     * Forces a configuration in place of the log's. Call before the start. The members that it drops must be
+     * permanently lost.
      *
      * @param membership null to keep the configuration
      */
@@ -308,7 +312,7 @@ public final class RatisStateMachine extends BaseStateMachine {
     private void load() throws IOException {
         CacheMachine restored = snapshots.load(machine);
         if (restored != null) {
-            TermIndex upTo = Objects.requireNonNull(latestSnapshot(), "no snapshot, which was just read");
+            TermIndex upTo = Objects.requireNonNull(latestSnapshot(), "the snapshot that was just loaded is missing");
             incoming.clear();
             if (!alone) {
                 leases.restored(upTo.getIndex(), restored.state().leases(), System.nanoTime());
@@ -332,7 +336,7 @@ public final class RatisStateMachine extends BaseStateMachine {
         }
     }
 
-    /** Applies nothing more, and frees the entries. Call when reads are refused. */
+    /** Stops applying and frees the entries. Call once reads are refused. */
     public void release() {
         Engine fed = engine;
         if (fed == null || fed.applier.halt(new IllegalStateException("the state was released"))) {
@@ -340,7 +344,7 @@ public final class RatisStateMachine extends BaseStateMachine {
         }
     }
 
-    /** The first chunk of a snapshot of the leader was accepted. */
+    /** Called when the first chunk of the leader's snapshot was accepted. */
     public void transferStarted(String requestId) {
         GroupDirectory files = directory;
         if (files != null) {
@@ -349,12 +353,12 @@ public final class RatisStateMachine extends BaseStateMachine {
     }
 
     /**
-     * A snapshot of the leader is about to take the place of ours. The leader is told so before it is loaded ({@code
-     * SnapshotInstallationHandler.checkAndInstallSnapshot}), and then acknowledges what is in it; so nobody may count any more
-     * on the lease with which the old state is read.
+     * Called before the leader's snapshot replaces the local one. The follower acknowledges the snapshot before loading
+     * it ({@code SnapshotInstallationHandler.checkAndInstallSnapshot}), and the leader then acknowledges the writes in
+     * it. The lease under which the old state is read must therefore be revoked here.
      *
-     * <p>Fails while the one before is still to be loaded, and the leader sends this one again: {@code
-     * StateMachineUpdater.reload} would forget it.
+     * <p>Fails while the previous snapshot is not yet loaded, because {@code StateMachineUpdater.reload} would skip
+     * this one. The leader then resends it.
      */
     @Override
     public void pause() {
@@ -383,7 +387,7 @@ public final class RatisStateMachine extends BaseStateMachine {
                             storage.loadLatestSnapshot();
                             engine().applier.exclusively(() -> {
                                 install();
-                                // Before the next entry is applied: its changes follow what nobody was told.
+                                // Before the next entry is applied, so that the listener learns of the gap first.
                                 listener.replaced(machine.state());
                             });
                             MembersFile kept = members;
@@ -399,7 +403,7 @@ public final class RatisStateMachine extends BaseStateMachine {
         engine().applier.exclusively(() -> {
             super.notifyTermIndexUpdated(term, index);
             var unused =
-                    incoming.take(TermIndex.valueOf(term, index)); // an entry of a former leader may have been here
+                    incoming.take(TermIndex.valueOf(term, index)); // evicts a former leader's entry
             leases.applied(index, List.of(), System.nanoTime());
             applied.reached(index);
             listener.advanced();
@@ -419,7 +423,7 @@ public final class RatisStateMachine extends BaseStateMachine {
         }
     }
 
-    /** The newest configuration that was committed since the start, null for none. */
+    /** Returns the newest configuration committed since the start, or null for none. */
     public @Nullable VoterConfiguration configuration() {
         return configuration;
     }
@@ -430,21 +434,21 @@ public final class RatisStateMachine extends BaseStateMachine {
         listener.leaderChanged();
     }
 
-    /** Nobody hears anything from now on, whatever a server that ends goes on to do. */
+    /** Detaches the listener, so that a closing server causes no more events. */
     public void fallSilent() {
         listener = new Listener() {};
     }
 
-    /** Its server has ended: who waits for more of the log is told so. */
+    /** Called after the server has stopped. Fails all waits for an index. */
     public void end() {
         followers.end();
         logMemory.close();
-        IllegalStateException why = new IllegalStateException("the Raft server of this member ended");
+        IllegalStateException why = new IllegalStateException("this member's Raft server has stopped");
         applied.end(why);
         stable.end(why);
     }
 
-    /** Whether the server that fed this machine, and was closed, writes to its files no more. */
+    /** Returns whether the closed server has stopped writing to its files. */
     public boolean hasServerEnded() {
         Engine fed = engine;
         return fed == null || fed.log.hasEnded();
@@ -454,7 +458,7 @@ public final class RatisStateMachine extends BaseStateMachine {
         return logMemory;
     }
 
-    /** The followers of this member while it leads. */
+    /** Returns the tracker of this member's followers while it is the leader. */
     public FollowerTracker followers() {
         return followers;
     }
@@ -485,18 +489,17 @@ public final class RatisStateMachine extends BaseStateMachine {
         engine().applier.advance();
     }
 
-    /** No reader has seen anything that the log says after this. */
+    /** Returns an upper bound for the index whose effects any reader has seen. */
     public long newestIndex() {
         return Math.max(newest, applied.get());
     }
 
-    /** Up to where the log is known here to be committed; -1 for nowhere. */
+    /** Returns the local commit index, or -1 for none. */
     public long committedIndex() {
         Engine now = engine;
         return now == null ? -1 : now.log.getLastCommittedIndex();
     }
 
-    /** Up to where the log is applied. */
     public AppliedIndex applied() {
         return applied;
     }
@@ -564,12 +567,15 @@ public final class RatisStateMachine extends BaseStateMachine {
         }
     }
 
-    /** Whether the server has its log. Asked for it earlier, Ratis would create one of its own. */
+    /** Returns whether the server's log is installed. If accessed earlier, Ratis would create its own. */
     public boolean hasLog() {
         return hasLog;
     }
 
-    /** Ends all leases and tells the listener, once. No lease is granted again, because no more entries are accepted. */
+    /**
+     * Revokes all leases and notifies the listener, once. No lease is granted again, because no more entries are
+     * accepted.
+     */
     public void diverged(String why) {
         if (divergence.compareAndSet(null, why)) {
             leases.revoke();
@@ -578,7 +584,7 @@ public final class RatisStateMachine extends BaseStateMachine {
         }
     }
 
-    /** Why this member has diverged from the leader, null if it has not. */
+    /** Returns why this member has diverged from the leader, or null if it has not. */
     public @Nullable String divergence() {
         return divergence.get();
     }
@@ -587,17 +593,17 @@ public final class RatisStateMachine extends BaseStateMachine {
         leases.revoke();
     }
 
-    /** The next entry brings a snapshot. */
+    /** Requests a snapshot at the next entry. */
     public void wantSnapshot() {
         snapshots.want();
     }
 
-    /** The state as of one of the next entries is written there. */
+    /** Writes a backup of the state to this file, as of one of the next entries. */
     public CompletableFuture<Void> copy(Path file) {
         return snapshots.copy(file);
     }
 
-    /** The latest snapshot that is complete, null for none. */
+    /** Returns the latest complete snapshot, or null for none. */
     public @Nullable TermIndex latestSnapshot() {
         SnapshotInfo latest = storage.getLatestSnapshot();
         return latest == null ? null : latest.getTermIndex();
@@ -607,7 +613,7 @@ public final class RatisStateMachine extends BaseStateMachine {
         return storage.getSnapshotFile(term, index).toPath();
     }
 
-    /** Up to where the latest snapshot goes, -1 for none. */
+    /** Returns the last index of the latest snapshot, or -1 for none. */
     public long snapshotIndex() {
         return snapshots.lastIndex();
     }
@@ -617,7 +623,7 @@ public final class RatisStateMachine extends BaseStateMachine {
         return storage;
     }
 
-    /** On the leader: puts its time in front of the entry. Must not throw. */
+    /** On the leader: prefixes the entry with the leader's time. Must not throw. */
     @Override
     public TransactionContext startTransaction(RaftClientRequest request) {
         long now = clock.millis();
@@ -640,7 +646,10 @@ public final class RatisStateMachine extends BaseStateMachine {
         return transaction.setLogData(data).build();
     }
 
-    /** An entry whose versions are known when it has its place in the log; they are put into its bytes then. */
+    /**
+     * An entry whose predicted versions depend on its position in the log. They are patched into its bytes once that is
+     * known.
+     */
     private record Foretold(LogEntry entry, CompletableFuture<Logged> caller, ByteBuffer bytes) {
         DecodedEntryCache.Written at(LogEntry known) {
             bytes.duplicate().put(CommandCodec.encode(known));
@@ -648,7 +657,7 @@ public final class RatisStateMachine extends BaseStateMachine {
         }
     }
 
-    /** On the leader: called in the order of the log. */
+    /** On the leader: called in log order. */
     @Override
     public TransactionContext preAppendTransaction(TransactionContext transaction) {
         Object context = transaction.getStateMachineContext();
@@ -660,7 +669,7 @@ public final class RatisStateMachine extends BaseStateMachine {
         return transaction;
     }
 
-    /** Called by Ratis, some time after most entries were applied. */
+    /** Called by Ratis' updater, usually after the entry was already applied. */
     @Override
     public CompletableFuture<Message> applyTransaction(TransactionContext transaction) {
         engine().applier.follow(Objects.requireNonNull(transaction.getLogEntry()));
@@ -687,11 +696,11 @@ public final class RatisStateMachine extends BaseStateMachine {
             String what = "the log entry " + proto.getIndex() + " cannot be applied; this replica stops";
             listener.applyFailed(what, e); // first: there may be no memory to log it
             LOG.error(what, e);
-            throw e; // StateMachineUpdater.run closes the server: better no answer than a wrong one
+            throw e; // StateMachineUpdater.run closes the server: better no response than a wrong one
         }
     }
 
-    /** Reads bring entries too: ticks, lease renewals, and the registration of their sender. */
+    /** Reads also cause entries: ticks, lease renewals, and the registration of their sender. */
     private static boolean isWrite(LogEntry entry, Applied done) {
         return !done.changes().isEmpty()
                 || !entry.commands().stream()
@@ -736,7 +745,7 @@ public final class RatisStateMachine extends BaseStateMachine {
         }
     }
 
-    /** The state; it is {@link CacheState#isReleased released} while a snapshot is loaded in its place. */
+    /** Returns the state, which is {@link CacheState#isReleased released} while a snapshot is loaded in its place. */
     public CacheState state() {
         return machine.state();
     }
@@ -776,14 +785,14 @@ public final class RatisStateMachine extends BaseStateMachine {
         }
     }
 
-    /** Whether the log has entries that the next {@code snapshot.interval} may take a snapshot for. */
+    /** Returns whether the log has new entries for the next {@code snapshot.interval} check. */
     public boolean hasGrown() {
         return snapshots.awaitsInterval();
     }
 
     /**
-     * The snapshot was taken before, see {@link SnapshotTaker}; Ratis asks for its index to drop the log, and ends the server if
-     * that is less than the last time ({@code StateMachineUpdater.takeSnapshot}).
+     * Only returns the index up to which Ratis may purge the log; {@link SnapshotTaker} has already written the
+     * snapshot. Ratis closes the server if the index decreases ({@code StateMachineUpdater.takeSnapshot}).
      */
     @Override
     public long takeSnapshot() {
@@ -805,7 +814,7 @@ public final class RatisStateMachine extends BaseStateMachine {
         listener.notLeading();
     }
 
-    /** What the log says by itself. */
+    /** Handles the log's events. */
     private final class LogEvents implements MemberLog.Listener {
         @Override
         public void appending(LogEntryProto entry, TransactionContext request) {
@@ -847,7 +856,7 @@ public final class RatisStateMachine extends BaseStateMachine {
         listener.logFailed(cause);
     }
 
-    /** Whether something could not be written. It is known before anybody is answered who waits for that. */
+    /** Returns whether a log write has failed. Set before any waiting writer gets its response. */
     public boolean hasLogFailed() {
         return logFailed;
     }

@@ -12,7 +12,7 @@ import java.util.function.LongSupplier;
  * all of them together are no larger than the log. A state that only grows needs none.
  */
 final class SnapshotSchedule {
-    /** What the log file adds to an entry: term, index, Ratis' client and call ids, lengths and checksum. */
+    /** The log file's overhead per entry: term, index, Ratis' client and call ids, lengths and checksum. */
     private static final int LOG_FRAMING_BYTES = 40;
 
     /** Bounds the replay at a restart. */
@@ -38,7 +38,7 @@ final class SnapshotSchedule {
     private Mark lastCheck;
     private Mark lastSnapshot;
     private long snapshotBytes;
-    /** What the last snapshot held beside cache entries: locks, guards, sessions and transfers. */
+    /** The last snapshot's bytes besides cache entries: locks, guards, sessions and transfers. */
     private long otherBytes;
 
     SnapshotSchedule(SnapshotTriggers triggers, LongSupplier nanoTime) {
@@ -57,9 +57,9 @@ final class SnapshotSchedule {
     }
 
     /**
-     * Whether to begin a snapshot now.
+     * Returns whether to begin a snapshot now.
      *
-     * @param entryBytes estimates what the cache entries would take in it; called seldom
+     * @param entryBytes estimates the snapshot size of the cache entries; called rarely
      */
     synchronized boolean isDue(LongSupplier entryBytes) {
         boolean check = false;
@@ -97,12 +97,15 @@ final class SnapshotSchedule {
                 && snapshotBytes + logBytes >= 2 * stateBytes;
     }
 
-    /** Whether the interval has log entries to judge, for which an idle member needs one more entry. */
+    /**
+     * Returns whether the interval trigger has new log entries to consider. An idle member needs one more entry to
+     * evaluate it.
+     */
     synchronized boolean awaitsInterval() {
         return entries > (triggers.explicit().contains(Trigger.INTERVAL) ? lastSnapshot : lastCheck).entries;
     }
 
-    /** Restarts the triggers for a snapshot of this moment, and returns the moment. */
+    /** Resets the triggers for a snapshot at the current position, and returns that position. */
     synchronized Mark begin() {
         lastAttempt = mark();
         lastCheck = lastAttempt;
@@ -110,7 +113,7 @@ final class SnapshotSchedule {
     }
 
     /**
-     * The snapshot of this moment is complete.
+     * Records that the snapshot begun at this position is complete.
      *
      * @param entryBytes the estimate for its cache entries
      */

@@ -35,10 +35,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Takes snapshots by a {@link SnapshotSchedule}, so that the log stays short. The apply thread only marks the moment; another
- * thread writes the file, and then Ratis is told, which drops the log up to there.
+ * Takes snapshots on a {@link SnapshotSchedule}, so that the log stays short. The apply thread only opens a view of the
+ * state. Another thread writes the file and then notifies Ratis, which purges the log up to it.
  *
- * <p>A single node with durability {@code memory} writes no file: its snapshot only allows the log to be dropped.
+ * <p>A single node with durability {@code memory} writes no file: its snapshot only allows the log to be purged.
  */
 final class SnapshotTaker {
     private static final Logger LOG = Log.of(SnapshotTaker.class);
@@ -66,7 +66,7 @@ final class SnapshotTaker {
     /**
      * Writes on {@code writer} and runs {@code taken} there after each snapshot.
      *
-     * @param leaseHolders whose read leases may last, by what is applied
+     * @param leaseHolders supplies the members whose read leases may still be valid, according to the applied entries
      */
     SnapshotTaker(
             MemberSettings settings,
@@ -84,12 +84,12 @@ final class SnapshotTaker {
         this.schedule = new SnapshotSchedule(settings.snapshots(), System::nanoTime);
     }
 
-    /** Where the snapshots are written. */
+    /** Sets the directory that retains the snapshots. */
     void writeTo(GroupDirectory opened) {
         directory = opened;
     }
 
-    /** What the log is applied under while a snapshot is written. */
+    /** Returns the throttle that slows the applier while a snapshot is written. */
     LogApplier.Throttle throttle() {
         return throttle;
     }
@@ -109,8 +109,9 @@ final class SnapshotTaker {
     }
 
     /**
-     * Lets Ratis know of the latest snapshot, when it asks for one to drop the log. If it knew before, it would take that for
-     * fulfilled, unless there were newer entries, and would drop nothing ({@code RaftServerImpl.takeSnapshotAsync}, 3.3.0).
+     * Publishes the latest snapshot to Ratis. Call only when Ratis requests a snapshot: if it knew of this one earlier,
+     * it would consider the request fulfilled unless there were newer entries, and purge nothing
+     * ({@code RaftServerImpl.takeSnapshotAsync}, 3.3.0).
      */
     void announce() {
         SingleFileSnapshotInfo latest = written;
@@ -119,17 +120,17 @@ final class SnapshotTaker {
         }
     }
 
-    /** Index of the latest snapshot that is complete. */
+    /** Returns the last index of the latest complete snapshot. */
     long lastIndex() {
         return lastIndex.get();
     }
 
-    /** The next entry brings a snapshot, whatever the triggers say. */
+    /** Requests a snapshot at the next entry, regardless of the triggers. */
     void want() {
         wanted = true;
     }
 
-    /** The state as of one of the next entries is written there, once no snapshot is being written. */
+    /** Writes a backup of the state to this file, at the first entry applied while no snapshot is being written. */
     CompletableFuture<Void> copy(Path file) {
         Copy copy = new Copy(file, new CompletableFuture<>());
         copies.add(copy);
@@ -199,19 +200,19 @@ final class SnapshotTaker {
                 in.retain(new SnapshotFile(target, upTo.getIndex()));
             }
             written = new SingleFileSnapshotInfo(new FileInfo(target, md5), upTo);
-            // A newer one of the leader may have been installed meanwhile.
+            // A newer snapshot from the leader may have been installed meanwhile.
             if (lastIndex.accumulateAndGet(upTo.getIndex(), Math::max) == upTo.getIndex()) {
                 completed.accept(size);
             }
         } catch (CancellationException e) {
-            LOG.warn("The snapshot {} was abandoned: {}. The log grows until the next one", target, e.getMessage());
+            LOG.warn("the snapshot {} was abandoned: {}. The log grows until the next one", target, e.getMessage());
             return;
         } catch (IOException | RuntimeException e) {
             LOG.error("no snapshot could be written to {}; the log grows until one can", target, e);
             return;
         } finally {
             delete(temporary); // unless it was moved
-            writing = false; // after the view is closed: a machine has one at a time
+            writing = false; // only after the view is closed: a machine allows one view at a time
         }
         taken.run();
     }

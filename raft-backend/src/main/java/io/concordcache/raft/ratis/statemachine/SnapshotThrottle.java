@@ -9,10 +9,11 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Bounds the old values that are retained while a snapshot is written, and counts them against the budget. Thread-safe.
+ * Bounds the old values that are retained while a snapshot is written, and charges them to the budget. Thread-safe.
  *
- * <p>They may take their share of the buffers, and what the data and the near caches leave of the budget. Beyond that the log is
- * applied more slowly, so that the excess grows no faster than to its limit in 20 seconds. At that limit the snapshot is abandoned.
+ * <p>They may use their share of the buffers, plus the budget that data and near caches leave free. Beyond that the
+ * applier is slowed, so that the excess takes at least 20 seconds to reach its limit. At that limit the snapshot is
+ * abandoned.
  */
 final class SnapshotThrottle implements LogApplier.Throttle {
     private static final double BUFFER_SHARE = 0.3;
@@ -21,7 +22,7 @@ final class SnapshotThrottle implements LogApplier.Throttle {
 
     private static final long RAMP_NANOS = TimeUnit.SECONDS.toNanos(20);
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
-    /** Before one log entry. It doubles with each abandoned snapshot, so that one completes in the end. */
+    /** The longest pause per log entry. It doubles with each abandoned snapshot, so that one eventually completes. */
     private static final long FIRST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private static final long LONGEST_PAUSE_NANOS = 8 * FIRST_PAUSE_NANOS;
@@ -49,7 +50,7 @@ final class SnapshotThrottle implements LogApplier.Throttle {
         hasExceeded = false;
     }
 
-    /** The view is closed. */
+    /** Called when the view is closed. */
     synchronized void end() {
         if (view != null) {
             pauseNanos = FIRST_PAUSE_NANOS;
@@ -57,7 +58,7 @@ final class SnapshotThrottle implements LogApplier.Throttle {
         forget();
     }
 
-    /** Measures what is retained now. Call after each log entry. */
+    /** Measures the retained bytes. Call after each log entry. */
     void update() {
         StateView open = view;
         if (open != null) {

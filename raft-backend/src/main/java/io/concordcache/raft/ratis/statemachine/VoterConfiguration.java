@@ -11,11 +11,11 @@ import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.util.ProtoUtils;
 
 /**
- * Who belongs to the group since an entry of the log.
+ * A Raft configuration and the index of its log entry.
  *
- * @param current those that vote
- * @param previous those that vote in the configuration that is being left, empty if none is
- * @param replicas those that get the log and do not vote
+ * @param current the voters
+ * @param previous the old configuration's voters during joint consensus, otherwise empty
+ * @param replicas the learners
  */
 public record VoterConfiguration(
         long index, Collection<RaftPeer> current, Collection<RaftPeer> previous, Collection<RaftPeer> replicas) {
@@ -32,7 +32,7 @@ public record VoterConfiguration(
                 configuration.getCurrentPeers(RaftPeerRole.LISTENER));
     }
 
-    /** Whether this member waits in a group of its own until another takes it in. */
+    /** Returns whether this is the placeholder without voters in which a member waits to be added. */
     boolean isOfOneThatWaits() {
         return current.isEmpty();
     }
@@ -41,7 +41,7 @@ public record VoterConfiguration(
         return Stream.concat(current.stream(), previous.stream()).distinct();
     }
 
-    /** None for one that waits. */
+    /** Returns the voters and learners; none while the member waits to be added. */
     public Stream<RaftPeer> all() {
         return isOfOneThatWaits()
                 ? Stream.empty()

@@ -1,4 +1,4 @@
-/** The Ratis state machine: applies committed entries and takes snapshots. Internal. */
+/** The Ratis state machine: applies committed entries and takes snapshots. Internal: not part of the public API. */
 @NullMarked
 package io.concordcache.raft.ratis.statemachine;
 

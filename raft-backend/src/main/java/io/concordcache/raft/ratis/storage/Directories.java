@@ -8,11 +8,11 @@ import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
 import org.jspecify.annotations.Nullable;
 
-/** Directories as a whole. */
+/** Recursive directory operations. */
 public final class Directories {
     private Directories() {}
 
-    /** Deletes one, with all that is in it; what is gone meanwhile is no failure. */
+    /** Deletes a directory tree. Ignores files that disappear meanwhile. */
     public static void delete(Path root) throws IOException {
         Files.walkFileTree(root, new SimpleFileVisitor<>() {
             @Override
@@ -23,7 +23,7 @@ public final class Directories {
 
             @Override
             public FileVisitResult visitFileFailed(Path file, IOException e) {
-                return FileVisitResult.CONTINUE; // gone meanwhile
+                return FileVisitResult.CONTINUE; // already deleted
             }
 
             @Override

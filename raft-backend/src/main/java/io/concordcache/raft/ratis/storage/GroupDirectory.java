@@ -15,9 +15,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * The directory of a Raft group, with the fsyncs that Ratis 3.3.0 leaves out. It fsyncs no directory, nor a snapshot that it
- * receives. It installs one in three steps ({@code SnapshotManager.rename}): it renames {@code sm} to {@code sm.tmp<time>}, renames
- * the received directory to {@code sm}, and deletes the old one.
+ * The directory of a Raft group. Adds the fsyncs that Ratis 3.3.0 omits: of directories, and of received snapshots.
+ * Ratis installs a snapshot in three steps ({@code SnapshotManager.rename}): it renames {@code sm} to
+ * {@code sm.tmp<time>}, renames the received directory to {@code sm}, and deletes the old one.
  */
 public final class GroupDirectory {
     private static final Logger LOG = Log.of(GroupDirectory.class);
@@ -53,7 +53,10 @@ public final class GroupDirectory {
         retainNewestSnapshot();
     }
 
-    /** Deletes what earlier transfers have left. Ratis receives each in a directory of its own, and never removes one that broke off. */
+    /**
+     * Deletes the remains of earlier transfers. Ratis receives each in its own directory, and never removes an aborted
+     * one.
+     */
     public void transferStarted(String requestId) {
         deleteAll(received, "*", "snapshot-" + requestId);
     }
@@ -69,7 +72,7 @@ public final class GroupDirectory {
                 }
             }
         } catch (IOException | DirectoryIteratorException e) {
-            LOG.warn("An incomplete snapshot in {} cannot be deleted: {}", directory, e.toString());
+            LOG.warn("cannot delete an incomplete snapshot in {}: {}", directory, e.toString());
         }
     }
 
@@ -111,7 +114,7 @@ public final class GroupDirectory {
         DurableFiles.syncDirectory(root);
     }
 
-    /** Puts the old snapshots back if the process ended between the two renames. The log still continues them. */
+    /** Restores the old snapshots if the process crashed between the two renames. The log still continues from them. */
     static void undoInterruptedInstall(Path group) throws IOException {
         Path snapshots = group.resolve(RaftStorageDirectory.STATE_MACHINE_DIR_NAME);
         Path moved = Files.exists(snapshots) ? null : newestMoved(group);

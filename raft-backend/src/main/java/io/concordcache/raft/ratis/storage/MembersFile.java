@@ -19,15 +19,15 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * The file in which Ratis keeps who the members are, and a copy. When the next list cannot be written Ratis 3.3.0 moves what
- * it could write over the file, be it nothing ({@code AtomicFileOutputStream.close} after a write that failed), and goes on;
- * the member would be refused at its next start. Then the copy takes its place: it tells up to where in the log no newer
- * list was committed, and is renewed before the log may forget what comes after, so the log has each newer one. Thread-safe.
+ * Protects Ratis' configuration file with a backup copy. After a failed write, Ratis 3.3.0 still moves the partial or
+ * empty output over the file ({@code AtomicFileOutputStream.close}) and continues, so the member's next start would be
+ * refused. The copy then replaces the file. It records the index up to which no newer configuration was committed, and
+ * is refreshed before the log is purged beyond that index, so the log holds every newer configuration. Thread-safe.
  */
 public final class MembersFile {
     private static final Logger LOG = Log.of(MembersFile.class);
     private static final RateLimitedLogger FAILED = new RateLimitedLogger(LOG);
-    /** As Ratis names it ({@code RaftStorageDirectoryImpl}). */
+    /** Ratis' name for the file ({@code RaftStorageDirectoryImpl}). */
     public static final String NAME = "raft-meta.conf";
 
     private static final int HEAD_BYTES = Long.BYTES + Integer.BYTES;
@@ -35,7 +35,7 @@ public final class MembersFile {
     private final Path file;
     private final Path copy;
     private final RetainedFiles retained;
-    /** Committed since the start; null for none. */
+    /** The newest configuration committed since the start; null for none. */
     private @Nullable LogEntryProto newest;
 
     private boolean isKnown = true;
@@ -56,7 +56,7 @@ public final class MembersFile {
 
     private record Copy(long upTo, LogEntryProto members) {}
 
-    /** Null if it is missing or damaged. */
+    /** Returns null if the file is missing or corrupt. */
     private static @Nullable LogEntryProto read(Path file) throws IOException {
         try {
             LogEntryProto read = LogEntryProto.parseFrom(Files.readAllBytes(file));
@@ -85,9 +85,9 @@ public final class MembersFile {
     }
 
     /**
-     * Puts the copy in place of a file that is missing or damaged, if the log goes on where the copy ends.
+     * Restores a missing or corrupt file from the copy, if there is no gap between the copy's index and the log.
      *
-     * @param from the first entry that the log has, or would have
+     * @param from the log's first index, or its next index if it is empty
      */
     void restore(long from) throws IOException {
         if (read(file) != null) {
@@ -96,14 +96,14 @@ public final class MembersFile {
         Copy kept = readCopy();
         if (kept != null && from <= kept.upTo + 1) {
             write(file, kept.members.toByteArray());
-            LOG.warn("the file {}, which names the members, was damaged; its copy took its place", file);
+            LOG.warn("the membership file {} was missing or corrupt, and was restored from its copy", file);
         }
     }
 
     /**
-     * Withdraws the index of a list that lies beyond the log. With durability {@code disk} the file is fsynced before its entry, so
-     * a power loss can leave that. As a leader this member would rank the list above all that it appends, and the reads of its
-     * followers would wait for it for ever.
+     * Resets the index of a configuration that lies beyond the end of the log. A power loss can cause that with
+     * durability {@code disk}, because the file is fsynced before its log entry. As leader, this member would rank that
+     * configuration above all that it appends, and reads on its followers would wait for it forever.
      *
      * @param snapshotIndex -1 for none
      */
@@ -112,10 +112,10 @@ public final class MembersFile {
         if (there == null || there.getIndex() <= Math.max(lastIndex, snapshotIndex)) {
             return;
         }
-        LOG.warn("{} is of entry {}, but the log ends at {}: it is rewound", file, there.getIndex(), lastIndex);
+        LOG.warn("{} refers to entry {}, but the log ends at {}; rewinding the file", file, there.getIndex(), lastIndex);
         Files.deleteIfExists(copy);
         if (snapshotIndex < 0) {
-            Files.delete(file); // the log has every list
+            Files.delete(file); // the log has every configuration
         } else {
             write(file, there.toBuilder().setIndex(snapshotIndex).build().toByteArray());
         }
@@ -123,27 +123,31 @@ public final class MembersFile {
 
     // While the member runs
 
-    /** Renews the copy at the start of a member, which has checked the file. */
+    /** Refreshes the copy at startup, after the file was checked. */
     public synchronized void started(long snapshotIndex) {
         forgettable = snapshotIndex;
         keep(RaftLog.INVALID_LOG_INDEX);
     }
 
-    /** A newer list was committed, and Ratis has written it to the file, or has not. */
+    /** Called after a configuration was committed, whether or not Ratis succeeded in writing the file. */
     public synchronized void changed(LogEntryProto members) {
         newest = members;
         isKnown = true;
         keep(Math.max(members.getIndex(), replacedUpTo));
     }
 
-    /** A snapshot of the leader takes the place of the log; perhaps it has a newer list, of which {@link #changed} tells. */
+    /**
+     * Called before the leader's snapshot replaces the log. It may bring a newer configuration, reported by
+     * {@link #changed}.
+     */
     public synchronized void replacing() {
         isKnown = false;
     }
 
     /**
-     * The snapshot was loaded, which goes up to there. Ratis loads it on another thread than it tells the list ({@code
-     * SnapshotInstallationHandler.installSnapshotImpl}), so that may be known by now, or not yet.
+     * Called after the leader's snapshot was loaded. Ratis reports its configuration on another thread
+     * ({@code SnapshotInstallationHandler.installSnapshotImpl}), so {@link #changed} may come before or after this
+     * call.
      */
     public synchronized void replaced(long snapshotIndex) {
         replacedUpTo = snapshotIndex;
@@ -152,16 +156,18 @@ public final class MembersFile {
         }
     }
 
-    /** Up to where the log may be dropped, of which a snapshot has all up to an index. */
+    /** Returns the index up to which the log may be purged, given a snapshot up to {@code snapshotIndex}. */
     public synchronized long forgettable(long snapshotIndex) {
         if (snapshotIndex > forgettable && (!isKnown || keep(snapshotIndex))) {
             forgettable = snapshotIndex;
         }
-        // What a snapshot replaced is gone, whether the copy covers it or not.
+        // Entries that a snapshot replaced are gone, whether or not the copy covers them.
         return Math.max(forgettable, replacedUpTo);
     }
 
-    /** Writes the file anew if it is not what it should be, and renews the copy, up to an entry; false if it cannot. */
+    /**
+     * Rewrites the file if it is corrupt or outdated, and refreshes the copy up to an index. Returns false on failure.
+     */
     private boolean keep(long upTo) {
         try {
             LogEntryProto there = read(file);
@@ -170,7 +176,7 @@ public final class MembersFile {
                 there = newest;
             }
             if (there == null) {
-                return false; // there is none yet
+                return false; // no configuration yet
             }
             retained.retain(file);
             byte[] members = there.toByteArray();
@@ -186,7 +192,7 @@ public final class MembersFile {
             return true;
         } catch (IOException e) {
             FAILED.warn(
-                    "who the members are cannot be written to {} ({}); the log grows until it can", copy, e.toString());
+                    "cannot write the membership to {} ({}); the log is not purged until this succeeds", copy, e.toString());
             return false;
         }
     }

@@ -19,9 +19,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * A snapshot in the directory of a group, and the checksum that Ratis keeps beside it.
+ * A snapshot file in a group's directory. Ratis keeps an MD5 file next to it.
  *
- * @param index the last of its entries, by the name of the file; nothing is known of the content
+ * @param index the snapshot's last index according to the file name; the content is not verified
  */
 public record SnapshotFile(Path file, long index) {
     private static final Logger LOG = Log.of(SnapshotFile.class);
@@ -55,7 +55,10 @@ public record SnapshotFile(Path file, long index) {
         }
     }
 
-    /** Writes the checksum beside it; if that fails nothing is left of it, which would hide all others, see {@link #mendSums}. */
+    /**
+     * Writes the snapshot's MD5 file. On failure it deletes the partial file, which would hide all snapshots; see
+     * {@link #mendSums}.
+     */
     public static MD5Hash saveSum(Path snapshot) throws IOException {
         MD5Hash sum = MD5FileUtil.computeMd5ForFile(snapshot.toFile());
         try {
@@ -73,9 +76,9 @@ public record SnapshotFile(Path file, long index) {
     }
 
     /**
-     * Makes the checksums anew that Ratis keeps beside snapshots and cannot read, as a disk that fails leaves them: beside one
-     * of them Ratis 3.3.0 ({@code SimpleStateMachineStorage.findLatestSnapshot}) finds no snapshot at all, and without its
-     * beginning the log is of no use. Snapshots have checksums of their own.
+     * Recreates unreadable MD5 files, which a failing disk can leave. If there is one, Ratis 3.3.0
+     * ({@code SimpleStateMachineStorage.findLatestSnapshot}) finds no snapshot at all, and a purged log is useless
+     * without one. This is safe because snapshots have checksums of their own.
      */
     static void mendSums(Path directory, String clusterName) throws IOException {
         for (SnapshotFile snapshot : list(directory)) {
@@ -83,7 +86,7 @@ public record SnapshotFile(Path file, long index) {
             try {
                 var unused = MD5FileUtil.readStoredMd5ForFile(file.toFile());
             } catch (IOException e) {
-                LOG.warn("{}; it is made anew if the snapshot is whole", e.getMessage());
+                LOG.warn("{}; recreating the checksum file if the snapshot is intact", e.getMessage());
                 Files.delete(sum(file));
                 if (isWhole(file, clusterName)) {
                     var unused = saveSum(file);

@@ -15,10 +15,12 @@ import org.jspecify.annotations.Nullable;
 
 /** Loads a snapshot in place of a state, so that the heap never has to hold both. */
 public final class SnapshotLoader {
-    /** No entry takes more heap than this for each of its bytes in the file. */
+    /** An upper bound for an entry's heap size per byte in the file. */
     private static final int MAX_HEAP_PER_FILE_BYTE = 12;
 
-    /** Less than any member needs beside its entries: a snapshot that might fit is tried. */
+    /**
+     * A lower bound for the heap that a member needs besides its entries, so that any snapshot that might fit is tried.
+     */
     private static final long MIN_OTHER_BYTES = 8 << 20;
 
     private SnapshotLoader() {}
@@ -26,13 +28,13 @@ public final class SnapshotLoader {
     /**
      * Verifies the file, releases the old state, and reads the new one.
      *
-     * @throws CorruptDataException if the file is damaged
+     * @throws CorruptDataException if the file is corrupt
      * @throws StartException if a newer release wrote it, or with a {@link SnapshotTooLargeException} as its cause
      */
     public static CacheMachine load(Path file, String clusterName, CacheMachine old) throws IOException {
         if (SnapshotCodec.isTooNew(file)) {
             throw new StartException(
-                    "the snapshot " + file + " is of a feature level above " + FeatureLevel.LATEST
+                    "the snapshot " + file + " has a feature level above " + FeatureLevel.LATEST
                             + ", the highest that this release supports; start the newer release again. Nothing was changed",
                     new CorruptDataException("a newer snapshot format"));
         }

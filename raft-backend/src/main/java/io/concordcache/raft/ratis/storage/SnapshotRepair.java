@@ -31,14 +31,14 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Gets a member whose snapshot is damaged the snapshot of another, before it starts. Its own log and vote stay as they are,
- * so it forgets nothing that it has acknowledged: a snapshot that goes as far as the damaged one holds only what is
- * committed.
+ * Replaces a corrupt snapshot with another member's, before the server starts. The member keeps its log and vote, so it
+ * loses nothing that it has acknowledged: the replacement reaches at least the same index and holds only committed
+ * entries.
  */
 public final class SnapshotRepair {
     private static final Logger LOG = Log.of(SnapshotRepair.class);
-    private static final Duration PIECE_TIMEOUT = Duration.ofSeconds(5);
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration CHUNK_TIMEOUT = Duration.ofSeconds(5);
+    private static final Duration REPAIR_TIMEOUT = Duration.ofSeconds(60);
     private static final long PAUSE_MILLIS = 200;
 
     private final String clusterName;
@@ -50,7 +50,7 @@ public final class SnapshotRepair {
 
     /**
      * @param group the directory of the group
-     * @param givenUp whether nobody waits for the member any more
+     * @param givenUp whether the start was cancelled
      */
     public SnapshotRepair(
             String clusterName, ClusterSettings cluster, Path group, Channels channels, BooleanSupplier givenUp) {
@@ -63,9 +63,9 @@ public final class SnapshotRepair {
     }
 
     /**
-     * Replaces the newest snapshot if it is damaged; blocks until another member has given its own.
+     * Replaces the newest snapshot if it is corrupt. Blocks until another member has supplied one.
      *
-     * @return false if it is not damaged, or nobody has given one in time
+     * @return false if it is not corrupt, or no member supplied one within the timeout
      */
     public boolean mend() {
         try {
@@ -76,8 +76,8 @@ public final class SnapshotRepair {
                     || SnapshotFile.isWhole(newest.file(), clusterName)) {
                 return false;
             }
-            LOG.warn("the snapshot {} is damaged; asking {} for theirs", newest.file(), cluster.others());
-            long deadline = System.nanoTime() + PATIENCE.toNanos();
+            LOG.warn("the snapshot {} is corrupt; requesting a replacement from {}", newest.file(), cluster.others());
+            long deadline = System.nanoTime() + REPAIR_TIMEOUT.toNanos();
             while (!givenUp.getAsBoolean() && System.nanoTime() - deadline < 0) {
                 for (Member other : cluster.others()) {
                     if (fetch(other, newest.index(), mine)) {
@@ -87,12 +87,12 @@ public final class SnapshotRepair {
                 LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(PAUSE_MILLIS));
             }
         } catch (IOException e) {
-            LOG.warn("the damaged snapshot in {} cannot be replaced: {}", snapshots, e.toString());
+            LOG.warn("cannot replace the corrupt snapshot in {}: {}", snapshots, e.toString());
         }
         return false;
     }
 
-    /** Whether the member has given a whole snapshot, which is in place now. */
+    /** Downloads and installs a member's snapshot. Returns false if it supplied no intact one. */
     private boolean fetch(Member other, long from, List<SnapshotFile> damaged) throws IOException {
         Path temporary = snapshots.resolve("fetched.tmp");
         Response.@Nullable Piece last = null;
@@ -123,30 +123,33 @@ public final class SnapshotRepair {
                 Files.deleteIfExists(old.file().resolveSibling(old.file().getFileName() + MD5FileUtil.MD5_SUFFIX));
             }
         }
-        LOG.warn("took the snapshot of {} at {} in place of the damaged one", other, last.index());
+        LOG.warn("replaced the corrupt snapshot with the snapshot of {} at index {}", other, last.index());
         return true;
     }
 
-    /** Null if there is none for now. */
+    /** Returns the next chunk, or null if it is currently unavailable. */
     private Response.@Nullable Piece piece(Member other, Response.@Nullable Piece before, long from, long offset) {
         Request.Fetch fetch = before == null
                 ? new Request.Fetch(from, -1, -1, 0)
                 : new Request.Fetch(from, before.term(), before.index(), offset);
         try {
             Response answer =
-                    channels.call(other, fetch, PIECE_TIMEOUT).get(2 * PIECE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
-            LOG.debug("{} answered {}", other, answer.getClass());
+                    channels.call(other, fetch, CHUNK_TIMEOUT).get(2 * CHUNK_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+            LOG.debug("{} responded with {}", other, answer.getClass());
             return answer instanceof Response.Piece piece ? piece : null;
         } catch (ExecutionException | TimeoutException e) {
-            LOG.debug("{} does not answer", other, e);
+            LOG.debug("{} did not respond", other, e);
             return null;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new StartException("interrupted while a damaged snapshot was replaced", e);
+            throw new StartException("interrupted while replacing a corrupt snapshot", e);
         }
     }
 
-    /** The snapshot may go beyond the last change of the members that this one has heard of. */
+    /**
+     * Adopts the sender's configuration if it is newer: the snapshot may cover a membership change that this member
+     * missed.
+     */
     private void adoptMembers(Bytes theirs) throws IOException {
         Path file = current.resolve(MembersFile.NAME);
         LogEntryProto offered = LogEntryProto.parseFrom(theirs.unwrap());

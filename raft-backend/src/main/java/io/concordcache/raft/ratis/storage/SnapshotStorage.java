@@ -16,15 +16,15 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * The snapshots that are there. That of Ratis 3.3.0 reads the directory with each question until there is one, and Ratis asks with
- * each entry of the log.
+ * Ratis' snapshot storage, extended to remember that there is no snapshot. Ratis 3.3.0 otherwise lists the directory on
+ * each lookup until there is one, and it makes a lookup for each log entry.
  */
 public final class SnapshotStorage extends SimpleStateMachineStorage {
     private static final Logger LOG = Log.of(SnapshotStorage.class);
 
     private final ThreadFactory threads = Threads.daemon("concord-purge");
 
-    /** Whether the directory was read, and had none. */
+    /** Whether the last listing found no snapshot. */
     private volatile boolean isEmpty;
 
     @Override
@@ -32,7 +32,7 @@ public final class SnapshotStorage extends SimpleStateMachineStorage {
         return isEmpty ? null : super.getLatestSnapshot();
     }
 
-    /** Reads the directory. */
+    /** Lists the directory. */
     @Override
     public @Nullable SingleFileSnapshotInfo loadLatestSnapshot() {
         SingleFileSnapshotInfo found = super.loadLatestSnapshot();
@@ -75,7 +75,7 @@ public final class SnapshotStorage extends SimpleStateMachineStorage {
         }
     }
 
-    /** There is this one now, null for none. */
+    /** Records a new latest snapshot; accepts null for none. */
     @Override
     public @Nullable SingleFileSnapshotInfo updateLatestSnapshot(@Nullable SingleFileSnapshotInfo info) {
         SingleFileSnapshotInfo latest = super.updateLatestSnapshot(info);

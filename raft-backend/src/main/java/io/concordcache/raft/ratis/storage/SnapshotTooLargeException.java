@@ -2,7 +2,7 @@ package io.concordcache.raft.ratis.storage;
 
 import org.jspecify.annotations.Nullable;
 
-/** The heap cannot hold a snapshot. */
+/** Thrown when a snapshot does not fit in the heap. */
 public final class SnapshotTooLargeException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
@@ -11,7 +11,7 @@ public final class SnapshotTooLargeException extends RuntimeException {
         super(message, cause);
     }
 
-    /** Whether it is larger than the whole heap. If not, it may fit when the application has freed some memory. */
+    /** Returns whether the snapshot exceeds the whole heap. If not, it may fit once the application frees memory. */
     public boolean isPermanent() {
         return getCause() == null;
     }

@@ -29,7 +29,7 @@ import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferExce
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
-/** What would make Ratis end the JVM, or start with something else than what it had: refused before, with a reason. */
+/** Refuses a start, with a clear reason, if Ratis would exit the JVM or silently start with different data. */
 public final class StartupChecks {
     private static final Logger LOG = Log.of(StartupChecks.class);
     public static final long MIN_FREE_BYTES = 32 << 20;
@@ -51,7 +51,7 @@ public final class StartupChecks {
         return Files.isDirectory(directory.resolve(groupId.getUuid().toString()));
     }
 
-    /** Whether a member has anything of the log of this group: one that waits to be added has not. */
+    /** Whether the group has log entries or a snapshot. A member that is waiting to be added has neither. */
     public static boolean hasEntries(Path group) throws IOException {
         return !isWithout(group.resolve(RaftStorageDirectory.CURRENT_DIR_NAME), "log_*")
                 || !isWithout(group.resolve(RaftStorageDirectory.STATE_MACHINE_DIR_NAME), "snapshot.*");
@@ -76,7 +76,7 @@ public final class StartupChecks {
             for (Path path : found) {
                 String name = String.valueOf(path.getFileName());
                 if (isUuid(name) && !name.equals(groupId.getUuid().toString())) {
-                    throw new StartException("the directory " + directory + " holds the data of another cluster than '"
+                    throw new StartException("the directory " + directory + " holds the data of a cluster other than '"
                             + settings.clusterName() + "'; use that cluster's name, or another directory");
                 }
             }
@@ -93,15 +93,12 @@ public final class StartupChecks {
         }
     }
 
-    /** A failed bind inside Ratis would end the JVM, so we try first. */
+    /** Tests the address first, because a failed bind inside Ratis would exit the JVM. */
     private static void probe(InetSocketAddress listen, Security security) {
         try (ServerSocket socket = new ServerSocket()) {
             InetAddress address = InetAddress.getByName(listen.getHostString());
             if (security.tls() == null && !security.plaintextAllowed() && !address.isLoopbackAddress()) {
-                throw new StartException("whoever reaches " + listen.getHostString() + ":" + listen.getPort()
-                        + " could read and write all entries, since TLS is off. Set tls.enabled, with tls.certificate,"
-                        + " tls.key and tls.trust; or listen on a loopback address; or, if the network keeps others"
-                        + " out, say so by plaintext: allowed");
+                throw new StartException("TLS is off, so anyone who can reach " + listen.getHostString() + ":" + listen.getPort() + " could read and write all entries. Set tls.enabled, with tls.certificate," + " tls.key and tls.trust; or listen on a loopback address; or, on a trusted network," + " set plaintext: allowed");
             }
             socket.setReuseAddress(true);
             socket.bind(new InetSocketAddress(address, listen.getPort()));
@@ -117,7 +114,7 @@ public final class StartupChecks {
         Throwable root = failure;
         while (root.getCause() != null && !(root instanceof CorruptDataException)) {
             if (root instanceof StartException known) {
-                return known; // it says all, and the directory has nothing to do with it
+                return known; // already complete, and unrelated to the directory
             }
             root = root.getCause();
         }
@@ -129,12 +126,11 @@ public final class StartupChecks {
                         + (settings.cluster() == null
                                         || settings.cluster().members().size() == 1
                                 ? "Restore the directory from a backup, or remove it to start empty"
-                                : "Remove the directory and start the member again: it gets everything from the others. A"
-                                        + " backup would have forgotten what it has acknowledged since"),
+                                : "Remove the directory and start the member again: it gets everything from the others. A backup would lack the writes that it has acknowledged since"),
                 failure);
     }
 
-    /** What Ratis would not notice, or would take for something else. */
+    /** Refuses corruption that Ratis would miss or misinterpret. */
     private static void refuseDamage(MemberSettings settings, Path directory, RaftGroupId groupId) {
         Path group = directory.resolve(groupId.getUuid().toString());
         Path current = group.resolve(RaftStorageDirectory.CURRENT_DIR_NAME);
@@ -151,8 +147,7 @@ public final class StartupChecks {
             SnapshotFile.mendSums(snapshots, settings.clusterName());
             SnapshotFile newest = SnapshotFile.newest(SnapshotFile.list(snapshots));
             if (!Files.exists(vote) && (hasLog || hasSnapshot || Files.exists(members))) {
-                throw new CorruptDataException("the file " + vote
-                        + " is missing, which says for whom this member has voted; without it it might vote twice");
+                throw new CorruptDataException("the vote file " + vote + " is missing; without it this member could vote twice in one term");
             }
             if (Files.exists(vote)) {
                 refuseUnreadableVote(vote);
@@ -162,8 +157,7 @@ public final class StartupChecks {
                 if (isNamed(settings, members)) {
                     throw new CorruptDataException("its log is missing");
                 }
-                // It ended while it was sent its first snapshot. Nothing that it said counted yet, and it is added
-                // anew.
+                // It stopped while receiving its first snapshot. It was not part of any quorum yet, and is added again.
                 Directories.delete(group);
                 return;
             }
@@ -178,7 +172,7 @@ public final class StartupChecks {
             throw startException(
                     settings,
                     directory,
-                    new CorruptDataException("the file " + members + ", which names the members, is damaged", e));
+                    new CorruptDataException("the membership file " + members + " is corrupt", e));
         } catch (CorruptDataException e) {
             throw startException(settings, directory, e);
         } catch (IOException e) {
@@ -196,18 +190,18 @@ public final class StartupChecks {
             }
         } catch (IllegalArgumentException | CharacterCodingException e) {
             throw new CorruptDataException(
-                    "the file " + vote + ", which says for whom this member has voted, is damaged", e);
+                    "the vote file " + vote + " is corrupt", e);
         }
     }
 
-    /** Ratis would go on with an older list of members, or none. */
+    /** Ratis would continue with an older configuration, or none. */
     private static void refuseUnreadable(Path members) throws IOException {
         try {
             if (!LogEntryProto.parseFrom(Files.readAllBytes(members)).hasConfigurationEntry()) {
-                throw new CorruptDataException("the file " + members + ", which names the members, is damaged");
+                throw new CorruptDataException("the membership file " + members + " is corrupt");
             }
         } catch (NoSuchFileException e) {
-            throw new CorruptDataException("the file " + members + " is missing, which names the members", e);
+            throw new CorruptDataException("the membership file " + members + " is missing", e);
         }
     }
 
@@ -217,13 +211,13 @@ public final class StartupChecks {
                 .toList();
     }
 
-    /** Whether the list has this member, which it does from the moment in which its vote counts. */
+    /** Whether the stored configuration lists this member as a voter. */
     private static boolean isNamed(MemberSettings settings, Path members) throws IOException {
         ClusterSettings cluster = settings.cluster();
         return cluster == null || ids(members).contains(cluster.self().id());
     }
 
-    /** One that stood alone is no member of a cluster, nor the other way about: nobody would ever lead. */
+    /** Refuses a single node's directory for a cluster member, and vice versa: no leader could ever be elected. */
     private static void refuseOtherKind(MemberSettings settings, Path directory, Path members) throws IOException {
         if (!Files.exists(members)) {
             return;
@@ -232,25 +226,23 @@ public final class StartupChecks {
         boolean stoodAlone = ids.equals(List.of(MemberNames.ALONE.toString()));
         ClusterSettings cluster = settings.cluster();
         if (cluster == null && !stoodAlone) {
-            throw new StartException("the directory " + directory + " is that of a member of the cluster of " + ids
-                    + "; say who the members are and which one this is, or use another directory");
+            throw new StartException("the directory " + directory + " belongs to a member of the cluster " + ids + "; configure the members and this member's id, or use another directory");
         }
         if (cluster != null && stoodAlone && !cluster.self().id().equals(ids.get(0))) {
-            throw new StartException("the directory " + directory + " is that of a store that stood alone, which is no"
-                    + " member of a cluster; start it without members, or with another directory");
+            throw new StartException("the directory " + directory + " belongs to a single node, not to a cluster" + " member; start it without members, or use another directory");
         }
     }
 
     /**
-     * A log that ends before the snapshot, as a loss of power may leave it, is dropped: the leader would offer what follows
-     * it and what follows the snapshot in turn, and Ratis 3.3.0 take neither.
+     * Deletes a log that ends before the snapshot, which a power loss can cause. The leader would alternate between the
+     * entries after the log and those after the snapshot, and Ratis 3.3.0 would accept neither.
      */
     private static void checkLog(MemberSettings settings, Path current, @Nullable SnapshotFile newest)
             throws IOException {
         long last = LogFiles.check(current, newest == null ? -1 : newest.index());
         if (newest != null && last < newest.index() && SnapshotFile.isWhole(newest.file(), settings.clusterName())) {
             LOG.warn(
-                    "the log in {} ends at {}, and the snapshot goes to {}: the log is dropped",
+                    "the log in {} ends at index {}, before the snapshot at {}; deleting the log",
                     current,
                     last,
                     newest.index());
@@ -263,8 +255,7 @@ public final class StartupChecks {
         try {
             long free = Files.getFileStore(directory).getUsableSpace();
             if (free < MIN_FREE_BYTES) {
-                throw new StartException("the directory " + directory + " has only " + free
-                        + " bytes of free space; make" + " at least " + MIN_FREE_BYTES + " free");
+                throw new StartException("the directory " + directory + " has only " + free + " bytes of free space; at least " + MIN_FREE_BYTES + " are required");
             }
         } catch (IOException e) {
             throw unreadable(directory, e);

@@ -15,10 +15,10 @@ import org.apache.ratis.server.storage.RaftStorageMetadataFile;
 import org.slf4j.Logger;
 
 /**
- * The file of the term and the vote, which stays as it was when the next one cannot be written. Ratis 3.3.0 moves what it
- * could write over it, be it nothing ({@code AtomicFileOutputStream.close} after a write that failed), and the member would
- * be refused at its next start. There is no way to give it another file, so it is put into a field; where that cannot be
- * done, all works as before.
+ * Keeps the file of the term and the vote intact when an update fails. After a failed write, Ratis 3.3.0 still moves
+ * the partial or empty output over the file ({@code AtomicFileOutputStream.close}), so the member's next start would be
+ * refused. Ratis has no extension point for this, so the wrapper is installed by reflection; if that fails, the file is
+ * unprotected.
  */
 public final class VoteFile implements RaftStorageMetadataFile {
     private static final Logger LOG = Log.of(VoteFile.class);
@@ -34,7 +34,7 @@ public final class VoteFile implements RaftStorageMetadataFile {
         this.kept = file.resolveSibling(file.getFileName() + ".kept");
     }
 
-    /** Guards the file of this storage. */
+    /** Wraps the metadata file of this storage. */
     public static void guard(RaftStorage storage) {
         try {
             Field holder = storage.getClass().getDeclaredField("metaFile");
@@ -48,7 +48,7 @@ public final class VoteFile implements RaftStorageMetadataFile {
             Path file = storage.getStorageDir().getCurrentDir().toPath().resolve(NAME);
             ref.updateAndGet(ratis -> ratis instanceof VoteFile ? ratis : new VoteFile(ratis, file));
         } catch (ReflectiveOperationException | RuntimeException e) {
-            LOG.warn("this version of Ratis may lose the file of its vote when the disk fails", e);
+            LOG.warn("cannot protect the vote file in this version of Ratis; a disk failure may destroy it", e);
         }
     }
 

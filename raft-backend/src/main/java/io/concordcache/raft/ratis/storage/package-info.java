@@ -1,4 +1,7 @@
-/** The files of a Raft group besides its log: snapshots, the vote and the configuration, with their checks at startup. Internal. */
+/**
+ * The files of a Raft group besides its log: snapshots, the vote and the configuration, with their checks at startup.
+ * Internal: not part of the public API.
+ */
 @NullMarked
 package io.concordcache.raft.ratis.storage;
 

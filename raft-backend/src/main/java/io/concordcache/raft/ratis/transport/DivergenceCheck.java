@@ -7,12 +7,12 @@ import org.apache.ratis.server.protocol.TermIndex;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides whether the leader's log contradicts what a follower has committed. Raft rules that out (Leader Completeness, section
- * 5.4), unless a quorum lost acknowledged entries, as durability {@code disk} allows at a power loss.
+ * Decides whether the leader's log contradicts what a follower has committed. Raft rules that out (Leader Completeness,
+ * section 5.4), unless a quorum lost acknowledged entries, as durability {@code disk} allows at a power loss.
  *
- * <p>Terms never decrease along a log, so the last committed entry also speaks for those that a snapshot has replaced. A leader with
- * a shorter log is found out by the first entry of its own term. The verdict holds only for a leader whose term is not older than the
- * follower's: a deposed one may well have other entries.
+ * <p>Terms never decrease along a log, so the last committed entry also bounds the terms of compacted entries. A leader
+ * with a shorter log is detected by the first entry of its own term. The result holds only for a leader whose term is
+ * not older than the follower's: a deposed leader may legitimately have other entries.
  *
  * @param committed an entry that the follower has committed, the later the better
  * @param log the follower's entry at an index, null if it is compacted

@@ -10,8 +10,8 @@ import org.apache.ratis.server.raftlog.RaftLog;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the {@link DivergenceCheck} on each request of a leader before Ratis sees it. Ratis would reject the entries for ever but
- * acknowledge heartbeats, and answer a snapshot with "already installed".
+ * Runs the {@link DivergenceCheck} on each request of a leader before Ratis sees it. Ratis would reject the entries
+ * forever but acknowledge heartbeats, and respond to a snapshot with "already installed".
  */
 record DivergenceGuard(RaftServer.Division division, RatisStateMachine machine) {
 

@@ -24,33 +24,40 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * The log of this member as leaders write to it. A leader counts an answer of success as a copy that outlives this process, and
- * Ratis 3.3.0 gives some too early: its cache knows an entry before the disk does, and an entry that is sent again is answered
- * from the cache ({@code SegmentedRaftLog.appendImpl}); after the end of an older log was cut off, entries pass for written
- * that are in a buffer yet ({@code SegmentedRaftLogWorker.WriteLogTasks}); and it looks at the term of a request under its
- * lock, but appends when it has left that ({@code RaftServerImpl.appendEntriesAsync}). So here requests with entries are
- * appended one after the other, and what is told to be there is looked for.
+ * Ensures that a follower acknowledges only entries that it has written, since the leader counts each acknowledgement
+ * as a copy that survives a crash. Ratis 3.3.0 acknowledges too early in three cases:
+ * <ul>
+ * <li>a resent entry is acknowledged from the cache, which has it before the disk does
+ *     ({@code SegmentedRaftLog.appendImpl});
+ * <li>after a truncation, buffered entries appear to be written ({@code SegmentedRaftLogWorker.WriteLogTasks});
+ * <li>a request's term is checked under the server lock, but its entries are appended after the lock is released
+ *     ({@code RaftServerImpl.appendEntriesAsync}).
+ * </ul>
+ *
+ * <p>This class therefore appends requests with entries one at a time, and verifies each successful reply.
  */
 final class FollowerLog {
     private static final Logger LOG = Log.of(FollowerLog.class);
 
-    /** The Raft server of this member, as far as its log is concerned. */
+    /** The log operations of this member's Raft server. */
     interface Server {
         CompletableFuture<AppendEntriesReplyProto> append(AppendEntriesRequestProto request) throws IOException;
 
         InstallSnapshotReplyProto installSnapshot(InstallSnapshotRequestProto request) throws IOException;
 
-        /** Whether this member still follows who sent this request; no vote for another is on its way. */
+        /**
+         * Returns whether this member is still in the sender's term, with no vote for another candidate in progress.
+         */
         boolean follows(AppendEntriesRequestProto request) throws IOException;
 
         /**
-         * Whether all up to the last entry of this request is written. False for ever once a write has failed: then nobody knows
-         * what the disk has.
+         * Returns whether the log is written up to this request's last entry. Always false after a failed write,
+         * because the disk's content is then unknown.
          */
         boolean hasWritten(AppendEntriesRequestProto request) throws IOException;
     }
 
-    /** As Ratis has it. */
+    /** The implementation on a Ratis server. */
     record RatisServer(RaftServer server) implements Server {
         @Override
         public CompletableFuture<AppendEntriesReplyProto> append(AppendEntriesRequestProto request) throws IOException {
@@ -84,7 +91,7 @@ final class FollowerLog {
                     : null;
         }
 
-        /** Under the lock of the server, as votes are given ({@code RaftServerImpl.requestVote}). */
+        /** Takes the server lock, under which votes are granted ({@code RaftServerImpl.requestVote}). */
         @Override
         public boolean follows(AppendEntriesRequestProto request) throws IOException {
             RaftServer.Division division = division(request.getServerRequest());
@@ -100,7 +107,7 @@ final class FollowerLog {
             return !failed && division.getRaftLog().getFlushIndex() >= last(request);
         }
 
-        /** Applies what the request said to be committed. */
+        /** Applies the entries that the request reported committed. */
         void apply(AppendEntriesRequestProto request) throws IOException {
             if (division(request.getServerRequest()).getStateMachine() instanceof RatisStateMachine machine) {
                 machine.advance();
@@ -112,25 +119,25 @@ final class FollowerLog {
         }
     }
 
-    /** Longer than a disk stands still that is well. */
-    private static final Duration PATIENCE = Duration.ofSeconds(5);
+    /** Longer than a healthy disk stalls. */
+    private static final Duration WRITE_TIMEOUT = Duration.ofSeconds(5);
 
     private final Server server;
-    private final Duration patience;
-    /** Completes when all that was appended is written or has failed. */
+    private final Duration writeTimeout;
+    /** Completes when all appended entries are written or have failed. */
     private CompletableFuture<?> settled = CompletableFuture.completedFuture(null);
 
     FollowerLog(Server server) {
-        this(server, PATIENCE);
+        this(server, WRITE_TIMEOUT);
     }
 
-    /** One that lets a snapshot wait for the disk no longer than that. */
-    FollowerLog(Server server, Duration patience) {
+    /** Limits how long a snapshot waits for pending writes. */
+    FollowerLog(Server server, Duration writeTimeout) {
         this.server = server;
-        this.patience = patience;
+        this.writeTimeout = writeTimeout;
     }
 
-    /** Appends what the request brings; fails where it would have to say more than is true. May block. */
+    /** Appends the request's entries. Fails instead of acknowledging entries that may not be written. May block. */
     CompletableFuture<AppendEntriesReplyProto> append(AppendEntriesRequestProto request) throws IOException {
         if (request.getEntriesCount() == 0) {
             return server.append(request);
@@ -142,9 +149,11 @@ final class FollowerLog {
             reply = server.append(request);
             settled = CompletableFuture.allOf(before, reply).exceptionally(failure -> null);
         }
-        // Who has voted for a newer leader may have done so before the entries came; then they count for nothing.
+        // This member may have voted for a newer leader before the entries were appended; then it must not acknowledge
+        // them.
         boolean counts = server.follows(request);
-        // Until what came before has cut off the end of an older log, that may pass for what this request speaks of.
+        // Wait for earlier requests too: until they have truncated the log, stale entries could be mistaken for this
+        // request's.
         return reply.thenCombine(before, (answer, none) -> checked(request, answer, counts));
     }
 
@@ -153,7 +162,7 @@ final class FollowerLog {
         try {
             if (answer.getResult() == AppendResult.SUCCESS && !counts) {
                 throw new IOException(
-                        "this member follows a newer leader than that of term " + request.getLeaderTerm());
+                        "this member follows a leader newer than term " + request.getLeaderTerm());
             }
             if (answer.getResult() == AppendResult.SUCCESS && !server.hasWritten(request)) {
                 throw new IOException("the log is not known to be written up to " + last(request));
@@ -168,7 +177,7 @@ final class FollowerLog {
         return request.getEntries(request.getEntriesCount() - 1).getIndex();
     }
 
-    /** Takes a piece of a snapshot; may take long. */
+    /** Accepts a snapshot chunk. May block for a long time. */
     synchronized InstallSnapshotReplyProto installSnapshot(InstallSnapshotRequestProto request) throws IOException {
         boolean replacesLog = request.getSnapshotChunk().getDone();
         if (replacesLog) {
@@ -179,27 +188,27 @@ final class FollowerLog {
             replacesLog &= reply.getResult() == InstallSnapshotResult.SUCCESS;
             return reply;
         } finally {
-            if (replacesLog) { // for what was to be written, SegmentedRaftLogWorker.syncWithSnapshot never answers
+            if (replacesLog) { // SegmentedRaftLogWorker.syncWithSnapshot never completes pending writes
                 settled = CompletableFuture.completedFuture(null);
             }
         }
     }
 
     /**
-     * Waits until nothing is written to the log. A write that ends when a snapshot has taken the place of the log makes Ratis forget
-     * that, and fail at the next entry ({@code SegmentedRaftLogWorker.syncWithSnapshot}); then this member has to start again, which
-     * is what happens where the disk takes too long.
+     * Waits for pending log writes. A write that finishes after a snapshot has replaced the log resets Ratis' position,
+     * and the next append fails ({@code SegmentedRaftLogWorker.syncWithSnapshot}). The member must then restart, which
+     * can still happen if this wait times out.
      */
     private void awaitWritten() throws IOException {
         try {
-            var unused = settled.get(patience.toNanos(), TimeUnit.NANOSECONDS);
+            var unused = settled.get(writeTimeout.toNanos(), TimeUnit.NANOSECONDS);
         } catch (TimeoutException e) {
-            LOG.debug("the log is still being written, and a snapshot takes its place", e);
+            LOG.debug("installing a snapshot although log writes are still pending", e);
         } catch (ExecutionException e) {
             throw new IOException(e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new InterruptedIOException("interrupted before the snapshot was taken over");
+            throw new InterruptedIOException("interrupted before the snapshot was installed");
         }
     }
 }

@@ -20,7 +20,10 @@ import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.rpc.RpcType;
 
-/** Ratis' gRPC transport, with the {@link ClusterIdField} on the election requests that it sends. The log goes over links. */
+/**
+ * Wraps Ratis' gRPC transport to add the {@link ClusterIdField} to outgoing election requests. Replication uses links
+ * instead.
+ */
 final class GuardedRpc implements GrpcServices {
     private final GrpcServices ratis;
     private final ClusterGuard guard;

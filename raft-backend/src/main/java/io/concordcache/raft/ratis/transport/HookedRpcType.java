@@ -47,35 +47,35 @@ import org.apache.ratis.server.raftlog.RaftLog;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Ratis' gRPC transport, but for the log, which goes over {@link Link}s; with {@link Hooks} on what members tell each other
- * of the log. Ratis finds it by its class name, hence public.
+ * The transport of a cluster member: Ratis' gRPC transport for elections, and {@link Link}s with {@link Hooks} for log
+ * replication. Public because Ratis instantiates it by class name.
  */
 public final class HookedRpcType implements RpcType {
     public static final String HOOKS = "concord.hooks";
     public static final String LINKS = "concord.links";
     public static final String GUARD = "concord.guard";
 
-    /** Called by Ratis' threads; must not block. */
+    /** Replication callbacks. Called by Ratis' threads; must not block. */
     public interface Hooks {
-        /** A follower is about to take these in. */
+        /** Called on a follower before it appends the request's entries. */
         void appending(AppendEntriesRequestProto request);
 
-        /** Completes when a follower may say that it has taken these in. */
+        /** Completes when the follower may acknowledge the request's entries. */
         CompletableFuture<?> confirmed(AppendEntriesRequestProto request);
 
-        /** A snapshot that goes up to this index is about to take the place of the log of a follower. May wait a moment. */
+        /** Called on a follower before a snapshot up to this index replaces its log. May block briefly. */
         void replacing(long lastIndex);
 
-        /** A follower has taken these in. */
+        /** Called on a follower after it has accepted the request. */
         void appended(AppendEntriesRequestProto request);
 
-        /** The log of a follower is known to match that of the leader further than before. */
+        /** Called on the leader when a follower's match index has advanced. */
         void matched();
 
-        /** Whether writes may wait for this member, since it answers reads from its memory or has sent one itself. */
+        /** Returns whether writes may wait for this member, because it holds a read lease or has forwarded a write. */
         boolean isAwaited(String member);
 
-        /** A leader tells followers of nothing beyond this index that it is committed. */
+        /** Returns the stable index, which caps the commit index that the leader sends to followers. */
         long stable();
     }
 
@@ -149,7 +149,7 @@ public final class HookedRpcType implements RpcType {
             return rpc;
         }
 
-        /** Told by what they bring, not by the names of methods, that nothing gets into the log past {@link FollowerLog}. */
+        /** Dispatches on the argument's type, not the method name, so that no append can bypass {@link FollowerLog}. */
         private Object receive(RaftServer server, FollowerLog log, Method method, Object[] arguments) throws Throwable {
             Object request = arguments == null || arguments.length == 0 ? null : arguments[0];
             Caller caller = RpcService.CALLER.get();
@@ -166,15 +166,15 @@ public final class HookedRpcType implements RpcType {
                 CompletableFuture<AppendEntriesReplyProto> reply = append(log, entries);
                 return method.getReturnType().isInstance(reply) ? reply : reply.join();
             }
-            if (request instanceof InstallSnapshotRequestProto piece) {
-                return install(log, piece);
+            if (request instanceof InstallSnapshotRequestProto chunk) {
+                return install(log, chunk);
             }
             return invoke(server, method, arguments);
         }
 
         /**
-         * Refuses what is meant for another member or another cluster at this address: this member's vote or log would count as
-         * that of the other.
+         * Refuses a request addressed to another member or cluster: this member's vote or log would be attributed to
+         * that member.
          */
         private void requireAddressee(RaftServer server, RaftRpcRequestProto request) throws IOException {
             String refusal = ExchangePolicy.raftRefusal(guard.clusterId(), ClusterIdField.of(request));
@@ -182,7 +182,7 @@ public final class HookedRpcType implements RpcType {
                 throw new IOException(refusal);
             }
             if (!request.getReplyId().equals(server.getId().toByteString())) {
-                throw new IOException("here is the member " + server.getId() + ", not "
+                throw new IOException("this address belongs to member " + server.getId() + ", not "
                         + request.getReplyId().toStringUtf8());
             }
         }
@@ -203,7 +203,10 @@ public final class HookedRpcType implements RpcType {
                     });
         }
 
-        /** Only when the log has reached the leader's term: it then includes every recovery that the epoch counts. */
+        /**
+         * Adopts the id only once the log has reached the leader's term: it then includes every recovery that the epoch
+         * counts.
+         */
         private void adoptClusterId(AppendEntriesRequestProto request) {
             int count = request.getEntriesCount();
             long lastTerm = count == 0
@@ -219,12 +222,12 @@ public final class HookedRpcType implements RpcType {
             }
         }
 
-        private InstallSnapshotReplyProto install(FollowerLog log, InstallSnapshotRequestProto piece)
+        private InstallSnapshotReplyProto install(FollowerLog log, InstallSnapshotRequestProto chunk)
                 throws IOException {
-            if (piece.getSnapshotChunk().getDone()) {
-                hooks.replacing(piece.getSnapshotChunk().getTermIndex().getIndex());
+            if (chunk.getSnapshotChunk().getDone()) {
+                hooks.replacing(chunk.getSnapshotChunk().getTermIndex().getIndex());
             }
-            return log.installSnapshot(piece);
+            return log.installSnapshot(chunk);
         }
 
         private static Object invoke(Object target, Method method, Object[] arguments) throws Throwable {
@@ -262,7 +265,9 @@ public final class HookedRpcType implements RpcType {
         return division.getRaftConf().getPeer(follower.getId(), RaftPeerRole.LISTENER) != null;
     }
 
-    /** The commit index for a request: no higher than the index up to which its acceptance proves that the logs match. */
+    /**
+     * Returns the commit index to send: at most the index up to which accepting the request proves that the logs match.
+     */
     static long leaderCommit(long committed, List<LogEntryProto> entries, @Nullable TermIndex previous) {
         // A heartbeat without a previous entry proves no match, not even of the first entry.
         long matched = !entries.isEmpty()
@@ -271,7 +276,10 @@ public final class HookedRpcType implements RpcType {
         return Math.min(committed, matched);
     }
 
-    /** A leader's state, of one term, that says what followers may be told. */
+    /**
+     * Wraps Ratis' leader state for one term, to control the commit index that followers receive and to commit on their
+     * replies.
+     */
     private record Told(
             LeaderState state,
             Hooks hooks,
@@ -282,14 +290,14 @@ public final class HookedRpcType implements RpcType {
             implements LeaderState {
 
         /**
-         * As that of Ratis ({@code ServerProtoUtils}), but that it tells of nothing that is not stable. It leaves out how far the
-         * others have committed, which is of no use to a follower, and larger than most entries.
+         * As in Ratis ({@code ServerProtoUtils}), but caps the commit index at the stable index. Omits the other
+         * members' commit indexes, which a follower does not need and which are larger than most entries.
          */
         @Override
         public AppendEntriesRequestProto newAppendEntriesRequestProto(
                 FollowerInfo follower, List<LogEntryProto> entries, @Nullable TermIndex previous, long callId) {
             if (division.getInfo().getCurrentTerm() != term) {
-                throw new IllegalStateException("this member does not lead any more");
+                throw new IllegalStateException("this member is no longer the leader");
             }
             long committed = Math.min(division.getRaftLog().getLastCommittedIndex(), hooks.stable());
             AppendEntriesRequestProto.Builder request = AppendEntriesRequestProto.newBuilder()
@@ -333,7 +341,7 @@ public final class HookedRpcType implements RpcType {
             return state.onFollowerTerm(follower, followerTerm);
         }
 
-        /** Ratis would tell all appenders, and who watches for it, which nobody does. */
+        /** Ratis would also notify all appenders and watch requests; Concord uses no watch requests. */
         @Override
         public void onFollowerCommitIndex(FollowerInfo follower, long commitIndex) {
             var unused = follower.updateCommitIndex(commitIndex);

@@ -22,8 +22,8 @@ import org.apache.ratis.server.RaftServerRpc;
 import org.apache.ratis.server.ServerFactory;
 
 /**
- * No transport, for a member that stands alone: nothing listens, nothing is sent. Ratis finds it by its class name, hence
- * public.
+ * The no-op transport of a single node: it neither listens nor sends. Public because Ratis instantiates it by class
+ * name.
  */
 public final class LocalRpcType implements RpcType {
     @Override
@@ -90,7 +90,7 @@ public final class LocalRpcType implements RpcType {
         }
 
         private static IOException alone() {
-            return new IOException("this member stands alone and talks to no other");
+            return new IOException("a single node has no peers to send to");
         }
 
         @Override

@@ -10,7 +10,7 @@ import org.apache.ratis.protocol.RaftGroupMemberId;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 
-/** Ratis' own connections to the other members: on them members elect. */
+/** Controls Ratis' own gRPC connections to the other members, which carry elections. */
 public final class VoteConnections {
     private final RaftServer server;
     private final RaftGroupMemberId self;
@@ -21,14 +21,15 @@ public final class VoteConnections {
     }
 
     /**
-     * Opens the connection to a member and waits for an answer. Ratis would open it when it asks for the first vote, which takes
-     * half a second in two processes that have just started: as long as the others wait before they stand for election, too.
+     * Opens the connection to a member and waits for a response. Ratis would open it only for the first vote request.
+     * Between two freshly started processes that takes half a second, long enough for other members to time out and
+     * become candidates too.
      *
-     * @throws IOException if nobody answers
+     * @throws IOException if the member does not respond
      */
     public void open(Member other) throws IOException {
         RaftPeerId to = MemberNames.raftId(other.id());
-        // A question before an election, with an empty log: whatever the answer is, it changes nothing.
+        // A pre-vote with an empty log, which has no effect whatever the response.
         var unused = server.getServerRpc()
                 .requestVote(RequestVoteRequestProto.newBuilder()
                         .setServerRequest(ClientProtoUtils.toRaftRpcRequestProtoBuilder(self, to))
@@ -37,10 +38,10 @@ public final class VoteConnections {
                         .build());
     }
 
-    /** Gives up the connection to a member and lets Ratis open a new one. Leaves the thread interrupted. */
+    /** Closes the connection to a member, so that Ratis opens a new one. Leaves the thread interrupted. */
     public void drop(Member other) {
-        // Else Ratis waits 3 s for the old connection to end in peace, and sends on it meanwhile.
+        // Otherwise Ratis waits 3 s for the old connection to close gracefully, and keeps sending on it meanwhile.
         Thread.currentThread().interrupt();
-        server.getServerRpc().handleException(MemberNames.raftId(other.id()), new IOException("it was away"), true);
+        server.getServerRpc().handleException(MemberNames.raftId(other.id()), new IOException("the member was unreachable"), true);
     }
 }
