@@ -50,6 +50,7 @@ import io.concordcache.raft.membership.MemberContext;
 import io.concordcache.raft.membership.Predecessor;
 import io.concordcache.raft.ratis.LogWriter;
 import io.concordcache.raft.ratis.PeerClient;
+import io.concordcache.raft.ratis.RatisLauncher;
 import io.concordcache.raft.ratis.RatisMember;
 import io.concordcache.raft.ratis.lease.ClientLeaseManager;
 import io.concordcache.raft.ratis.lease.ReadLeaseManager;
@@ -348,9 +349,9 @@ final class MemberComponents {
         public RatisMember start(RatisStateMachine machine) {
             machine.retainFilesIn(directory.restoreFiles());
             if (cluster == null) {
-                return RatisMember.startAlone(settings, directory.path(), machine);
+                return RatisLauncher.startAlone(settings, directory.path(), machine);
             }
-            RatisMember started = RatisMember.startInCluster(
+            RatisMember started = RatisLauncher.startInCluster(
                     settings,
                     cluster,
                     directory.path(),

@@ -66,7 +66,7 @@ public final class LogWriter {
         }
         return forwarding.append(started.leader(), cluster.self(), entry).thenCompose(logged -> {
             RatisStateMachine here = machine.get();
-            here.told(logged.term(), logged.index());
+            here.commits().told(logged.term(), logged.index());
             return here.applied().await(logged.index()).thenApply(index -> logged.applied(commit));
         });
     }

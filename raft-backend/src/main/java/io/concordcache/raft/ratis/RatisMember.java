@@ -5,41 +5,22 @@ import io.concordcache.raft.commit.Logged;
 import io.concordcache.raft.core.LogEntry;
 import io.concordcache.raft.log.Log;
 import io.concordcache.raft.membership.Membership;
-import io.concordcache.raft.ratis.link.LinkCompression;
-import io.concordcache.raft.ratis.link.MemberCheck;
 import io.concordcache.raft.ratis.link.MemberNames;
-import io.concordcache.raft.ratis.link.PortThreads;
-import io.concordcache.raft.ratis.link.RpcService;
-import io.concordcache.raft.ratis.link.SharedPort;
 import io.concordcache.raft.ratis.replication.ElectionTimeout;
-import io.concordcache.raft.ratis.replication.LinkServer;
 import io.concordcache.raft.ratis.statemachine.EntryMessage;
 import io.concordcache.raft.ratis.statemachine.RatisStateMachine;
-import io.concordcache.raft.ratis.statemachine.VoterConfiguration;
-import io.concordcache.raft.ratis.storage.StartupChecks;
-import io.concordcache.raft.ratis.transport.ClusterGuard;
-import io.concordcache.raft.ratis.transport.HookedRpcType;
 import io.concordcache.raft.ratis.transport.VoteConnections;
-import io.concordcache.raft.settings.ClusterSettings;
-import io.concordcache.raft.settings.MemberSettings;
 import io.concordcache.raft.store.Member;
-import io.concordcache.raft.tls.Tls;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.apache.ratis.conf.Parameters;
-import org.apache.ratis.grpc.GrpcConfigKeys;
-import org.apache.ratis.grpc.server.GrpcServices;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.GroupManagementRequest;
@@ -51,9 +32,7 @@ import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftGroupMemberId;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
-import org.apache.ratis.protocol.SetConfigurationRequest;
 import org.apache.ratis.protocol.SnapshotManagementRequest;
-import org.apache.ratis.protocol.TransferLeadershipRequest;
 import org.apache.ratis.protocol.exceptions.LeaderNotReadyException;
 import org.apache.ratis.protocol.exceptions.LeaderSteppingDownException;
 import org.apache.ratis.protocol.exceptions.NotLeaderException;
@@ -61,11 +40,9 @@ import org.apache.ratis.protocol.exceptions.ReconfigurationInProgressException;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
-import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.util.Daemon;
 import org.apache.ratis.util.ExitUtils;
 import org.apache.ratis.util.LifeCycle;
-import org.apache.ratis.util.Timestamp;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -82,8 +59,6 @@ public final class RatisMember implements AutoCloseable {
         Thread.setDefaultUncaughtExceptionHandler(users);
     }
 
-    private static final long OUTDATED_MILLIS = 1_000;
-
     private final RaftServer server;
     private final RatisStateMachine stateMachine;
     /** The incoming connections. */
@@ -94,9 +69,7 @@ public final class RatisMember implements AutoCloseable {
     private final ClientId clientId = ClientId.randomId();
     private final AtomicLong callId = new AtomicLong();
     private final WriteBacklog backlog;
-
-    /** When Ratis was first seen using an outdated configuration; null if it was current at the last check. */
-    private @Nullable Timestamp outdatedSince;
+    private final GroupMembership membership;
 
     private volatile RaftServer.@Nullable Division division;
     /**
@@ -105,18 +78,15 @@ public final class RatisMember implements AutoCloseable {
      */
     private volatile @Nullable RaftClientAsynchronousProtocol requests;
 
-    /** Cached, because each write on a follower needs it. */
-    private volatile @Nullable KnownLeader knownLeader;
-
-    private record KnownLeader(RaftPeerId id, long configurationIndex, Member member) {}
-
-    private RatisMember(RaftServer server, RaftGroupId groupId, RatisStateMachine stateMachine, Closeable links) {
+    RatisMember(RaftServer server, RaftGroupId groupId, RatisStateMachine stateMachine, Closeable links) {
         this.server = server;
         this.links = links;
         this.backlog = new WriteBacklog(stateMachine.logMemory());
         this.stateMachine = stateMachine;
         this.id = server.getId();
         this.groupId = groupId;
+        this.membership =
+                new GroupMembership(server, groupId, stateMachine, () -> division, clientId, callId::incrementAndGet);
     }
 
     public static RaftGroupId groupId(String clusterName) {
@@ -132,105 +102,7 @@ public final class RatisMember implements AutoCloseable {
         return RaftGroupMemberId.valueOf(id, groupId);
     }
 
-    /** Starts a single node. The state machine is notified when it has become leader. */
-    public static RatisMember startAlone(MemberSettings settings, Path directory, RatisStateMachine stateMachine) {
-        RaftGroupId groupId = groupId(settings.clusterName());
-        RaftGroup group = RaftGroup.valueOf(
-                groupId,
-                RaftPeer.newBuilder()
-                        .setId(MemberNames.ALONE)
-                        .setAddress("127.0.0.1:0")
-                        .build());
-        return start(settings, directory, stateMachine, MemberNames.ALONE, group, new Parameters(), () -> {});
-    }
-
-    /**
-     * Starts a cluster member. With a new directory it has no group yet and only serves requests; see {@link #form} and
-     * {@link #awaitJoin}.
-     *
-     * @param initial the configuration of an existing group until its log has one
-     */
-    public static RatisMember startInCluster(
-            MemberSettings settings,
-            ClusterSettings cluster,
-            Path directory,
-            RatisStateMachine stateMachine,
-            RpcService.Handler handler,
-            HookedRpcType.Hooks hooks,
-            LinkCompression compression,
-            @Nullable Tls tls,
-            MemberCheck members,
-            ClusterGuard guard,
-            Membership initial) {
-        RaftGroupId groupId = groupId(settings.clusterName());
-        Parameters parameters = new Parameters();
-        parameters.put(HookedRpcType.GUARD, guard, ClusterGuard.class);
-        LinkServer links =
-                new LinkServer(settings.clusterName(), handler, compression, tls, members, stateMachine.logMemory());
-        parameters.put(HookedRpcType.HOOKS, hooks, HookedRpcType.Hooks.class);
-        parameters.put(HookedRpcType.LINKS, links, LinkServer.class);
-        GrpcServices.Customizer streams = RpcService.on(settings.clusterName(), handler, tls, members);
-        PortThreads threads = new PortThreads();
-        GrpcConfigKeys.Server.setServicesCustomizer(
-                parameters,
-                (builder, types) -> threads.serve(streams.customize(builder, types)
-                        .channelFactory(() -> new SharedPort(
-                                links, tls != null, settings.security().limits()))));
-        Closeable port = () -> {
-            links.close();
-            threads.close();
-        };
-        RaftGroup known = StartupChecks.hasGroup(directory, groupId) ? group(groupId, initial) : null;
-        try {
-            return start(
-                    settings,
-                    directory,
-                    stateMachine,
-                    MemberNames.raftId(cluster.self().id()),
-                    known,
-                    parameters,
-                    port);
-        } catch (RuntimeException e) {
-            closePort(port);
-            throw e;
-        }
-    }
-
-    private static RatisMember start(
-            MemberSettings settings,
-            Path directory,
-            RatisStateMachine stateMachine,
-            RaftPeerId id,
-            @Nullable RaftGroup group,
-            Parameters parameters,
-            Closeable links) {
-        RaftGroupId groupId = groupId(settings.clusterName());
-        StartupChecks.check(settings, directory, groupId);
-        RaftServer server = null;
-        try {
-            server = RaftServer.newBuilder()
-                    .setServerId(id)
-                    .setGroup(group)
-                    .setStateMachineRegistry(gid -> stateMachine)
-                    .setOption(RaftStorage.StartupOption.RECOVER)
-                    .setProperties(ServerProperties.of(settings, directory))
-                    .setParameters(parameters)
-                    .build();
-            server.start();
-            RatisMember member = new RatisMember(server, groupId, stateMachine, links);
-            if (group != null) {
-                member.enter();
-            }
-            return member;
-        } catch (IOException | RuntimeException e) {
-            if (server != null) {
-                close(server);
-            }
-            throw StartupChecks.startException(settings, directory, e);
-        }
-    }
-
-    private void enter() throws IOException {
+    void enter() throws IOException {
         RaftServer.Division entered = server.getDivision(groupId);
         requests = (RaftClientAsynchronousProtocol) entered;
         division = entered;
@@ -247,11 +119,11 @@ public final class RatisMember implements AutoCloseable {
     }
 
     /** Bootstraps the group with this membership, which must be the same on all its members. */
-    public void form(Membership membership) throws IOException {
-        addGroup(group(groupId, membership));
+    public void form(Membership initial) throws IOException {
+        addGroup(group(groupId, initial));
     }
 
-    private static RaftGroup group(RaftGroupId groupId, Membership membership) {
+    static RaftGroup group(RaftGroupId groupId, Membership membership) {
         return RaftGroup.valueOf(
                 groupId,
                 Stream.concat(
@@ -324,7 +196,7 @@ public final class RatisMember implements AutoCloseable {
             backlog.remove(bytes);
             return CompletableFuture.failedFuture(e);
         }
-        stateMachine.appended();
+        stateMachine.commits().appended();
         return result;
     }
 
@@ -376,85 +248,26 @@ public final class RatisMember implements AutoCloseable {
     /** Returns the known leader, or null for none. */
     @Nullable
     public Member leader() {
-        RaftServer.Division in = division;
-        if (in == null) {
-            return null;
-        }
-        RaftPeerId leader = in.getInfo().getLeaderId();
-        VoterConfiguration configuration = configuration(in);
-        KnownLeader known = knownLeader;
-        if (known == null || !known.id.equals(leader) || known.configurationIndex != configuration.index()) {
-            known = configuration
-                    .all()
-                    .filter(peer -> peer.getId().equals(leader))
-                    .findFirst()
-                    .map(peer -> new KnownLeader(peer.getId(), configuration.index(), MemberNames.member(peer)))
-                    .orElse(null);
-            knownLeader = known;
-        }
-        return known == null ? null : known.member;
+        return membership.leader();
     }
 
     /** Returns the voters and learners of the newest configuration; none while this member waits to join. */
     public List<Member> members() {
-        RaftServer.Division in = division;
-        return in == null ? List.of() : members(configuration(in).all());
+        return membership.members();
     }
 
     /** Returns the newest configuration, split into voters and learners. */
     public Membership membership() {
-        RaftServer.Division in = division;
-        if (in == null) {
-            return Membership.NONE;
-        }
-        VoterConfiguration configuration = configuration(in);
-        List<Member> voters = members(configuration.voting());
-        List<Member> replicas = new ArrayList<>(members(configuration.all()));
-        replicas.removeAll(voters);
-        return new Membership(voters, replicas);
-    }
-
-    private static List<Member> members(Stream<RaftPeer> peers) {
-        return peers.map(MemberNames::member).toList();
+        return membership.current();
     }
 
     /**
-     * Returns the newest configuration. Ratis may be using an older one: a follower that truncates its log forgets a
-     * configuration among the replacing entries (Ratis 3.3.0, {@code ServerState.truncate} after
-     * {@code updateConfiguration}).
-     */
-    private VoterConfiguration configuration(RaftServer.Division in) {
-        VoterConfiguration used = VoterConfiguration.of(in.getRaftConf());
-        VoterConfiguration committed = stateMachine.configuration();
-        return committed == null || committed.index() <= used.index() ? used : committed;
-    }
-
-    /**
-     * Returns whether Ratis has been using outdated voters for a second or more; see {@link #configuration}. A restart
+     * Returns whether Ratis has been using outdated voters for a second or more; see {@link GroupMembership#configuration}. A restart
      * fixes that. It also happens briefly with each snapshot chunk
      * ({@code SnapshotInstallationHandler.installSnapshotImpl}).
      */
-    public synchronized boolean votesByOldConfiguration() {
-        if (!usesOldConfiguration()) {
-            outdatedSince = null;
-            return false;
-        }
-        if (outdatedSince == null) {
-            outdatedSince = Timestamp.currentTime();
-        }
-        return outdatedSince.elapsedTimeMs() >= OUTDATED_MILLIS;
-    }
-
-    private boolean usesOldConfiguration() {
-        RaftServer.Division in = division;
-        if (in == null) {
-            return false;
-        }
-        VoterConfiguration used = VoterConfiguration.of(in.getRaftConf());
-        VoterConfiguration newest = configuration(in);
-        return used.index() < newest.index()
-                && !(ids(used.current()).equals(ids(newest.current()))
-                        && ids(used.previous()).equals(ids(newest.previous())));
+    public boolean votesByOldConfiguration() {
+        return membership.votesByOldConfiguration();
     }
 
     /** Returns the local log position, including uncommitted entries. */
@@ -467,7 +280,7 @@ public final class RatisMember implements AutoCloseable {
         long applied = in.getInfo().getLastAppliedIndex();
         return new Position(
                 last == null ? applied : Math.max(last.getIndex(), applied),
-                configuration(in).index());
+                membership.configuration(in).index());
     }
 
     /** Returns the term of the last log entry, or of the snapshot that replaced it; 0 for none. */
@@ -481,27 +294,7 @@ public final class RatisMember implements AutoCloseable {
     /** Returns the voters, whether this member is a voter or a learner. Null if it has no group or was removed. */
     @Nullable
     public Voters voters() {
-        RaftServer.Division in = division;
-        if (in == null || !in.getInfo().isAlive()) {
-            return null;
-        }
-        VoterConfiguration configuration = configuration(in);
-        if (configuration.all().noneMatch(peer -> peer.getId().equals(id))) {
-            return null;
-        }
-        return new Voters(
-                configuration.index(),
-                ids(configuration.current()),
-                ids(configuration.previous()),
-                configuration
-                        .voting()
-                        .filter(peer -> !peer.getId().equals(id))
-                        .map(MemberNames::member)
-                        .toList());
-    }
-
-    private static java.util.Set<String> ids(Collection<RaftPeer> peers) {
-        return peers.stream().map(peer -> MemberNames.memberId(peer.getId())).collect(Collectors.toSet());
+        return membership.voters();
     }
 
     /**
@@ -510,19 +303,7 @@ public final class RatisMember implements AutoCloseable {
      * @param now the expected current membership; the change fails if it differs
      */
     public CompletableFuture<?> change(Membership now, Membership next) {
-        SetConfigurationRequest.Arguments arguments = SetConfigurationRequest.Arguments.newBuilder()
-                .setMode(SetConfigurationRequest.Mode.COMPARE_AND_SET)
-                .setServersInCurrentConf(peers(now.voters()))
-                .setListenersInCurrentConf(peers(now.replicas()))
-                .setServersInNewConf(peers(next.voters()))
-                .setListenersInNewConf(peers(next.replicas()))
-                .build();
-        return done(() -> server.setConfigurationAsync(
-                new SetConfigurationRequest(clientId, id, groupId, callId.incrementAndGet(), arguments)));
-    }
-
-    private static List<RaftPeer> peers(List<Member> members) {
-        return members.stream().map(MemberNames::peer).toList();
+        return membership.change(now, next);
     }
 
     /** Returns whether a membership change failed because leadership was lost. */
@@ -542,28 +323,7 @@ public final class RatisMember implements AutoCloseable {
 
     /** On the leader: transfers leadership. Completes when the target has become leader. */
     public CompletableFuture<?> transferLeadership(String to, long timeoutMillis) {
-        stateMachine.handsOver(true);
-        return done(() -> server.transferLeadershipAsync(new TransferLeadershipRequest(
-                        clientId, id, groupId, callId.incrementAndGet(), MemberNames.raftId(to), timeoutMillis)))
-                .whenComplete((done, failure) -> stateMachine.handsOver(false));
-    }
-
-    private interface Call {
-        CompletableFuture<RaftClientReply> send() throws IOException;
-    }
-
-    private static CompletableFuture<?> done(Call call) {
-        try {
-            return call.send().thenCompose(RatisMember::succeeded);
-        } catch (IOException | RuntimeException e) {
-            return CompletableFuture.failedFuture(e);
-        }
-    }
-
-    private static CompletableFuture<?> succeeded(RaftClientReply reply) {
-        return reply.getException() == null
-                ? CompletableFuture.completedFuture(null)
-                : CompletableFuture.failedFuture(reply.getException());
+        return membership.transferLeadership(to, timeoutMillis);
     }
 
     /** Returns the connections that carry this member's vote requests. */
@@ -618,7 +378,7 @@ public final class RatisMember implements AutoCloseable {
         closePort(links);
     }
 
-    private static void closePort(Closeable port) {
+    static void closePort(Closeable port) {
         try {
             port.close();
         } catch (IOException e) {
@@ -626,7 +386,7 @@ public final class RatisMember implements AutoCloseable {
         }
     }
 
-    private static void close(RaftServer server) {
+    static void close(RaftServer server) {
         try {
             server.close();
         } catch (IOException | RuntimeException e) {

@@ -114,7 +114,7 @@ class LargeRequestsIT {
                 () -> {});
         Bytes large = Bytes.wrap(new byte[3_900_000]);
         List<CompletableFuture<Logged>> all = new ArrayList<>();
-        try (RatisMember member = RatisMember.startAlone(settings, directory, machine)) {
+        try (RatisMember member = RatisLauncher.startAlone(settings, directory, machine)) {
             await().until(member::isReady);
             holds.set(true);
             // Who appends first applies what is committed, and so is held.

@@ -237,7 +237,7 @@ public final class ReadLeaseManager implements HookedRpcType.Hooks {
         long matched = request.getEntriesCount() > 0
                 ? request.getEntries(request.getEntriesCount() - 1).getIndex()
                 : request.hasPreviousLog() ? request.getPreviousLog().getIndex() : -1;
-        machine.get().told(Math.min(request.getLeaderCommit(), matched));
+        machine.get().commits().told(Math.min(request.getLeaderCommit(), matched));
     }
 
     @Override
@@ -270,7 +270,7 @@ public final class ReadLeaseManager implements HookedRpcType.Hooks {
         long time = System.nanoTime();
         long after = leases.stabilize(applied, time, now.followers()::matching);
         if (after > before) {
-            now.stableReached();
+            now.commits().stableReached();
             notifier.due();
         }
         if (after < applied) {

@@ -16,7 +16,6 @@ import io.concordcache.raft.core.Stamp;
 import io.concordcache.raft.lease.ReadLeases;
 import io.concordcache.raft.log.Log;
 import io.concordcache.raft.membership.Membership;
-import io.concordcache.raft.ratis.link.MemberNames;
 import io.concordcache.raft.ratis.log.LogMemory;
 import io.concordcache.raft.ratis.log.MemberLog;
 import io.concordcache.raft.ratis.log.RetainedFiles;
@@ -31,7 +30,6 @@ import io.concordcache.raft.settings.ClusterSettings;
 import io.concordcache.raft.settings.Durability;
 import io.concordcache.raft.settings.MemberSettings;
 import io.concordcache.raft.store.JvmHeap;
-import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.MemoryBudget;
 import io.concordcache.raft.store.NearCachePool;
 import io.concordcache.raft.wire.CommandCodec;
@@ -40,18 +38,15 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.concurrent.locks.StampedLock;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
-import org.apache.ratis.proto.RaftProtos.RaftPeerProto;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.protocol.RaftGroupId;
@@ -60,7 +55,6 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.storage.RaftStorage;
-import org.apache.ratis.server.storage.RaftStorageMetadata;
 import org.apache.ratis.statemachine.SnapshotInfo;
 import org.apache.ratis.statemachine.StateMachineStorage;
 import org.apache.ratis.statemachine.TransactionContext;
@@ -124,24 +118,19 @@ public final class RatisStateMachine extends BaseStateMachine {
     /** Ratis requires a reply for each entry, but callers get their results elsewhere. */
     private static final CompletableFuture<Message> FOLLOWED = CompletableFuture.completedFuture(Message.EMPTY);
 
-    /** Keeps a recovery's term clear of the terms of elections that other members may hold meanwhile. */
-    private static final long RECOVERY_TERMS = 100;
-
     private final LogWatch watch;
     private volatile Listener listener;
     private final LeaderClock clock;
     private final SnapshotStorage storage = new SnapshotStorage();
     private final SnapshotTaker snapshots;
-    /** Written while a command over several keys is applied; single keys need no guard. */
-    private final StampedLock guard = new StampedLock();
+    private final ReadGuard guard = new ReadGuard(this::state);
 
     private final AppliedIndex applied = new AppliedIndex();
     /** The index of the entry that is being applied, or was applied last: readers may see its effects. */
     private volatile long newest = -1;
-    /** Up to where the log is stable, see {@link ReadLeases}. */
-    private final AppliedIndex stable = new AppliedIndex();
 
     private final ReadLeases leases;
+    private final CommitCoordinator commits;
     private final boolean alone;
     private final Durability durability;
     private final Duration operationTimeout;
@@ -160,10 +149,7 @@ public final class RatisStateMachine extends BaseStateMachine {
 
     private final FollowerTracker followers = new FollowerTracker();
     /** Null before the server starts. */
-    private volatile @Nullable Engine engine;
-
-    /** The components that exist once the server has started. */
-    private record Engine(RatisInternals internals, MemberLog log, LogApplier applier, CommitIndexAdvancer commits) {}
+    private volatile @Nullable ServerComponents components;
 
     /** The configuration to write at this start; null unless this is a recovery. */
     private @Nullable Membership recovered;
@@ -173,7 +159,6 @@ public final class RatisStateMachine extends BaseStateMachine {
 
     private volatile boolean hasLog;
     private volatile boolean logFailed;
-    private volatile boolean handsOver;
     private volatile @Nullable VoterConfiguration configuration;
     private volatile CacheMachine machine = new CacheMachine(CommandCodec::decodeCommand, JvmHeap.layout());
 
@@ -196,6 +181,7 @@ public final class RatisStateMachine extends BaseStateMachine {
         this.durability = settings.logDurability();
         this.operationTimeout = settings.operationTimeout();
         this.leases = new ReadLeases(cluster == null ? "" : cluster.self().id());
+        this.commits = new CommitCoordinator(leases, alone);
         this.snapshots = new SnapshotTaker(
                 settings, memory, storage, writer, snapshotTaken, () -> leases.holders(System.nanoTime()));
     }
@@ -251,28 +237,6 @@ public final class RatisStateMachine extends BaseStateMachine {
         recovered = membership;
     }
 
-    /** Appends a configuration, as the leader of a new term would. */
-    private static void configure(RatisInternals internals, MemberLog log, Membership membership, RaftPeerId self)
-            throws IOException {
-        long term = log.loadMetadata().getTerm() + RECOVERY_TERMS;
-        log.persistMetadata(RaftStorageMetadata.valueOf(term, self));
-        LogEntryProto entry = LogEntryProto.newBuilder()
-                .setTerm(term)
-                .setIndex(log.getNextIndex())
-                .setConfigurationEntry(RaftConfigurationProto.newBuilder()
-                        .addAllPeers(protos(membership.voters()))
-                        .addAllListeners(protos(membership.replicas())))
-                .build();
-        var unused = log.appendEntry(entry).join();
-        internals.configured(entry);
-    }
-
-    private static List<RaftPeerProto> protos(List<Member> members) {
-        return members.stream()
-                .map(member -> MemberNames.peer(member).getRaftPeerProto())
-                .toList();
-    }
-
     private void startLog(RaftServer.Division server, RaftStorage raftStorage) throws IOException {
         RatisInternals internals = new RatisInternals(server);
         if (!alone) {
@@ -283,15 +247,17 @@ public final class RatisStateMachine extends BaseStateMachine {
         }
         MemberLog log =
                 new MemberLog(server.getMemberId(), raftStorage, durability, retained, logMemory, new LogEvents());
-        engine = new Engine(
+        ServerComponents started = new ServerComponents(
                 internals,
                 log,
                 new LogApplier(server, internals::follow, log, applied, this::apply, snapshots.throttle()),
                 new CommitIndexAdvancer(server, log, followers));
+        commits.start(started);
+        components = started;
         try {
             log.open(snapshots.lastIndex(), internals::configured);
             if (recovered != null) {
-                configure(internals, log, recovered, server.getId());
+                ForcedConfiguration.append(internals, log, recovered, server.getId());
             }
             watch.opened(log.getNextIndex() - 1);
             internals.use(log);
@@ -305,8 +271,8 @@ public final class RatisStateMachine extends BaseStateMachine {
         }
     }
 
-    private Engine engine() {
-        return Objects.requireNonNull(engine, "the server has not started");
+    private ServerComponents components() {
+        return Objects.requireNonNull(components, "the server has not started");
     }
 
     private void load() throws IOException {
@@ -338,8 +304,8 @@ public final class RatisStateMachine extends BaseStateMachine {
 
     /** Stops applying and frees the entries. Call once reads are refused. */
     public void release() {
-        Engine fed = engine;
-        if (fed == null || fed.applier.halt(new IllegalStateException("the state was released"))) {
+        ServerComponents started = components;
+        if (started == null || started.applier().halt(new IllegalStateException("the state was released"))) {
             machine.release();
         }
     }
@@ -385,7 +351,7 @@ public final class RatisStateMachine extends BaseStateMachine {
                 .startAndTransition(
                         () -> {
                             storage.loadLatestSnapshot();
-                            engine().applier.exclusively(() -> {
+                            components().applier().exclusively(() -> {
                                 install();
                                 // Before the next entry is applied, so that the listener learns of the gap first.
                                 listener.replaced(machine.state());
@@ -400,7 +366,7 @@ public final class RatisStateMachine extends BaseStateMachine {
 
     @Override
     public void notifyTermIndexUpdated(long term, long index) {
-        engine().applier.exclusively(() -> {
+        components().applier().exclusively(() -> {
             super.notifyTermIndexUpdated(term, index);
             var unused =
                     incoming.take(TermIndex.valueOf(term, index)); // evicts a former leader's entry
@@ -445,13 +411,13 @@ public final class RatisStateMachine extends BaseStateMachine {
         logMemory.close();
         IllegalStateException why = new IllegalStateException("this member's Raft server has stopped");
         applied.end(why);
-        stable.end(why);
+        commits.end(why);
     }
 
     /** Returns whether the closed server has stopped writing to its files. */
     public boolean hasServerEnded() {
-        Engine fed = engine;
-        return fed == null || fed.log.hasEnded();
+        ServerComponents started = components;
+        return started == null || started.log().hasEnded();
     }
 
     public LogMemory logMemory() {
@@ -463,32 +429,6 @@ public final class RatisStateMachine extends BaseStateMachine {
         return followers;
     }
 
-    /** On the leader: a follower has more of the log. Returns whether Ratis need not hear of it. */
-    public boolean matched() {
-        Engine now = engine();
-        boolean done = now.commits.commit();
-        now.applier.advance();
-        return done && !handsOver;
-    }
-
-    /** Whether the leader waits for a follower to catch up, to hand over. */
-    public void handsOver(boolean now) {
-        handsOver = now;
-    }
-
-    /** On the leader: its own log has more, which commits it if there is no other member. */
-    public void appended() {
-        Engine now = engine();
-        if (now.commits.isAlone() && !matched()) {
-            now.internals.lookForCommits();
-        }
-    }
-
-    /** On a follower: applies what the leader has said to be committed. */
-    public void advance() {
-        engine().applier.advance();
-    }
-
     /** Returns an upper bound for the index whose effects any reader has seen. */
     public long newestIndex() {
         return Math.max(newest, applied.get());
@@ -496,31 +436,28 @@ public final class RatisStateMachine extends BaseStateMachine {
 
     /** Returns the local commit index, or -1 for none. */
     public long committedIndex() {
-        Engine now = engine;
-        return now == null ? -1 : now.log.getLastCommittedIndex();
+        ServerComponents now = components;
+        return now == null ? -1 : now.log().getLastCommittedIndex();
     }
 
     public AppliedIndex applied() {
         return applied;
     }
 
+    public CommitCoordinator commits() {
+        return commits;
+    }
+
     public ReadLeases leases() {
         return leases;
     }
 
-    /** Completes when the log is stable up to there, and so may be acknowledged. */
+    /** Completes when this index is stable, and so may be acknowledged. */
     public CompletableFuture<?> awaitStable(long index) {
-        return alone ? CompletableFuture.completedFuture(null) : stable.await(index);
+        return commits.awaitStable(index);
     }
 
-    /** The stable index has changed. */
-    public void stableReached() {
-        synchronized (stable) {
-            stable.reached(leases.stable());
-        }
-    }
-
-    /** On a follower: what the leader sent is about to be taken into the log. */
+    /** On a follower: decodes the leader's entries before they are appended, and reports them to the leases. */
     public void appending(AppendEntriesRequestProto request) {
         leases.follows(request.getLeaderTerm());
         for (LogEntryProto proto : request.getEntriesList()) {
@@ -539,32 +476,6 @@ public final class RatisStateMachine extends BaseStateMachine {
 
     private static LogEntry decode(LogEntryProto proto) {
         return CommandCodec.decode(proto.getStateMachineLogEntry().getLogData().asReadOnlyByteBuffer());
-    }
-
-    /** On a follower: the leader has said that all up to this index is committed and stable. */
-    public void told(long index) {
-        if (index > leases.stable()) {
-            leases.told(index);
-            stableReached();
-        }
-    }
-
-    /**
-     * On a follower: the leader has said that the entry of this term at this index is committed and stable. If it is here, so is
-     * all that comes before it in the log of the leader; else the leader has to tell what is committed once it is.
-     */
-    public void told(long term, long index) {
-        Engine now = engine;
-        if (now == null) {
-            return; // it has started again meanwhile
-        }
-        if (now.log.commitTold(term, index)) {
-            now.internals.follow();
-        }
-        if (now.log.getLastCommittedIndex() >= index) {
-            told(index);
-            now.applier.advance();
-        }
     }
 
     /** Returns whether the server's log is installed. If accessed earlier, Ratis would create its own. */
@@ -672,7 +583,7 @@ public final class RatisStateMachine extends BaseStateMachine {
     /** Called by Ratis' updater, usually after the entry was already applied. */
     @Override
     public CompletableFuture<Message> applyTransaction(TransactionContext transaction) {
-        engine().applier.follow(Objects.requireNonNull(transaction.getLogEntry()));
+        components().applier().follow(Objects.requireNonNull(transaction.getLogEntry()));
         return FOLLOWED;
     }
 
@@ -691,7 +602,7 @@ public final class RatisStateMachine extends BaseStateMachine {
             snapshots.applied(
                     machine, upTo, proto.getStateMachineLogEntry().getLogData().size(), isWrite(entry, done));
             CompletableFuture<Logged> caller = known == null ? null : known.caller();
-            return caller == null ? () -> {} : () -> answer(caller, new Logged(done, upTo.getIndex(), upTo.getTerm()));
+            return caller == null ? () -> {} : () -> commits.acknowledge(caller, new Logged(done, upTo.getIndex(), upTo.getTerm()));
         } catch (RuntimeException | Error e) {
             String what = "the log entry " + proto.getIndex() + " cannot be applied; this replica stops";
             listener.applyFailed(what, e); // first: there may be no memory to log it
@@ -709,40 +620,17 @@ public final class RatisStateMachine extends BaseStateMachine {
                                 || command instanceof Command.Register);
     }
 
-    /** Who wrote is answered when nobody can read what was before. */
-    private void answer(CompletableFuture<Logged> caller, Logged logged) {
-        var unused = awaitStable(logged.index()).whenComplete((stable, failure) -> {
-            if (failure == null) {
-                caller.complete(logged);
-            } else {
-                caller.completeExceptionally(failure);
-            }
-        });
-    }
-
     private Applied apply(LogEntry entry, long index) {
         if (alone) {
-            return apply(entry);
+            return guard.apply(machine, entry);
         }
         CacheState state = machine.state();
         long now = Math.max(entry.leaderMillis(), Stamp.millis(state.lastStamp()));
         leases.applying(index, entry.commands(), state.nextDeadline() <= now);
-        Applied done = apply(entry);
+        Applied done = guard.apply(machine, entry);
         leases.applied(
                 index, done.result() == Applied.Result.APPLIED ? entry.commands() : List.of(), System.nanoTime());
         return done;
-    }
-
-    private Applied apply(LogEntry entry) {
-        if (entry.commands().stream().noneMatch(Command::isAtomicOverKeys)) {
-            return machine.apply(entry);
-        }
-        long locked = guard.writeLock();
-        try {
-            return machine.apply(entry);
-        } finally {
-            guard.unlockWrite(locked);
-        }
     }
 
     /** Returns the state, which is {@link CacheState#isReleased released} while a snapshot is loaded in its place. */
@@ -750,39 +638,19 @@ public final class RatisStateMachine extends BaseStateMachine {
         return machine.state();
     }
 
-    /** The entry of a key; a command over several keys is seen whole or not at all. */
+    /** Returns a key's entry. A multi-key command is visible atomically. */
     @Nullable
     public Entry get(CacheReader reader, Bytes key) {
-        long seen = guard.tryOptimisticRead();
-        Entry entry = reader.get(key);
-        if (guard.validate(seen)) {
-            return entry;
-        }
-        long locked = guard.readLock();
-        try {
-            return reader.get(key);
-        } finally {
-            guard.unlockRead(locked);
-        }
+        return guard.get(reader, key);
     }
 
-    /** As {@link CacheReader#isAt}; false also while a command over several keys is applied. */
+    /** As {@link CacheReader#isAt}, but also false while a multi-key command is being applied. */
     public boolean isAt(CacheReader reader, Bytes key, long revision, long expiresAtMillis) {
-        long seen = guard.tryOptimisticRead();
-        return reader.isAt(key, revision, expiresAtMillis) && guard.validate(seen);
+        return guard.isAt(reader, key, revision, expiresAtMillis);
     }
 
     public List<@Nullable Entry> getAll(long cacheId, List<Bytes> keys) {
-        long locked = guard.readLock();
-        try {
-            List<@Nullable Entry> entries = new ArrayList<>(keys.size());
-            for (Bytes key : keys) {
-                entries.add(machine.state().get(cacheId, key));
-            }
-            return entries;
-        } finally {
-            guard.unlockRead(locked);
-        }
+        return guard.getAll(cacheId, keys);
     }
 
     /** Returns whether the log has new entries for the next {@code snapshot.interval} check. */
@@ -799,7 +667,7 @@ public final class RatisStateMachine extends BaseStateMachine {
         snapshots.announce();
         MembersFile kept = members;
         long forgettable = kept == null ? snapshots.lastIndex() : kept.forgettable(snapshots.lastIndex());
-        return Math.min(forgettable, engine().log.followedIndex());
+        return Math.min(forgettable, components().log().followedIndex());
     }
 
     @Override
@@ -826,14 +694,12 @@ public final class RatisStateMachine extends BaseStateMachine {
 
         @Override
         public void configured() {
-            engine().internals.lookForCommits();
+            components().internals().lookForCommits();
         }
 
         @Override
         public void forced() {
-            if (!matched()) {
-                engine().internals.lookForCommits();
-            }
+            commits.synced();
         }
 
         @Override

@@ -320,7 +320,7 @@ public final class HookedRpcType implements RpcType {
             if (state.isFollowerBootstrapping(follower) && isReplica(division, follower)) {
                 RatisInternals.caughtUp(follower);
             }
-            if (!machine.matched() || state.isFollowerBootstrapping(follower)) {
+            if (!machine.commits().matched() || state.isFollowerBootstrapping(follower)) {
                 state.onFollowerSuccessAppendEntries(follower);
             }
             hooks.matched();

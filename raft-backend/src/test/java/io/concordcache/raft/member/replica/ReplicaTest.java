@@ -11,6 +11,7 @@ import io.concordcache.raft.core.Change;
 import io.concordcache.raft.core.LogEntry;
 import io.concordcache.raft.member.admin.QuorumRecovery;
 import io.concordcache.raft.membership.Membership;
+import io.concordcache.raft.ratis.RatisLauncher;
 import io.concordcache.raft.ratis.RatisMember;
 import io.concordcache.raft.ratis.link.MemberNames;
 import io.concordcache.raft.ratis.statemachine.RatisStateMachine;
@@ -61,7 +62,7 @@ class ReplicaTest {
                 throw new StartException("the snapshot is damaged");
             }
             started.add(machine);
-            return RatisMember.startAlone(settings, directory, machine);
+            return RatisLauncher.startAlone(settings, directory, machine);
         }
 
         @Override

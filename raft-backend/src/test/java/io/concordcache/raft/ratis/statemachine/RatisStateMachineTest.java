@@ -39,7 +39,7 @@ class RatisStateMachineTest {
         long now = System.nanoTime();
         leases.asked(1, now);
         leases.applied(7, List.of(new Command.RenewLease("m1", 1, 3_600_000)), now);
-        machine.told(7);
+        machine.commits().told(7);
         assertThat(leases.isHeld(now)).isTrue();
         machine.pause();
         assertThat(leases.isHeld(now)).isFalse();
