@@ -90,7 +90,7 @@ class BadFilesIT extends FilesFixture {
         byte[] bytes = Files.readAllBytes(file);
         bytes[7] = 0;
         Files.write(file, bytes);
-        refuses(alone(1_000_000), file.toString(), "its header is damaged");
+        refuses(alone(1_000_000), file.toString(), "its header is invalid");
     }
 
     @Test
@@ -141,7 +141,7 @@ class BadFilesIT extends FilesFixture {
             refuses(alone(50), "raft-meta", "backup");
         }
         Files.delete(meta);
-        refuses(alone(50), meta.toString(), "might vote twice");
+        refuses(alone(50), meta.toString(), "could vote twice");
         Files.write(meta, good);
         try (MemberStore store = MemberStore.start(alone(50))) {
             assertFilled(store, ENTRIES);

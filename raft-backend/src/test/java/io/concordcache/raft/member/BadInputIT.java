@@ -96,7 +96,7 @@ class BadInputIT extends BadInputFixture {
         try (RawPeer peer = RawPeer.greeted(securedMember)) {
             RawPeer.Frame answer = peer.read();
             assertThat(answer.kind()).isEqualTo(Link.Kind.FAILURE);
-            assertThat(answer.text()).contains("speaks TLS alone", "tls.enabled");
+            assertThat(answer.text()).contains("accepts only TLS", "tls.enabled");
         }
         try (RawPeer peer = RawPeer.silent(securedMember)) {
             peer.write("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(StandardCharsets.US_ASCII));

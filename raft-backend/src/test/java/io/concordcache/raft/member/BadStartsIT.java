@@ -150,14 +150,14 @@ class BadStartsIT extends FilesFixture {
             fill(store, 3);
         }
         refuses(settings.with(new ClusterSettings(other, List.of(other), false)), "'m1'", "'m2'");
-        refuses(MemberSettings.durable(Durability.DISK, directory()), "member of the cluster of [m1]");
+        refuses(MemberSettings.durable(Durability.DISK, directory()), "member of the cluster [m1]");
         Path lonely = temporary.resolve("alone");
         MemberStore.start(MemberSettings.durable(Durability.DISK, lonely)).close();
         MemberSettings joined =
                 MemberSettings.member(Durability.DISK, lonely, new ClusterSettings(self, List.of(self), false));
         assertThatThrownBy(() -> MemberStore.start(joined))
                 .isInstanceOf(StartException.class)
-                .hasMessageContaining("stood alone");
+                .hasMessageContaining("belongs to a single node");
         MemberStore.start(MemberSettings.durable(Durability.DISK, lonely)).close();
         try (MemberStore store = MemberStore.start(settings)) {
             assertFilled(store, 3);

@@ -363,7 +363,7 @@ class MemberStoreIT extends FilesFixture {
         MemberSettings other = Changed.with(mine, Map.of("clusterName", "other"));
         assertThatThrownBy(() -> MemberStore.start(other))
                 .isInstanceOf(StartException.class)
-                .hasMessageContaining("another cluster");
+                .hasMessageContaining("a cluster other than");
     }
 
     @Test

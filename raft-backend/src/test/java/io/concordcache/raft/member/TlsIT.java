@@ -126,7 +126,7 @@ class TlsIT {
 
     @Test
     void aClientWithoutTlsIsTold() {
-        refused(client(), "speaks TLS alone", "tls.enabled");
+        refused(client(), "accepts only TLS", "tls.enabled");
     }
 
     @Test
@@ -208,12 +208,12 @@ class TlsIT {
         Member here = members.get(0);
         Member before = new Member("m0", here.host(), here.port());
         TlsSettings other = issuedTo("m2", "127.0.0.2");
-        assertThat(Forged.vote(other, "m2", before, 0).toString()).contains("here is the member m1, not m0");
+        assertThat(Forged.vote(other, "m2", before, 0).toString()).contains("this address belongs to member m1, not m0");
         try (RawPeer peer = RawPeer.greeted(here, other)) {
             RawPeer.Frame refused = peer.frame(Link.Kind.APPEND_ENTRIES, Forged.append("concord", "m2", before, 0))
                     .read();
             assertThat(refused.kind()).isEqualTo(Link.Kind.FAILURE);
-            assertThat(refused.text()).contains("here is the member m1, not m0");
+            assertThat(refused.text()).contains("this address belongs to member m1, not m0");
         }
     }
 

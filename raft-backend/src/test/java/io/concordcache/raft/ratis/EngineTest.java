@@ -58,7 +58,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What this product takes from inside Ratis. If one of these fails with another version, its name says who relies on it. */
+/**
+ * Checks the Ratis internals that Concord relies on. If a test fails with another Ratis version, it names the dependent
+ * code.
+ */
 @Timeout(60)
 class EngineTest {
     @TempDir
@@ -197,7 +200,9 @@ class EngineTest {
                 .build();
     }
 
-    /** {@link io.concordcache.raft.ratis.transport.FollowerLog.RatisServer#follows} looks at the term under the same. */
+    /**
+     * {@link io.concordcache.raft.ratis.transport.FollowerLog.RatisServer#follows} reads the term under the same lock.
+     */
     @Test
     void votesAreGivenUnderTheLockOfTheServer() throws Exception {
         MemberSettings settings = MemberSettings.memory();

@@ -40,7 +40,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** More than goes through at once. */
+/** Requests and responses that exceed the size limits. */
 @Timeout(120)
 @Tag("slow")
 class LargeRequestsIT {
@@ -89,7 +89,9 @@ class LargeRequestsIT {
         return new LogEntry(0, new ClientId(1, 2), i + 1, i, List.of(new Command.Part(1, i, 40, large)));
     }
 
-    /** 160 MB, while the leader applies nothing: each entry is applied in the end, or known not to be in the log. */
+    /**
+     * Submits 160 MB while the leader applies nothing. Each entry is eventually applied, or rejected as not appended.
+     */
     @Test
     void whatALeaderCannotTakeInIsKnownNotToBeInTheLog() throws Exception {
         AtomicBoolean holds = new AtomicBoolean();
@@ -117,7 +119,7 @@ class LargeRequestsIT {
         try (RatisMember member = RatisLauncher.startAlone(settings, directory, machine)) {
             await().until(member::isReady);
             holds.set(true);
-            // Who appends first applies what is committed, and so is held.
+            // The first appending thread applies the committed entries, and so blocks.
             all.add(CompletableFuture.supplyAsync(() -> member.append(part(0, large)))
                     .thenCompose(Function.identity()));
             held.await();

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Timeout;
 
 @Timeout(30)
 class PeerClientTest {
-    /** Callers have one under way, and so has the member itself; either would wait for a leader that is gone. */
+    /** Callers and the member itself each have an entry in flight; both would wait for the former leader. */
     @Test
     void aChangeOfTheLeaderEndsEachEntryThatIsUnderWay() throws Exception {
         try (ServerSocket silent = new ServerSocket(0, 10, InetAddress.getLoopbackAddress());

@@ -22,7 +22,7 @@ class ServerPropertiesTest {
                     Durability.DISK, Path.of("unused"), new ClusterSettings(MEMBERS.get(0), MEMBERS, false)),
             Path.of("unused"));
 
-    /** A leader hears nothing of a follower while a piece is on its way to it, and steps down if that takes too long. */
+    /** A leader receives nothing from a follower while a chunk is in flight, and steps down if that takes too long. */
     @Test
     void aPieceOfASnapshotCrossesASlowNetworkBeforeTheLeaderStepsDown() {
         long bytes = RaftServerConfigKeys.Log.Appender.snapshotChunkSizeMax(properties)
@@ -32,7 +32,7 @@ class ServerPropertiesTest {
         assertThat(bytes / bytesInAMilli).isLessThan(patience);
     }
 
-    /** Ratis takes the one for the other: {@code RaftServerProxy.handleJvmPause}. */
+    /** Ratis uses the step-down wait time as its JVM pause threshold: {@code RaftServerProxy.handleJvmPause}. */
     @Test
     void aLeaderKeepsTheLeadOverAPauseThatItsFollowersWaitOut() {
         ElectionTimeout longest = new ElectionTimeout(null, MemberSettings.DEFAULT_OPERATION_TIMEOUT, () -> 1L << 40);

@@ -7,12 +7,12 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Semaphore;
 
 /**
- * Threads of which one runs at a time, and another only where they say that it may: whoever holds this says which. So each order
- * can be had again, with code that blocks.
+ * Runs threads one at a time and switches only at their pause points, in the order that the test chooses. This makes
+ * interleavings of blocking code reproducible.
  */
 public final class Turns {
 
-    /** One of the threads. */
+    /** A scheduled thread. */
     public static final class Turn {
         private final Semaphore go = new Semaphore(0);
         private final Thread thread;
@@ -31,7 +31,7 @@ public final class Turns {
     private final List<Turn> all = new CopyOnWriteArrayList<>();
     private volatile boolean ended;
 
-    /** Begins a thread, which runs until it pauses. */
+    /** Starts a thread, which runs until it pauses. */
     public void begin(Runnable task) {
         Turn turn = new Turn(task);
         all.add(turn);
@@ -39,7 +39,7 @@ public final class Turns {
         settle();
     }
 
-    /** Another may go first; nothing in a thread that was not begun here. */
+    /** A pause point. Does nothing on a thread that this scheduler did not start. */
     public void pause() {
         for (Turn turn : all) {
             if (turn.thread == Thread.currentThread() && !ended) {
@@ -49,12 +49,12 @@ public final class Turns {
         }
     }
 
-    /** Those that can go on, in the order in which they began. */
+    /** Returns the threads that can resume, in start order. */
     public List<Turn> waiting() {
         return all.stream().filter(turn -> turn.waits).toList();
     }
 
-    /** It goes on until it pauses, ends or is blocked by one that waits. */
+    /** Resumes a thread until it pauses, finishes or is blocked by a paused one. */
     public void next(Turn turn) {
         turn.waits = false;
         turn.go.release();
@@ -71,7 +71,7 @@ public final class Turns {
         return turn.waits || turn.hasEnded() || isBlocked(turn.thread);
     }
 
-    /** Not one that is about to go on, because who blocked it has just left. */
+    /** Excludes a thread that is about to run because its blocker has just released the lock. */
     private boolean isBlocked(Thread thread) {
         if (thread.getState() != Thread.State.BLOCKED) {
             return false;
@@ -81,7 +81,7 @@ public final class Turns {
                 && all.stream().anyMatch(turn -> turn.waits && turn.thread.getId() == info.getLockOwnerId());
     }
 
-    /** All go on, and nobody waits any more. */
+    /** Releases all threads, and disables the pause points. */
     public void end() {
         ended = true;
         all.forEach(turn -> turn.go.release());

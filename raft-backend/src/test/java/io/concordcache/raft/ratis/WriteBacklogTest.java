@@ -45,7 +45,7 @@ class WriteBacklogTest {
         assertThat(backlog.add(1)).isNotNull();
     }
 
-    /** Else Ratis would refuse some, and nobody would know whether they are in the log. */
+    /** Otherwise Ratis would reject entries without saying whether they are in the log. */
     @Test
     void itsBoundsAreBelowThoseOfTheEngine() {
         RaftProperties engine = new RaftProperties();

@@ -126,7 +126,8 @@ public final class StartupChecks {
                         + (settings.cluster() == null
                                         || settings.cluster().members().size() == 1
                                 ? "Restore the directory from a backup, or remove it to start empty"
-                                : "Remove the directory and start the member again: it gets everything from the others. A backup would lack the writes that it has acknowledged since"),
+                                : "Remove the directory and start the member again: it gets everything from the others. A"
+                                        + " backup would lack the writes that it has acknowledged since"),
                 failure);
     }
 

@@ -74,9 +74,9 @@ class ChannelsTest {
 
     @Test
     void aMemberThatRefusesAConnectionHasDoneNothing() throws Exception {
-        assertThat(failureAfter("this member speaks TLS alone"))
+        assertThat(failureAfter("this member accepts only TLS"))
                 .isInstanceOf(NotSentException.class)
-                .hasMessageContaining("speaks TLS alone");
+                .hasMessageContaining("accepts only TLS");
     }
 
     /** It would cost all others their connection. */

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Damage is told from what a crash leaves. */
+/** Corruption is distinguished from the torn writes of a crash. */
 class LogFilesTest {
     private static final int HEADER = 8;
     private static final int PAGE = 4_096;
@@ -25,7 +25,7 @@ class LogFilesTest {
     @TempDir
     Path directory;
 
-    /** A file of these entries, each as long as its number says, without what Ratis would put in them. */
+    /** Builds a file with entries of these lengths and dummy content. */
     private static byte[] file(int... lengths) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         out.writeBytes("RaftLog1".getBytes(StandardCharsets.US_ASCII));
@@ -71,7 +71,7 @@ class LogFilesTest {
     void wholeFilesPassAndStayAsTheyAre() throws IOException {
         write("log_0-2", file(10, 200, 30));
         Path open = write("log_inprogress_3", padded(file(10, 20_000)));
-        write("log_inprogress_9", new byte[0]); // of a crash before the first byte
+        write("log_inprogress_9", new byte[0]); // left by a crash before the first byte
         passes();
         assertThat(open).hasBinaryContent(padded(file(10, 20_000)));
     }
@@ -88,7 +88,7 @@ class LogFilesTest {
         refuses("the entries from 2 to 2 are missing");
     }
 
-    /** Whatever the crash left of the last entry, in a file that ends there or goes on with zeros. */
+    /** Covers each prefix of the last entry, in a file that ends there or continues with zeros. */
     @Test
     @DisplayName("Row 29: a torn last entry is dropped, with or without zeros behind it")
     void ofATornEntryTheRestIsDropped() throws IOException {
@@ -177,10 +177,10 @@ class LogFilesTest {
         byte[] flipped = file(10, 300, 20);
         flipped[100] ^= 1;
         write("log_inprogress_0", flipped);
-        refuses("entry 1 is damaged");
+        refuses("entry 1 is invalid");
         write("log_inprogress_0", withoutPage(file(10, 3 * PAGE), 1));
         write("log_2-2", file(10));
-        refuses("entry 1 is damaged");
+        refuses("entry 1 is invalid");
     }
 
     @Test
@@ -195,7 +195,7 @@ class LogFilesTest {
         }
     }
 
-    /** Also where the last entry only seems to be cut off. */
+    /** Including flips that make the last entry look truncated. */
     @Test
     @DisplayName("Row 28: each flipped bit of an open log file is refused")
     void eachFlippedBitOfAnOpenFileIsRefused() throws IOException {
@@ -210,7 +210,7 @@ class LogFilesTest {
         }
     }
 
-    /** One byte, and Ratis would delete the file. */
+    /** After one corrupt byte, Ratis would delete the file. */
     @Test
     void aHeaderThatOnlySeemsUnfinishedIsRefused() throws IOException {
         byte[] bytes = file(10, 20);
@@ -226,7 +226,7 @@ class LogFilesTest {
         refuses("the entries from 3 to 4 are missing");
         Files.delete(directory.resolve("log_0-2"));
         refuses("the entries from 0 to 4 are missing");
-        LogFiles.check(directory, 4); // a snapshot has them
+        LogFiles.check(directory, 4); // a snapshot covers them
     }
 
     @Test

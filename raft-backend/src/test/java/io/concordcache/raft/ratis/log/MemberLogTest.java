@@ -55,7 +55,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The log against a list of entries, and against that of Ratis. */
+/** Compares the log with a list model, and with Ratis' own log. */
 @Timeout(60)
 class MemberLogTest {
     private static final int LARGE = 700_000;
@@ -68,7 +68,7 @@ class MemberLogTest {
 
     private final List<RaftStorage> storages = new ArrayList<>();
 
-    /** Notes what it hears. */
+    /** Records the log's events. */
     private static final class Heard implements MemberLog.Listener {
         private final List<Throwable> failures = new ArrayList<>();
         private final AtomicInteger forced = new AtomicInteger();
@@ -151,7 +151,9 @@ class MemberLogTest {
         }
     }
 
-    /** A follower's life: entries come, some again, some in place of others; the log is dropped, and the member starts again. */
+    /**
+     * Simulates a follower: entries are appended, resent and overwritten, the log is purged, and the member restarts.
+     */
     @ParameterizedTest
     @EnumSource(Durability.class)
     @Tag("sampled")
@@ -176,7 +178,7 @@ class MemberLogTest {
                         model.add(other);
                         join(log.append(List.of(other)));
                     }
-                    case 1 -> { // some come again
+                    case 1 -> { // some are resent
                         join(log.append(List.copyOf(model.subList(model.size() / 2, model.size()))));
                     }
                     case 2 -> {
@@ -217,7 +219,7 @@ class MemberLogTest {
         }
     }
 
-    /** It may be on its way to a follower, and shares its bytes with the log. */
+    /** It may be in flight to a follower, and shares its bytes with the log. */
     @Test
     void anEntryThatWasReadStaysAsItIsWhenAnotherTakesItsPlace() throws Exception {
         try (MemberLog log = open(Durability.DISK, -1)) {
@@ -247,7 +249,7 @@ class MemberLogTest {
         return log;
     }
 
-    /** An older release opens what this one has written, and the other way about. */
+    /** An older release opens this one's files, and vice versa. */
     @ParameterizedTest
     @EnumSource(value = Durability.class, names = "MEMORY", mode = EnumSource.Mode.EXCLUDE)
     void ratisReadsItsFilesAndItReadsThoseOfRatis(Durability durability) throws Exception {
@@ -257,7 +259,7 @@ class MemberLogTest {
         }
         try (MemberLog log = open(durability, -1)) {
             join(log.append(model));
-            join(log.append(entries(2, 50, 60))); // cuts off the end
+            join(log.append(entries(2, 50, 60))); // truncates the log
             model.subList(50, model.size()).clear();
             model.addAll(entries(2, 50, 60));
         }
@@ -278,7 +280,7 @@ class MemberLogTest {
         }
     }
 
-    /** The process may end at any time: what is in the files then is what was appended. */
+    /** The process may crash at any time; the files must then hold what was appended. */
     @Test
     void aCopyOfItsFilesIsWholeAtAnyTime() throws Exception {
         Path copy = directory.resolve("copy");
@@ -318,7 +320,7 @@ class MemberLogTest {
         return release;
     }
 
-    /** A closed segment that lacks entries is refused as damaged, so it must not exist before they are durable. */
+    /** A closed segment that lacks entries is refused as corrupt, so it must not exist before they are durable. */
     @Test
     void aSegmentGetsItsClosedNameAfterItsFsync() throws Exception {
         try (MemberLog log = open(Durability.DISK, -1)) {
@@ -402,7 +404,7 @@ class MemberLogTest {
         }
     }
 
-    /** An application may interrupt its threads as it likes, also while they write. */
+    /** An application may interrupt its threads at any time, including while they write. */
     @Test
     void anInterruptedThreadWritesToo() throws Exception {
         try (MemberLog log = open(Durability.DISK, -1)) {
@@ -427,7 +429,7 @@ class MemberLogTest {
         try (MemberLog log = open(durability, -1)) {
             join(log.append(entries(1, 0, 3)));
             ((Closeable) field(field(log, "files"), "file")).close();
-            for (int attempt = 0; attempt < 2; attempt++) { // a leader sends it again
+            for (int attempt = 0; attempt < 2; attempt++) { // a leader resends it
                 assertThat(log.append(entries(1, 4, 5)))
                         .allSatisfy(written -> await().until(written::isCompletedExceptionally));
             }
@@ -437,7 +439,7 @@ class MemberLogTest {
         }
     }
 
-    /** With {@code fsync} nobody is told before the disk has it, and those who wait at the same time share a force. */
+    /** With {@code fsync} no write is acknowledged before it is durable, and concurrent writes share one fsync. */
     @Test
     void aForceServesAllThatWait() throws Exception {
         try (MemberLog log = open(Durability.FSYNC, -1)) {
@@ -452,7 +454,7 @@ class MemberLogTest {
         }
     }
 
-    /** An older leader would else count a copy that was replaced before the disk had it. */
+    /** Otherwise an older leader would count a replica of an entry that was overwritten before its fsync. */
     @Test
     void whatIsReplacedBeforeItIsForcedIsNotSaidToBeWritten() throws Exception {
         try (MemberLog log = open(Durability.FSYNC, -1)) {
@@ -474,7 +476,7 @@ class MemberLogTest {
         }
     }
 
-    /** A leader commits no entry of a term before by counting: it may still be replaced. */
+    /** A leader does not commit an entry of an earlier term by counting replicas: it may still be overwritten. */
     @Test
     void aLeaderCommitsWhatIsOfItsTerm() throws Exception {
         try (MemberLog log = open(Durability.DISK, -1)) {
@@ -519,7 +521,7 @@ class MemberLogTest {
         }
     }
 
-    /** Each new term begins a file, and the last one is the only one that is not complete. */
+    /** Each new term begins a file, and only the last file is incomplete. */
     @Test
     void aLogThatIsClosedWhileItIsWrittenToOpensAgain() throws Exception {
         for (int round = 0; round < 200; round++) {
@@ -558,7 +560,7 @@ class MemberLogTest {
         }
     }
 
-    /** Who was partitioned while it led has entries that nobody committed. If it leads again it must not send them. */
+    /** A partitioned leader has uncommitted entries. It must not send them if it becomes leader again. */
     @Test
     void nobodyIsSentWhatASnapshotReplaced() throws Exception {
         try (MemberLog log = open(Durability.DISK, -1)) {
@@ -671,7 +673,7 @@ class MemberLogTest {
         }
     }
 
-    /** What a snapshot replaces is gone, and the log goes on behind it. */
+    /** The entries that a snapshot replaces are gone, and the log continues after it. */
     @Test
     void aSnapshotTakesThePlaceOfTheLog() throws Exception {
         try (MemberLog log = open(Durability.DISK, -1)) {

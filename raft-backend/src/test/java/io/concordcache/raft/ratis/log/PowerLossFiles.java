@@ -12,8 +12,8 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * A file layer that drops whatever was not fsynced. It records each file and directory below a root as of its last fsync, by
- * inode, and writes what a power loss would leave. Needs POSIX; one at a time in a JVM.
+ * Simulates the loss of all that was not fsynced. It records each file and directory below a root as of its last fsync,
+ * by inode, and writes what a power loss would leave. Needs POSIX; one instance at a time per JVM.
  */
 public final class PowerLossFiles implements AutoCloseable {
     private record Inode(Object key, boolean isDirectory) {}
@@ -25,7 +25,7 @@ public final class PowerLossFiles implements AutoCloseable {
     /** Keeps the inode numbers of deleted files from being reused. */
     private final Map<Inode, AsynchronousFileChannel> pinned = new HashMap<>();
 
-    /** Starts with this directory, empty. */
+    /** Starts recording this empty directory. */
     public PowerLossFiles(Path root) throws IOException {
         this.root = root;
         this.rootInode = inode(root);

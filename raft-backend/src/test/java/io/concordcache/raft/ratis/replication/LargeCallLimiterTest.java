@@ -45,7 +45,7 @@ class LargeCallLimiterTest {
 
         assertThatThrownBy(() -> limiter.acquire(6))
                 .isInstanceOf(IOException.class)
-                .hasMessageContaining("behind other large ones");
+                .hasMessageContaining("behind other large requests");
         assertThat(limiter.acquire(4)).isNotNull();
     }
 

@@ -43,7 +43,7 @@ class LinkAppenderTest {
     private long next = 5;
     private long missing;
 
-    /** One that has these methods, by their names, and those that the interface itself implements. */
+    /** Creates a stub with these methods, by name, and the interface's default methods. */
     private static <T> T only(Class<T> type, Map<String, Answer> answers) {
         InvocationHandler handler =
                 (proxy, method, arguments) -> method.isDefault() && !answers.containsKey(method.getName())
@@ -126,7 +126,7 @@ class LinkAppenderTest {
         assertThat(appender.newAppendEntriesRequest(3, false)).isNull();
     }
 
-    /** The log deletes files while somebody reads them. */
+    /** The log may delete a file while it is being read. */
     @Test
     void anEntryThatCannotBeReadHoldsUpNoLaterOnes() throws Exception {
         missing = 7;
@@ -148,7 +148,7 @@ class LinkAppenderTest {
         assertThat(LinkAppender.matched(reply.setMatchIndex(60).build(), 49)).isEqualTo(60);
     }
 
-    /** Each write would wake each replica otherwise. */
+    /** Otherwise each write would wake each learner. */
     @Test
     void entriesThatNobodyWaitsForLeaveTogether() {
         CountDownLatch test = new CountDownLatch(1);

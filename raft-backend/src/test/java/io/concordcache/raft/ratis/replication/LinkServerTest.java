@@ -28,7 +28,7 @@ import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** What a leader is told by a follower that cannot append. */
+/** Checks the response of a follower that cannot append. */
 @Timeout(30)
 class LinkServerTest {
     private static final String CLOSED = "the log is expected to be open, but it is closed";
@@ -50,7 +50,7 @@ class LinkServerTest {
         }
     }
 
-    /** What comes over the link, and its end. */
+    /** Records the link's messages and its closing. */
     private static final class Leader implements Link.Receiver {
         private final BlockingQueue<String> heard = new LinkedBlockingQueue<>();
 
@@ -107,7 +107,7 @@ class LinkServerTest {
         assertThat(hears(Link.Kind.INSTALL_SNAPSHOT, false)).isEqualTo("FAILURE " + CLOSED);
     }
 
-    /** It would be logged as a fault, and an ordinary end is none. */
+    /** The leader would log it as a failure, which a graceful shutdown is not. */
     @Test
     void nothingOnceItCloses() throws Exception {
         assertThat(hears(Link.Kind.APPEND_ENTRIES, true)).isEqualTo("closed");

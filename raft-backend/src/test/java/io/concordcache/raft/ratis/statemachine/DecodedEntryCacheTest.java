@@ -31,7 +31,7 @@ class DecodedEntryCacheTest {
         assertThat(budget.use().bufferBytes()).isZero();
     }
 
-    /** One that is sent again while it is applied, or while a snapshot that has it is loaded. */
+    /** Happens if it is resent while being applied, or while a snapshot that covers it is loaded. */
     @Test
     void anEntryThatNobodyTookGoesWithALaterOne() {
         incoming.sent(TermIndex.valueOf(3, 7), ENTRY, 3 << 20, 6);
@@ -53,7 +53,7 @@ class DecodedEntryCacheTest {
         assertThat(incoming.take(TermIndex.valueOf(3, 7))).isNull();
     }
 
-    /** A leader sends entries again whose answer was lost. Kept, they would fill the memory. */
+    /** A leader resends entries whose reply was lost. Caching them would leak memory. */
     @Test
     void whatWasAppliedBeforeIsNotKept() {
         for (long index = 6; index <= 8; index++) {

@@ -94,7 +94,7 @@ class LogApplierTest {
         }
         done.add(entry.getIndex());
         applied.reached(entry.getIndex());
-        return applier::advance; // as one that appends more when it is answered
+        return applier::advance; // like a caller that appends again on completion
     }
 
     private static LogEntryProto entry(long index) {
@@ -172,7 +172,7 @@ class LogApplierTest {
         assertThat(done).containsExactly(0L, 1L, 3L, 4L);
     }
 
-    /** Else it would wait for who applies, who may wait for that lock. */
+    /** Otherwise it would wait for the applying thread, which may be waiting for that lock. */
     @Test
     void whoHoldsTheLockOfTheServerLeavesItToRatis() {
         append(0, 3);
@@ -184,13 +184,13 @@ class LogApplierTest {
         assertThat(followed).hasValue(1);
     }
 
-    /** All up to the end of a snapshot counts as committed, but the old log may have had other entries there. */
+    /** All indexes that a snapshot covers are committed, but the old log may hold other entries there. */
     @Test
     void appliesNothingThatASnapshotReplaces() {
         append(0, 9);
         var unused = log.updateCommitIndex(3, 1, false);
         applier.advance();
-        log.onSnapshotInstalled(7).join(); // the file goes on behind it, and stays
+        log.onSnapshotInstalled(7).join(); // the file extends beyond the snapshot, so it stays
         applier.advance();
         assertThat(done).isEqualTo(indexes(0, 3));
         applier.exclusively(() -> applied.reached(7)); // it is loaded

@@ -30,7 +30,7 @@ class RatisStateMachineTest {
             Runnable::run,
             () -> {});
 
-    /** The leader hears that the snapshot is there before it is loaded, and acknowledges what it holds. */
+    /** The follower acknowledges the snapshot before loading it, and the leader then acknowledges the writes in it. */
     @Test
     void theLeaseEndsBeforeTheStateIsReplaced() {
         machine.getLifeCycle().transition(LifeCycle.State.STARTING);
@@ -45,7 +45,7 @@ class RatisStateMachineTest {
         assertThat(leases.isHeld(now)).isFalse();
     }
 
-    /** Ratis would forget it, and have neither the log nor the state; the leader sends it again. */
+    /** Ratis would skip it, and have neither the log nor the state. The leader resends it. */
     @Test
     void aSnapshotIsRefusedWhileTheOneBeforeIsNotLoaded() {
         machine.getLifeCycle().transition(LifeCycle.State.STARTING);

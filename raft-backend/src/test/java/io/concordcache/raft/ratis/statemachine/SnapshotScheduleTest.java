@@ -8,7 +8,7 @@ import java.time.Duration;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** What snapshots cost under workloads that are too large to run. */
+/** Checks the cost of snapshots under simulated workloads that are too large to run. */
 class SnapshotScheduleTest {
     private static final long GB = 1L << 30;
     /** A key of 16 bytes and a value of 100. */

@@ -31,7 +31,7 @@ import org.apache.ratis.statemachine.impl.SimpleStateMachineStorage;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What is written, whenever the thread that writes gets its turn. */
+/** Checks the content of snapshots, whenever the writer thread runs. */
 class SnapshotTakerTest {
     private static final Bytes KEY = bytes("k");
 
@@ -94,7 +94,7 @@ class SnapshotTakerTest {
         return new String(value, StandardCharsets.UTF_8);
     }
 
-    /** A machine keeps what one view needs: the next must not begin before the one before has ended. */
+    /** A machine supports one view at a time, so the next must not open before the previous one is closed. */
     @Test
     void aSnapshotThatIsWantedWhenOneIsTakenIsOfItsOwnMoment() throws Exception {
         SnapshotTaker[] of = new SnapshotTaker[1];
@@ -113,7 +113,7 @@ class SnapshotTakerTest {
         assertThat(value(file(2), cache)).isEqualTo("second");
     }
 
-    /** Whoever starts from it would wait for a member that was removed long ago. */
+    /** A member that starts from it would wait for one that was removed long ago. */
     @Test
     void aSnapshotTellsOfNoLeaseThatHasEnded() throws Exception {
         SnapshotTaker snapshots = snapshots(() -> {});
@@ -125,12 +125,12 @@ class SnapshotTakerTest {
         assertThat(SnapshotCodec.read(file(1), "concord").state().leases()).containsOnlyKeys("m1");
     }
 
-    /** Ratis would find no other beside what is left of its checksum. */
+    /** A partial checksum file would hide all snapshots from Ratis. */
     @Test
     void nothingIsLeftOfAChecksumThatCannotBeWritten() throws Exception {
         SnapshotTaker snapshots = snapshots(() -> {});
         put("first");
-        Files.createDirectories(directory.resolve("snapshot1.md5.tmp/in the way")); // of what Ratis writes first
+        Files.createDirectories(directory.resolve("snapshot1.md5.tmp/in the way")); // the file that Ratis writes first
         Files.createFile(directory.resolve("snapshot1.md5"));
         snapshots.want();
         snapshots.applied(machine, TermIndex.valueOf(1, 1), 1, true);

@@ -136,7 +136,7 @@ class MembersFileTest {
         assertThat(members.forgettable(41)).isEqualTo(41);
     }
 
-    /** The list of a snapshot is known when the leader has told it; until then the copy stays behind. */
+    /** A snapshot's configuration is unknown until the leader reports it; until then the copy does not advance. */
     @Test
     void afterASnapshotOfTheLeaderTheCopyWaitsForItsList() throws IOException {
         MembersFile members = started(7);
@@ -165,7 +165,7 @@ class MembersFileTest {
         assertThat(copy).exists();
     }
 
-    /** Ratis ends the server if it hears of less than before. */
+    /** Ratis closes the server if the index decreases. */
     @Test
     void theLogThatASnapshotReplacedStaysForgettable() throws IOException {
         MembersFile members = started(7);
@@ -187,7 +187,7 @@ class MembersFileTest {
         assertThat(read()).isEqualTo(list(150));
     }
 
-    /** As with a snapshot that takes longer to load than the list to write. */
+    /** Happens when loading the snapshot takes longer than writing the configuration. */
     @Test
     void theListMayBeToldBeforeTheSnapshotIsLoaded() throws IOException {
         MembersFile members = started(7);

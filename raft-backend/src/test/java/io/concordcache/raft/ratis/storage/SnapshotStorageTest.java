@@ -14,7 +14,7 @@ class SnapshotStorageTest {
     @TempDir
     private Path directory;
 
-    /** Ratis asks with each entry of the log. */
+    /** Ratis looks the snapshot up for each log entry. */
     @Test
     void readsAnEmptyDirectoryOnce() throws Exception {
         try (RaftStorage files = RaftStorage.newBuilder()

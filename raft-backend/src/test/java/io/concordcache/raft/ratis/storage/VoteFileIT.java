@@ -60,7 +60,7 @@ class VoteFileIT {
         }
     }
 
-    /** The page that the copy of the old file takes is left free, and none for the new one. */
+    /** Leaves one page free for the copy of the old file, and none for the new file. */
     private void fillButOnePage(Path ballast) throws IOException {
         byte[] page = new byte[4_096];
         long written = 0;

@@ -77,8 +77,8 @@ class DivergenceCheckTest {
                         && leader.subList(0, committed.size()).equals(committed);
                 for (int firstKept = 0; firstKept <= committed.size(); firstKept++) {
                     DivergenceCheck check = follower(committed, firstKept);
-                    // Where the follower's rejections lead the leader: to the entry after the committed ones, or to its
-                    // own end.
+                    // The follower's rejections move the leader to the entry after the committed ones, or to the end of
+                    // its own log.
                     int next = Math.min(committed.size(), leader.size());
                     assertThat(check.conflictIn(append(leader, next, next)) == null)
                             .as("%s against %s", committed, leader)

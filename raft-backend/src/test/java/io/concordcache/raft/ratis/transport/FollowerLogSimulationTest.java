@@ -20,8 +20,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Two members take turns at leading, and a third follows: {@link ModelFollower} behind {@link FollowerLog}. What the leader and
- * the follower have is committed, and must be on the follower's disk from then on.
+ * Two members alternate as leader, and a third follows: a {@link ModelFollower} behind a {@link FollowerLog}. An entry
+ * that both the leader and the follower have is committed, and must stay on the follower's disk.
  */
 @Timeout(120)
 class FollowerLogSimulationTest {
@@ -31,13 +31,13 @@ class FollowerLogSimulationTest {
     private static final int REQUESTS = 5;
 
     private enum Disk {
-        /** What is in memory is written at once. */
+        /** Writes each entry immediately. */
         QUICK,
         SLOW,
         FAILS
     }
 
-    /** What takes requests in: the guard, or what is there without it. */
+    /** Receives the requests, with or without the guard. */
     private interface Log {
         CompletableFuture<AppendEntriesReplyProto> append(AppendEntriesRequestProto request) throws IOException;
     }
@@ -46,13 +46,13 @@ class FollowerLogSimulationTest {
         Log before(ModelFollower follower);
     }
 
-    /** One that leads now and then. */
+    /** A member that is leader at times. */
     private static final class Peer {
         private long term;
         private List<Long> log = new ArrayList<>();
     }
 
-    /** A run of one seed. */
+    /** A run with one seed. */
     private static final class Simulation {
         private final Random random;
         private final Disk disk;
@@ -70,7 +70,7 @@ class FollowerLogSimulationTest {
             this.log = guard.before(follower);
         }
 
-        /** Whether all that was committed stayed on the disk of the follower. */
+        /** Returns whether all committed entries stayed on the follower's disk. */
         boolean holds() {
             try {
                 elect();
@@ -121,7 +121,7 @@ class FollowerLogSimulationTest {
             }
         }
 
-        /** What a leader sends, some of it again. */
+        /** Sends the leader's entries, resending some. */
         private void send(Peer peer, long led, Random chance) {
             int[] matches = {0};
             for (int i = 0; i < REQUESTS; i++) {
@@ -178,7 +178,10 @@ class FollowerLogSimulationTest {
         assertThat(broken(follower -> new FollowerLog(follower)::append, disk)).isEmpty();
     }
 
-    /** Canaries: with a quick disk because requests of two leaders get between each other, else because of early answers too. */
+    /**
+     * Canaries. With a fast disk, entries are lost because two leaders' requests interleave; otherwise also by early
+     * replies.
+     */
     @ParameterizedTest
     @EnumSource
     void withoutTheGuardItIsLost(Disk disk) {

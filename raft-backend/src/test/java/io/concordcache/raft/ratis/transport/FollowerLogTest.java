@@ -39,7 +39,7 @@ class FollowerLogTest {
     private static final AppendEntriesReplyProto SUCCESS =
             AppendEntriesReplyProto.newBuilder().setResult(AppendResult.SUCCESS).build();
 
-    /** Answers as it is told to. */
+    /** A server with scripted responses. */
     private static class Server implements FollowerLog.Server {
         final List<CompletableFuture<AppendEntriesReplyProto>> answers = new ArrayList<>();
         final List<Long> terms = Collections.synchronizedList(new ArrayList<>());
@@ -99,7 +99,7 @@ class FollowerLogTest {
         }
     }
 
-    /** Ratis answers it at once, from its cache. */
+    /** Ratis acknowledges it immediately, from its cache. */
     @Test
     void whatIsSentAgainIsThereWhenTheFirstIsWritten() throws Exception {
         CompletableFuture<AppendEntriesReplyProto> first = log.append(request(5, 1, 1));
@@ -122,7 +122,7 @@ class FollowerLogTest {
         assertThatThrownBy(again::join).hasMessageContaining("not known to be written up to 1");
     }
 
-    /** Else the request of a leader that is none any more might cut off what a newer one was told to be there. */
+    /** Otherwise a deposed leader's request could truncate entries that were acknowledged to a newer one. */
     @Test
     void noOtherLeaderAppendsMeanwhile() throws Exception {
         CountDownLatch held = new CountDownLatch(1);
@@ -146,7 +146,7 @@ class FollowerLogTest {
         Thread newer = new Thread(() -> append(slow, request(6, 1, 1)));
         newer.start();
         await().until(() -> newer.getState() == Thread.State.BLOCKED || !newer.isAlive());
-        // Who leads is heard all the while.
+        // Heartbeats still get through.
         assertThat(slow.append(
                         AppendEntriesRequestProto.newBuilder().setLeaderTerm(7).build()))
                 .isCompleted();
@@ -160,7 +160,7 @@ class FollowerLogTest {
             .setSnapshotChunk(SnapshotChunkProto.newBuilder().setDone(true))
             .build();
 
-    /** Ratis fails at the next entry if a write ends when the snapshot is there. */
+    /** Ratis fails at the next entry if a write finishes after the snapshot is installed. */
     @Test
     void aSnapshotComesWhenAllIsWritten() throws Exception {
         List<Boolean> whenAllIsWritten = new ArrayList<>();
@@ -191,7 +191,7 @@ class FollowerLogTest {
         assertThat(whenAllIsWritten).containsExactly(true);
     }
 
-    /** Ratis drops what was to be written before, and never answers for it. */
+    /** Ratis discards the pending writes, and never completes them. */
     @Test
     void aSnapshotEndsTheWaitForWhatCameBefore() throws Exception {
         FollowerLog log = new FollowerLog(server, Duration.ZERO);
@@ -202,13 +202,13 @@ class FollowerLogTest {
         assertThat(next).isCompletedWithValue(SUCCESS);
     }
 
-    /** Who has voted for a newer leader may have done so before the entries came. */
+    /** The follower may have voted for a newer leader before the entries were appended. */
     @Test
     void whatCameAfterTheVoteForAnotherIsNotSaidToBeThere() throws Exception {
         server.follows = false;
         CompletableFuture<AppendEntriesReplyProto> late = log.append(request(5, 1, 1));
         server.answers.get(0).complete(SUCCESS);
-        assertThatThrownBy(late::join).hasMessageContaining("follows a newer leader than that of term 5");
+        assertThatThrownBy(late::join).hasMessageContaining("follows a leader newer than term 5");
     }
 
     @Test
@@ -219,7 +219,7 @@ class FollowerLogTest {
         assertThat(ratis(5, 2).hasWritten(request(5, 1, 3))).isFalse();
     }
 
-    /** A server in this term, whose log is written up to there. */
+    /** Creates a server in this term, whose log is written up to this index. */
     private static FollowerLog.Server ratis(long term, long written) {
         RaftLog log = only(RaftLog.class, Map.of("getFlushIndex", written));
         DivisionInfo info = only(DivisionInfo.class, Map.of("getCurrentTerm", term));
@@ -229,7 +229,7 @@ class FollowerLogTest {
         return new FollowerLog.RatisServer(only(RaftServer.class, Map.of("getDivision", division)));
     }
 
-    /** One that knows these answers alone, by the names of its methods. */
+    /** Creates a stub that returns only these results, by method name. */
     private static <T> T only(Class<T> type, Map<String, Object> answers) {
         return type.cast(Proxy.newProxyInstance(
                 type.getClassLoader(),

@@ -14,12 +14,12 @@ import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 
 /**
- * A follower as Ratis 3.3.0 has it where {@code append-entries.compose} is off: it looks at the term of a request in one step and
- * appends in another, its memory knows an entry before its disk does, and an entry that memory has is answered at once. An
- * entry is its term; the first has index 1.
+ * Models a Ratis 3.3.0 follower with {@code append-entries.compose} off. It checks a request's term and appends in
+ * separate steps, caches an entry before writing it, and acknowledges a cached entry immediately. An entry is
+ * represented by its term; the first has index 1.
  */
 final class ModelFollower implements FollowerLog.Server {
-    /** What the disk is to do: to write an entry, or to cut off the log from there. */
+    /** A disk operation: writes an entry, or truncates the log at an index. */
     private record Task(int index, long term, boolean cuts, CompletableFuture<Void> done) {}
 
     private final Runnable pause;
@@ -29,7 +29,7 @@ final class ModelFollower implements FollowerLog.Server {
     private long term;
     private boolean failed;
 
-    /** With what a thread calls wherever another may go first. */
+    /** Takes the action that a thread runs at each point where another may be scheduled. */
     ModelFollower(Runnable pause) {
         this.pause = pause;
     }
@@ -41,7 +41,7 @@ final class ModelFollower implements FollowerLog.Server {
         if (refusal != AppendResult.SUCCESS) {
             return CompletableFuture.completedFuture(reply(refusal));
         }
-        pause.run(); // until those who sent for this member have ended, if it led before
+        pause.run(); // until its appenders have stopped, if it was the leader
         return appended(request).thenApply(none -> reply(AppendResult.SUCCESS));
     }
 
@@ -87,7 +87,7 @@ final class ModelFollower implements FollowerLog.Server {
         return !tasks.isEmpty();
     }
 
-    /** The disk does the next that it is to do; once it has failed, nothing is written any more. */
+    /** Runs the next disk operation. After a failure nothing more is written. */
     void write(boolean fails) {
         Task next;
         synchronized (this) {
@@ -108,7 +108,7 @@ final class ModelFollower implements FollowerLog.Server {
         }
     }
 
-    /** Votes for who has this log, unless its own is newer. */
+    /** Votes for a candidate with this log, unless the follower's own is newer. */
     synchronized boolean vote(long newTerm, List<Long> log) {
         long last = memory.isEmpty() ? 0 : memory.get(memory.size() - 1);
         long candidates = log.isEmpty() ? 0 : log.get(log.size() - 1);
@@ -119,7 +119,7 @@ final class ModelFollower implements FollowerLog.Server {
         return true;
     }
 
-    /** Whether all this would be there after the end of the process. */
+    /** Returns whether these entries would survive a crash. */
     synchronized boolean keeps(List<Long> entries) {
         return disk.size() >= entries.size() && disk.subList(0, entries.size()).equals(entries);
     }
