@@ -121,7 +121,7 @@ class StorageFailuresIT extends ClusterFixture {
         c.start();
 
         cluster.assertOneCluster("k", "old");
-        assertThat(c.log()).contains("damaged");
+        assertThat(c.log()).contains("is corrupt");
     }
 
     @Test
