@@ -1,5 +1,6 @@
 package io.concordcache.raft.ratis;
 
+import java.util.concurrent.ExecutorService;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assumptions.assumeThat;
@@ -102,6 +103,16 @@ class EngineTest {
         assertThat(LogFiles.check(current, machine.snapshotIndex()))
                 .as("LogFiles: names and content of the files of the log")
                 .isEqualTo(machine.applied().get());
+    }
+
+    /** A member starts without these two, so no other test would miss them. */
+    @Test
+    void theInternalsThatAreNotResolvedAtStartupExist() throws Exception {
+        String impl = "org.apache.ratis.server.impl.";
+        assertThat(Class.forName(impl + "FollowerInfoImpl").getDeclaredMethod("catchUp").getReturnType())
+                .isEqualTo(void.class);
+        assertThat(Class.forName(impl + "RaftServerImpl").getDeclaredField("serverExecutor").getType())
+                .isEqualTo(ExecutorService.class);
     }
 
     @Test
