@@ -14,7 +14,7 @@ import javax.management.JMException;
 import javax.management.ObjectName;
 import org.jspecify.annotations.Nullable;
 
-/** {@link StoreMXBean} of a store, in the platform's MBean server. */
+/** Exposes a store as a {@link StoreMXBean} in the platform MBean server. */
 public final class StoreBean implements StoreMXBean {
     private static final String CLIENT = "client";
 
@@ -24,15 +24,16 @@ public final class StoreBean implements StoreMXBean {
         this.store = store;
     }
 
-    /** Keeps the bean shown until it is closed. */
+    /** Unregisters the bean when closed. */
     public interface Registration extends AutoCloseable {
         @Override
         void close();
     }
 
     /**
-     * Shows a store as {@code io.concordcache:type=Store,cluster=…,id=…}; {@code id} is that of the member, or {@code
-     * client}. If that name is taken {@code ,number=2} follows, or more.
+     * Registers a store as {@code io.concordcache:type=Store,cluster=…,id=…}, where {@code id} is the member's id. A
+     * client has {@code id=client} and no {@code cluster}. If the name is taken, appends {@code ,number=2} or the next
+     * free number.
      */
     public static Registration register(CacheStore store) {
         MemberMetrics member = store.metrics().member();
@@ -49,7 +50,7 @@ public final class StoreBean implements StoreMXBean {
         return () -> unregister(registered);
     }
 
-    /** Null if the name is taken. */
+    /** Returns null if the name is taken. */
     private static @Nullable ObjectName register(StoreBean bean, String name) {
         try {
             return ManagementFactory.getPlatformMBeanServer()
@@ -66,7 +67,7 @@ public final class StoreBean implements StoreMXBean {
         try {
             ManagementFactory.getPlatformMBeanServer().unregisterMBean(name);
         } catch (InstanceNotFoundException e) {
-            return; // closed twice, or by somebody else
+            return; // already unregistered, by an earlier close or by other code
         } catch (JMException e) {
             throw new IllegalStateException("the MBean " + name + " cannot be unregistered", e);
         }

@@ -4,22 +4,22 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a store sees of itself, without a message to anybody: {@link io.concordcache.raft.store.StoreMetrics}, where the words
- * are explained. At a client only the commands, the caches and the memory are told of; its numbers of a member are 0.
+ * The local metrics of a store; reading them sends no messages. {@link io.concordcache.raft.store.StoreMetrics} defines
+ * the terms. A client reports only commands, caches and memory; its member metrics are 0.
  */
 public interface StoreMXBean {
     String getCluster();
 
-    /** LEADER, FOLLOWER, REPLICA, CANDIDATE, JOINING or IMPAIRED; CLIENT for a client. */
+    /** Returns LEADER, FOLLOWER, REPLICA, CANDIDATE, JOINING or IMPAIRED; CLIENT for a client. */
     String getRole();
 
-    /** Null if it knows none, or for a client. */
+    /** Returns the leader's name; null if it is unknown, or for a client. */
     @Nullable
     String getLeader();
 
     boolean isServing();
 
-    /** What keeps it from serving, or a fatal error of one of its threads; null for nothing. */
+    /** Returns why the store cannot serve, or a fatal error on one of its threads; null if there is no problem. */
     @Nullable
     String getProblem();
 
@@ -55,44 +55,44 @@ public interface StoreMXBean {
 
     long getCommandsQueued();
 
-    /** The budget, {@code memory.max}. */
+    /** Returns the memory budget, {@code memory.max}. */
     default long getMemoryMaxBytes() {
         return 0;
     }
 
-    /** Data, near caches and buffers together; an estimate. */
+    /** Returns the estimated total size of data, near caches and buffers. */
     default long getMemoryUsedBytes() {
         return 0;
     }
 
-    /** The part of the budget that replicated data may take; 0 for a client. */
+    /** Returns the share of the budget available to replicated data; 0 for a client. */
     default long getMemoryDataLimitBytes() {
         return 0;
     }
 
-    /** Of replicated data; 0 for a client. */
+    /** Returns the size of the replicated data; 0 for a client. */
     default long getMemoryDataBytes() {
         return 0;
     }
 
-    /** The part of the data that eviction can free. */
+    /** Returns the size of the data that eviction can free. */
     default long getMemoryEvictableBytes() {
         return 0;
     }
 
-    /** Entries that this member evicted for the budget while it led. */
+    /** Returns the number of entries that this member evicted as leader to stay within the budget. */
     default long getMemoryEvictions() {
         return 0;
     }
 
-    /** Writes that this member refused for the budget while it led. */
+    /** Returns the number of writes that this member rejected as leader to stay within the budget. */
     default long getMemoryRefusedWrites() {
         return 0;
     }
 
-    /** By the name of the cache; empty for a client. */
+    /** Returns the number of entries by cache name; empty for a client. */
     Map<String, Long> getEntriesOfCaches();
 
-    /** By the name of the cache; keys and values. Empty for a client. */
+    /** Returns the size of keys and values by cache name; empty for a client. */
     Map<String, Long> getBytesOfCaches();
 }

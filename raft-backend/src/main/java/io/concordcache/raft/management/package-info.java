@@ -1,4 +1,4 @@
-/** A store as a bean of JMX. */
+/** Exposes the metrics of a store through JMX. */
 @NullMarked
 package io.concordcache.raft.management;
 

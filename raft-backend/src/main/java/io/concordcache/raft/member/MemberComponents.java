@@ -89,12 +89,12 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a member is made of, and who hears of whom. Nothing runs before {@link Replica#start}; {@link MemberLifecycle} does the rest
- * of the start, and the end.
+ * Creates and wires the components of one incarnation of a member. Nothing runs until {@link MemberLifecycle} starts
+ * them.
  */
 final class MemberComponents {
     final MemberSettings settings;
-    /** Null for a member that stands alone; so are the parts that a cluster needs. */
+    /** Null for a single node, as are the components that only a cluster needs. */
     final @Nullable ClusterSettings cluster;
 
     final StoreDirectory directory;
@@ -118,9 +118,9 @@ final class MemberComponents {
 
     private final LeaderClock clock = new LeaderClock(System::currentTimeMillis, System::nanoTime);
     private final LogWriter writer;
-    /** The way of callers to the log. */
+    /** Commits the writes of callers. */
     final GroupCommit commit;
-    /** The way of evictions, ticks and read leases to the log, so that no caller waits for them. */
+    /** Commits evictions, ticks and read leases separately, so that callers do not wait for them. */
     final GroupCommit upkeep;
 
     final Writes writes;
@@ -152,10 +152,10 @@ final class MemberComponents {
     private final @Nullable MemberService service;
 
     /**
-     * Reads the files that the settings name, and connects to nobody.
+     * Reads the files that the settings name. Opens no connections.
      *
      * @param predecessor null unless an earlier incarnation in this process held data
-     * @throws io.concordcache.raft.store.StartException if one cannot be used; the message says why and what to do
+     * @throws io.concordcache.raft.store.StartException if a file cannot be used; the message says why and what to do
      */
     MemberComponents(
             MemberSettings settings,
@@ -277,7 +277,7 @@ final class MemberComponents {
                 : null;
     }
 
-    /** For how many nanoseconds clients may count on this member: as long as it may itself. */
+    /** Returns the remaining nanoseconds of this member's read lease, which bounds the leases of its clients. */
     private long ownLease(long now) {
         if (replica.leadsAlone()) {
             return Long.MAX_VALUE;
@@ -289,7 +289,10 @@ final class MemberComponents {
         return left;
     }
 
-    /** Those of the log; without a leader also those that the probes have found, one of whom may lead. */
+    /**
+     * Returns the members in the log. Without a known leader, adds those found by probes, since one of them may be the
+     * leader.
+     */
     private List<Member> currentMembers() {
         return standing.leader() != null || monitor == null
                 ? replica.members()
@@ -313,7 +316,7 @@ final class MemberComponents {
         evictor.checkPressure(replica.state());
     }
 
-    /** Learns the memory budgets of the other members, if this one leads or may do so. */
+    /** Polls the memory budgets of the other members, if this one is the leader or a voter. */
     void pollBudgets() {
         if (replica.isLeading()) {
             budgets.refresh(cluster == null ? List.of() : replica.members());
@@ -338,12 +341,12 @@ final class MemberComponents {
                 breaker);
     }
 
-    /** Where Ratis keeps what it has of the group. */
+    /** Returns Ratis' storage directory for the Raft group. */
     private Path group() {
         return RatisMember.groupDirectory(directory.path(), settings.clusterName());
     }
 
-    /** How the Raft server of this member is started. */
+    /** Starts this member's Raft server. */
     private final class Starter implements Replica.Starter {
         @Override
         public RatisMember start(RatisStateMachine machine) {
@@ -372,7 +375,7 @@ final class MemberComponents {
             }
         }
 
-        /** A damaged snapshot is taken from another member. */
+        /** Replaces a corrupt snapshot with one from another member. */
         @Override
         public boolean mend() {
             return cluster != null
@@ -390,7 +393,7 @@ final class MemberComponents {
         }
     }
 
-    /** Who hears what the log brings. */
+    /** Dispatches the replica's events to the other components. */
     private final class News implements Replica.Listener {
         @Override
         public void changed(List<Change> changes) {
@@ -464,7 +467,7 @@ final class MemberComponents {
         }
     }
 
-    /** Who is told which entries of bounded caches are read here. */
+    /** Locates the leader for the evictor, which reports reads of bounded caches to it. */
     private final class Lead implements Evictor.Lead {
         @Override
         public boolean isHere() {

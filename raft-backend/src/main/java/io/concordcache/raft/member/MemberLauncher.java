@@ -23,10 +23,10 @@ import org.jspecify.annotations.Nullable;
 /** Prepares the directory for an incarnation of a member, and starts its Raft server. */
 final class MemberLauncher {
     /**
-     * What one incarnation hands to the next.
+     * State passed from one incarnation to the next.
      *
-     * @param decision why the earlier one ended; null to start from what the directory has
-     * @param predecessor that of the earlier one
+     * @param decision why the previous one ended; null to start from the contents of the directory
+     * @param predecessor the previous incarnation's predecessor
      */
     record Handover(@Nullable Decision decision, @Nullable Predecessor predecessor) {
         static final Handover NONE = new Handover(null, null);
@@ -35,9 +35,9 @@ final class MemberLauncher {
     private MemberLauncher() {}
 
     /**
-     * Starts a member, which may not know its cluster yet.
+     * Starts a member without waiting for its cluster.
      *
-     * @throws StartException if it cannot; the message says why and what to do
+     * @throws StartException if the start fails; the message says why and what to do
      */
     static MemberLifecycle open(MemberSettings settings, StoreRegistrations users, Handover handover) {
         RatisVersion.require();
@@ -102,12 +102,12 @@ final class MemberLauncher {
         return new MemberComponents(settings.with(cluster.withSelf(self)), directory, users, predecessor);
     }
 
-    /** Fails now, and not at the first large entry. */
+    /** Fails at startup rather than at the first large entry. */
     private static void requireLibrary(Compression linkCompression) {
         try {
             linkCompression.requireLibrary();
         } catch (MarshalException e) {
-            throw new StartException("what members send each other cannot be compressed here: " + e.getMessage(), e);
+            throw new StartException("link compression is not available: " + e.getMessage(), e);
         }
     }
 }

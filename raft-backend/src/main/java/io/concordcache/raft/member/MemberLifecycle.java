@@ -33,16 +33,16 @@ import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
-/** The start of a member after its Raft server runs, what is looked after while it serves, and its end. */
+/** Starts one incarnation of a member, schedules its periodic tasks, and shuts it down. */
 final class MemberLifecycle {
     private static final Logger LOG = Log.of(MemberLifecycle.class);
-    /** Longer than a log that does not end is waited for: whoever starts again in this directory needs it. */
+    /** Longer than the wait for the log to close, since the next store in this directory needs it closed. */
     private static final long CLOSE_TIMEOUT_MILLIS = 45_000;
 
     /** How long a graceful shutdown waits for a snapshot that is being written. */
     private static final long SNAPSHOT_GRACE_SECONDS = 5;
 
-    /** For a cancelled snapshot, which may be in an fsync of gigabytes. */
+    /** How long to wait for a cancelled snapshot, which may be in an fsync of gigabytes. */
     private static final long SNAPSHOT_CANCEL_SECONDS = 120;
 
     private static final long INTERRUPTED_MILLIS = 3_000;
@@ -50,19 +50,19 @@ final class MemberLifecycle {
     private static final long CATCH_UP_POLL_MILLIS = 200;
     private static final long CONNECT_NANOS = TimeUnit.SECONDS.toNanos(2);
     private static final long CONNECT_PAUSE_MILLIS = 20;
-    /** How often we look whether Ratis gave the member up, and whether it can be started again. */
+    /** How often to check whether Ratis has stopped the server and whether it can be restarted. */
     private static final long SUPERVISE_MILLIS = 500;
 
-    /** Platforms give a process 10 to 30 seconds to end. */
-    private static final Duration LEAVE_PATIENCE = Duration.ofSeconds(10);
+    /** Container platforms allow a process 10 to 30 seconds to shut down. */
+    private static final Duration LEAVE_TIMEOUT = Duration.ofSeconds(10);
 
     private final MemberComponents parts;
     private final ErrorWatchdog watchdog;
 
-    /** The read barrier that the start waits for; null for none. Used by the thread that waits. */
+    /** The read barrier that startup is waiting for, or null. Confined to the starting thread. */
     private @Nullable CompletableFuture<Void> catchUp;
 
-    /** Whether this member was part of its cluster, and so has something to leave. */
+    /** Whether this member has served, and so has to leave its cluster on shutdown. */
     private volatile boolean served;
 
     MemberLifecycle(MemberComponents parts) {
@@ -77,7 +77,7 @@ final class MemberLifecycle {
     /**
      * Starts the Raft server; blocks.
      *
-     * @param bootstrap one that the previous incarnation decided; null for none
+     * @param bootstrap the bootstrap that the previous incarnation decided, or null
      */
     void start(Decision.@Nullable Bootstrap bootstrap) {
         parts.replica.start();
@@ -96,7 +96,7 @@ final class MemberLifecycle {
     }
 
     /**
-     * Waits until the member serves; one that an operator has to add, until it waits for that.
+     * Waits until the member serves or, if an operator has to add it, until it is ready to be added.
      *
      * @return false if this incarnation has {@link #ended} instead
      */
@@ -133,19 +133,19 @@ final class MemberLifecycle {
         return true;
     }
 
-    /** Whether somebody has to add this member. */
+    /** Returns whether an operator has to add this member. */
     private static boolean isToBeAdded(ClusterSettings cluster) {
         return cluster.joining() && !cluster.takesIn() && !cluster.self().isLaterLife();
     }
 
     private void tellTheLog() {
         String data = parts.settings.durability() == Durability.MEMORY
-                ? "nothing is kept when " + (parts.cluster == null ? "it ends" : "more than half of them end")
+                ? "data is lost when " + (parts.cluster == null ? "it stops" : "a majority of the members stops")
                         + " (durability memory)" + temporaryFiles()
                 : "data in " + parts.directory.path() + " (durability "
                         + parts.settings.durability().name().toLowerCase(Locale.ROOT) + ")";
         if (parts.cluster == null) {
-            parts.log.serves("cluster '" + parts.settings.clusterName() + "', alone in this JVM", null, data);
+            parts.log.serves("cluster '" + parts.settings.clusterName() + "', single node", null, data);
             return;
         }
         String who = "member " + parts.cluster.self() + " of cluster '" + parts.settings.clusterName() + "'";
@@ -161,7 +161,10 @@ final class MemberLifecycle {
                         + data);
     }
 
-    /** What a member with durability {@code memory} writes to files nevertheless; a single node writes no entries. */
+    /**
+     * Describes the files that a cluster member writes despite durability {@code memory}. A single node writes no
+     * entries.
+     */
     private String temporaryFiles() {
         return parts.cluster == null
                 ? ""
@@ -210,7 +213,7 @@ final class MemberLifecycle {
                         + Objects.requireNonNullElse(parts.standing.problem(), usual + "; see concord status"));
             }
             if (Thread.currentThread().isInterrupted()) {
-                throw new StartException("interrupted while the store started");
+                throw new StartException("interrupted while the store was starting");
             }
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(START_PAUSE_MILLIS));
         }
@@ -226,8 +229,8 @@ final class MemberLifecycle {
     }
 
     /**
-     * One that comes to a cluster that serves can be elected at once, and vote: whoever replaces all members one after the other
-     * ends the next when it hears that this one serves. Waits a moment at most.
+     * Waits briefly for connections to the other voters, so that a rejoined member can vote and be elected at once. A
+     * rolling restart stops the next member as soon as this one serves.
      */
     private void awaitConnections() {
         long began = System.nanoTime();
@@ -241,7 +244,7 @@ final class MemberLifecycle {
         }
     }
 
-    /** Waits a moment for the read barrier. One that takes longer stays pending for the next call. */
+    /** Waits briefly for the read barrier. If it takes longer, it stays pending for the next call. */
     private boolean isUpToDate() {
         CompletableFuture<Void> pass =
                 catchUp == null || catchUp.isCompletedExceptionally() ? parts.barrier.await() : catchUp;
@@ -253,13 +256,13 @@ final class MemberLifecycle {
             return false;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new StartException("interrupted while the store started", e);
+            throw new StartException("interrupted while the store was starting", e);
         }
     }
 
     private void supervise() {
         if (parts.closed.get()) {
-            return; // one that leaves has no server any more, and needs none
+            return; // a member that is shutting down must not restart its server
         }
         RatisMember started = parts.replica.memberOrNull();
         Voters voters = started == null ? null : started.voters();
@@ -276,7 +279,7 @@ final class MemberLifecycle {
         }
     }
 
-    /** Ends the member; waits for that for 45 s at most, for 3 s if it is interrupted. Does nothing the second time. */
+    /** Shuts the member down, waiting up to 45 s, or 3 s if interrupted. Idempotent. */
     void close() {
         if (!parts.closed.compareAndSet(false, true)) {
             return;
@@ -290,7 +293,7 @@ final class MemberLifecycle {
         if (running != null && parts.cluster != null) {
             parts.leases.giveBack();
             if (parts.departure != null) {
-                parts.departure.run(running, served ? LEAVE_PATIENCE : Duration.ZERO);
+                parts.departure.run(running, served ? LEAVE_TIMEOUT : Duration.ZERO);
             }
         }
         parts.replica.close();
@@ -306,7 +309,7 @@ final class MemberLifecycle {
             RatisMember ending = parts.replica.awaitStart();
             if (ending != null) {
                 ending.close();
-                parts.replica.awaitEnd(); // else the next store in this directory would find it still written
+                parts.replica.awaitEnd(); // or the next store in this directory could find files still being written
             }
             if (parts.tls != null) {
                 parts.tls.close();
@@ -324,7 +327,10 @@ final class MemberLifecycle {
         }
     }
 
-    /** Waits for it; one who is interrupted waits a little, too, for the next store needs the directory and the port. */
+    /**
+     * Waits for the closing thread; briefly even if interrupted, because the next store needs the directory and the
+     * port.
+     */
     private static boolean hasEnded(Thread closer) {
         try {
             closer.join(CLOSE_TIMEOUT_MILLIS);
@@ -345,7 +351,7 @@ final class MemberLifecycle {
             if (parts.snapshotWriter.awaitTermination(SNAPSHOT_GRACE_SECONDS, TimeUnit.SECONDS)) {
                 return;
             }
-            parts.replica.stateMachine().release(); // cancels it; the log has all that it would hold
+            parts.replica.stateMachine().release(); // cancels the snapshot; the log has all of its content
             if (!parts.snapshotWriter.awaitTermination(SNAPSHOT_CANCEL_SECONDS, TimeUnit.SECONDS)) {
                 LOG.warn("a snapshot is still being written to {}", parts.directory.path());
             }

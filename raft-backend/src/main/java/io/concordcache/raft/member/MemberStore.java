@@ -47,10 +47,11 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The caches of a member in this JVM, alone or in a cluster.
+ * The cache store of a member in this JVM, either a single node or part of a cluster.
  *
- * <p>Reads come from its own replica; in a cluster a linearizable one waits for the {@link io.concordcache.raft.member.read.ReadBarrier} first. Writes go to
- * the leader's log, and return when they are applied there and here.
+ * <p>Reads use the local replica; in a cluster a linearizable read needs a read lease or waits for the
+ * {@link io.concordcache.raft.member.read.ReadBarrier}. Writes go to the leader's log, and return once they are applied
+ * on the leader and locally.
  */
 public final class MemberStore implements CacheStore {
     private final MemberSettings settings;
@@ -80,15 +81,15 @@ public final class MemberStore implements CacheStore {
         constructed.complete(supervisor);
     }
 
-    /** A member can be asked for a read before the constructor has returned. */
+    /** Waits for the constructor, because a read request can arrive before it has returned. */
     private CircuitBreaker.Probe probe() {
         return new QuorumProbe(() -> constructed.join().latest().parts());
     }
 
     /**
-     * Starts a member and waits until it serves; one that is joining, until it waits to be added.
+     * Starts a member and waits until it serves or, if it is joining, until it is ready to be added.
      *
-     * @throws StartException if it cannot; the message says why and what to do
+     * @throws StartException if the start fails; the message says why and what to do
      */
     public static MemberStore start(MemberSettings settings) {
         return start(settings, store -> {});
@@ -97,7 +98,7 @@ public final class MemberStore implements CacheStore {
     /**
      * As {@link #start(MemberSettings)}, with access to the store while it waits for its cluster.
      *
-     * @param opened called once, as soon as the store answers {@link #metrics}, {@link #admin} and {@link #close}
+     * @param opened called once, as soon as {@link #metrics}, {@link #admin} and {@link #close} can be used
      */
     public static MemberStore start(MemberSettings settings, Consumer<MemberStore> opened) {
         return start(settings, CacheDefinition::named, opened);
@@ -106,7 +107,7 @@ public final class MemberStore implements CacheStore {
     /**
      * As {@link #start(MemberSettings, Consumer)}, for a server.
      *
-     * @param serverDefinitions answers {@link #serverDefinition}; must not block
+     * @param serverDefinitions implements {@link #serverDefinition}; must not block
      */
     public static MemberStore start(
             MemberSettings settings,
@@ -123,7 +124,7 @@ public final class MemberStore implements CacheStore {
         }
     }
 
-    /** With a member that may not know a leader yet, see {@link #awaitService}. */
+    /** Starts a member without waiting for a leader; see {@link #awaitService}. */
     static MemberStore open(MemberSettings settings) {
         return open(settings, CacheDefinition::named);
     }
@@ -147,13 +148,13 @@ public final class MemberStore implements CacheStore {
         users.memory().close();
     }
 
-    // What it is made of, for whoever looks into it
+    // Internals, also used by tests
 
     MemberComponents parts() {
         return supervisor.serving();
     }
 
-    /** The newest incarnation, which may not serve yet. */
+    /** Returns the newest incarnation, which may not serve yet. */
     private MemberComponents latest() {
         return supervisor.latest().parts();
     }
@@ -167,7 +168,7 @@ public final class MemberStore implements CacheStore {
         return latest().replica.stateMachine();
     }
 
-    // The caches
+    // CacheStore
 
     @Override
     public CompletableFuture<List<Outcome>> submit(Command command) {
@@ -209,7 +210,7 @@ public final class MemberStore implements CacheStore {
 
     @Override
     public EntryReader reader(long cacheId, @Nullable NearBounds near) {
-        // Next to the replica there is nothing nearer.
+        // A member reads its local replica, so it needs no near cache.
         return settings.cluster() != null
                 ? new LastingReader(cacheId)
                 : parts().reads.reader(cacheId);
@@ -315,7 +316,7 @@ public final class MemberStore implements CacheStore {
         return users.memory();
     }
 
-    /** Of callers, and of what the member does of its own accord. */
+    /** Sums user and background commit metrics. */
     private StoreMetrics.CommitMetrics commitMetrics() {
         StoreMetrics.CommitMetrics callers = latest().commit.metrics();
         StoreMetrics.CommitMetrics own = latest().upkeep.metrics();
@@ -335,7 +336,7 @@ public final class MemberStore implements CacheStore {
         if (!latest().closed.get()) {
             try {
                 return latest().standing.metrics(latest().replica.memberOrNull());
-            } catch (IllegalStateException e) { // of a log that was closed meanwhile
+            } catch (IllegalStateException e) { // the log may have been closed concurrently
                 if (!latest().closed.get()) {
                     throw e;
                 }
@@ -380,7 +381,7 @@ public final class MemberStore implements CacheStore {
         return cluster != null && cluster.startsEmpty();
     }
 
-    /** Reads the replica of the life that runs now. */
+    /** Reads from the replica of whichever incarnation is serving. */
     private final class LastingReader implements EntryReader {
         private record Current(MemberComponents of, MemberReader reader) {}
 

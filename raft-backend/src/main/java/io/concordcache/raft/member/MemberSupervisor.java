@@ -14,15 +14,15 @@ import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
-/** Runs a member through its incarnations: when one ends, the next takes its place under the same store. Thread-safe. */
+/** Runs the successive incarnations of a member: when one ends, starts the next behind the same store. Thread-safe. */
 final class MemberSupervisor implements AutoCloseable {
     private static final Logger LOG = Log.of(MemberSupervisor.class);
     private static final long RETRY_MILLIS = 1_000;
 
-    /** For an incarnation that is being started. */
+    /** How long closing waits for an incarnation that is starting. */
     private static final long CLOSE_MILLIS = 45_000;
 
-    /** For so long a start goes on with new incarnations. */
+    /** How long startup keeps trying new incarnations. */
     private static final long RESTARTS_NANOS = TimeUnit.MINUTES.toNanos(2);
 
     private final MemberSettings settings;
@@ -30,10 +30,10 @@ final class MemberSupervisor implements AutoCloseable {
 
     private volatile MemberLifecycle latest;
 
-    /** The incarnation that served last; null until the first does. It answers callers while the next one catches up. */
+    /** The incarnation that served last; null until the first does. Callers use it while the next one catches up. */
     private volatile @Nullable MemberComponents serving;
 
-    /** Replaces an incarnation that has served; null if none has ended. */
+    /** The thread that replaces an incarnation that has served; null if none has ended. */
     private volatile @Nullable Thread rejoining;
 
     private volatile boolean closed;
@@ -41,7 +41,7 @@ final class MemberSupervisor implements AutoCloseable {
     /**
      * Starts the Raft server.
      *
-     * @throws StartException if it cannot; the message says why and what to do
+     * @throws StartException if the start fails; the message says why and what to do
      */
     MemberSupervisor(MemberSettings settings, StoreRegistrations users) {
         this.settings = settings;
@@ -67,7 +67,7 @@ final class MemberSupervisor implements AutoCloseable {
     /**
      * Waits until the member serves, in this incarnation or a later one.
      *
-     * @throws StartException if it does not within the start timeout, or must not
+     * @throws StartException if the start times out or the member has to stop
      */
     void awaitService() {
         if (!latest.awaitService()) {
@@ -82,7 +82,7 @@ final class MemberSupervisor implements AutoCloseable {
         });
     }
 
-    /** The time counts from here, because the first incarnation may have spent long on its data. */
+    /** The timeout starts here, because the first incarnation may have taken long to load its data. */
     private void restartUntilServing() {
         long began = System.nanoTime();
         do {
@@ -103,7 +103,7 @@ final class MemberSupervisor implements AutoCloseable {
         }
         if (closed) {
             latest.close();
-            throw new StartException("the store was closed while it started");
+            throw new StartException("the store was closed while it was starting");
         }
     }
 
@@ -130,7 +130,7 @@ final class MemberSupervisor implements AutoCloseable {
                 awaitService();
                 users.subscriptions().publishMissed();
                 return;
-            } catch (RuntimeException e) { // nobody else would try again
+            } catch (RuntimeException e) { // only this loop retries
                 if (!closed) {
                     LOG.warn("The member cannot rejoin yet: {}", String.valueOf(e.getMessage()));
                     LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(RETRY_MILLIS));
@@ -139,7 +139,10 @@ final class MemberSupervisor implements AutoCloseable {
         }
     }
 
-    /** The next attempt starts from what the directory has, as a new process would, but stays bound to its cluster. */
+    /**
+     * The next attempt starts from the contents of the directory, as a new process would, but stays bound to its
+     * cluster.
+     */
     private static MemberLauncher.Handover afterFailure(MemberLifecycle failed) {
         return new MemberLauncher.Handover(
                 null, Objects.requireNonNull(failed.parts().monitor).predecessor());
@@ -172,7 +175,7 @@ final class MemberSupervisor implements AutoCloseable {
         } else if (decision instanceof Decision.Discard discard) {
             return discard.why();
         }
-        return "more than half of the members have no data, so they bootstrap an empty cluster";
+        return "a majority of the members have no data, so they bootstrap an empty cluster";
     }
 
     @Override

@@ -15,7 +15,7 @@ final class QuorumProbe implements CircuitBreaker.Probe {
     private final Supplier<MemberComponents> latest;
     private @Nullable CompletableFuture<Void> pass;
 
-    /** @param latest the newest incarnation; the barrier of one that ends fails its waiters */
+    /** @param latest supplies the newest incarnation; when one ends, its barrier fails all waiters */
     QuorumProbe(Supplier<MemberComponents> latest) {
         this.latest = latest;
     }
@@ -28,7 +28,7 @@ final class QuorumProbe implements CircuitBreaker.Probe {
         try {
             pass.get(nanos, TimeUnit.NANOSECONDS);
             return true;
-        } catch (TimeoutException | InterruptedException e) { // only the breaker ends its probe
+        } catch (TimeoutException | InterruptedException e) { // only the circuit breaker ends its probe
             return false;
         } catch (ExecutionException | CancellationException e) {
             pass = null;
@@ -40,7 +40,7 @@ final class QuorumProbe implements CircuitBreaker.Probe {
     @Override
     public String failure() {
         String problem = latest.get().standing.problem();
-        return "this member reaches no majority of the members, or cannot catch up with it"
+        return "this member cannot reach a majority of the members, or cannot catch up with them"
                 + (problem == null ? "" : "; " + problem);
     }
 

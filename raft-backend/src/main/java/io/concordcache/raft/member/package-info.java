@@ -1,4 +1,6 @@
-/** The store of a member, which reads its own replica. */
+/**
+ * The cache store of a member, and the wiring and lifecycle of its components. Internal: not part of the public API.
+ */
 @NullMarked
 package io.concordcache.raft.member;
 

@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 
-/** Decides, on the leader, whether a member is added and whose place it takes. */
+/** Decides, on the leader, whether a member is added and which member it replaces. */
 public final class AdmissionPolicy {
     /** The outcome of a request to add a member. */
     public sealed interface Outcome {}
@@ -23,7 +23,7 @@ public final class AdmissionPolicy {
      * Decides one request.
      *
      * @param cluster the leader's settings
-     * @param isRunning whether a member of the configuration answers as itself
+     * @param isRunning whether a member of the configuration responds with the expected identity
      */
     public static Outcome decide(
             ClusterSettings cluster, ClusterId clusterId, Membership now, Member added, Predicate<Member> isRunning) {
@@ -37,11 +37,10 @@ public final class AdmissionPolicy {
                 continue;
             }
             if (!added.isLaterLife() || !(sameName || cluster.takesIn())) {
-                return new Refused("there is a member " + known + " already");
+                return new Refused("there is already a member " + known);
             }
             if (isRunning.test(known)) {
-                return new Refused("the member " + known + " runs, so " + added.address()
-                        + " cannot be the same: give each a name of its own");
+                return new Refused("the member " + known + " is running, so " + added.address() + " cannot replace it; give each member a unique name");
             }
             replaced.add(known);
         }
@@ -64,7 +63,10 @@ public final class AdmissionPolicy {
                 : new Admitted(now.withVoter(added));
     }
 
-    /** Why a command is refused under {@code start-empty}: the members count a majority by their list, so nobody else may vote. */
+    /**
+     * Explains why a command is refused under {@code start-empty}: members compute a quorum from their list, so no
+     * other member may vote.
+     */
     public static String fixedList(String command) {
         return command + " is not available with lost-majority start-empty, where the list names all members;"
                 + " start each member with lost-majority wait first";

@@ -2,7 +2,7 @@ package io.concordcache.raft.membership;
 
 import io.concordcache.raft.wire.Response.Here;
 
-/** Why a member cannot serve, and the command that helps; for status, health and log. */
+/** Builds the messages for status, health and log that say why a member cannot serve and which command helps. */
 final class Advice {
     private Advice() {}
 
@@ -10,18 +10,18 @@ final class Advice {
         return "concord members recover --servers " + survivor.member().address();
     }
 
-    /** How an operator makes a member forget its cluster. */
+    /** Explains how to make a member forget its cluster. */
     static String reset(MemberContext context) {
         return context.hasDisk()
                 ? "stop this member, move the directory away and start it again"
                 : "restart this member";
     }
 
-    /** @param view a member that has data of the cluster */
+    /** @param view a member that has the cluster's data */
     static String noQuorum(MemberContext context, Peers peers, Here view) {
         boolean losesData = !context.hasDisk() && !peers.own().members().isEmpty();
         String missing = "no quorum: of " + view.members().size() + " voters, " + peers.missingVoters(view)
-                + " do not answer or have lost their data. Start them; only if they run at other addresses, correct the"
+                + " do not respond or have lost their data. Start them; only if they run at other addresses, correct the"
                 + " list of members and restart this member" + (losesData ? ", which drops its copy of the data" : "");
         return context.cluster().startsEmpty()
                 ? missing

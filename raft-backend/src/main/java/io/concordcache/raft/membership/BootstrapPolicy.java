@@ -14,9 +14,10 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides when members without data bootstrap a cluster: when all of the list are empty, or, with {@code lost-majority:
- * start-empty}, more than half. The first of them by name draws the cluster id and fixes the configuration, and the others
- * follow it. Each member follows once, so of two concurrent bootstraps at most one finds a quorum. Not thread-safe.
+ * Decides when members without data bootstrap a cluster: when all listed members are empty or, with
+ * {@code lost-majority: start-empty}, a majority. The first of them by name generates the cluster id and fixes the
+ * configuration, and the others follow it. Each member follows once, so at most one of two concurrent bootstraps gets a
+ * quorum. Not thread-safe.
  */
 final class BootstrapPolicy {
     private final MemberContext context;
@@ -28,7 +29,7 @@ final class BootstrapPolicy {
         this.context = context;
     }
 
-    /** The bootstrap that another member has decided with this one; null if there is none. */
+    /** Returns the bootstrap in which another member has included this one, or null. */
     Decision.@Nullable Bootstrap follow(Peers peers) {
         Member self = context.self();
         for (Here here : peers.others()) {
@@ -51,7 +52,7 @@ final class BootstrapPolicy {
     }
 
     /**
-     * The bootstrap that this member decides; null if it is not its turn, or not yet.
+     * Returns the bootstrap that this member initiates; null if another member has to, or it is too early.
      *
      * @param list all initial members, this one included
      */
@@ -88,8 +89,8 @@ final class BootstrapPolicy {
     }
 
     /**
-     * Whether members outside the list have a cluster that takes precedence. With disks any data does, since a recovery can use it.
-     * Without, a cluster whose voters have all restarted is over.
+     * Returns whether members outside the list have a cluster that takes precedence. With disks any data does, since a
+     * recovery can use it. Without disks, a cluster whose voters have all restarted is lost.
      */
     private boolean mayContinue(Peers peers) {
         return !peers.surviving(ClusterId.NONE).isEmpty()
@@ -99,8 +100,8 @@ final class BootstrapPolicy {
     }
 
     /**
-     * How long the same members must have been empty. Where members outside the list may exist, their read leases must expire,
-     * and a cluster that they still run needs time to announce itself.
+     * Returns how long the same members must have been empty. If members outside the list may exist, their read leases
+     * must expire, and a cluster that they still run needs time to announce itself.
      */
     private Duration delay(boolean all) {
         ClusterSettings cluster = context.cluster();
@@ -111,7 +112,7 @@ final class BootstrapPolicy {
         return Collections.max(List.of(least, context.readLease().multipliedBy(2)));
     }
 
-    /** Where others may still have data, each member gets an id that no configuration has had. */
+    /** If other members may still have data, each member gets an id that no configuration has had. */
     private Decision.Bootstrap bootstrap(List<Member> list, Map<String, Here> without, boolean all) {
         Member self = context.self();
         List<Member> members = new ArrayList<>();

@@ -5,15 +5,15 @@ import io.concordcache.raft.wire.ClusterId;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** What a member does next about its place in the cluster. */
+/** A member's next membership action. */
 public sealed interface Decision {
     /** Nothing is to be done, and nothing is wrong. */
     Wait NONE = new Wait(null);
 
     /**
-     * Nothing can be done now.
+     * Wait, since nothing can be done now.
      *
-     * @param problem why the member cannot serve and what an operator can do; null if that is expected to pass
+     * @param problem why the member cannot serve and what an operator can do; null if the condition is expected to pass
      */
     record Wait(@Nullable String problem) implements Decision {}
 
@@ -39,9 +39,10 @@ public sealed interface Decision {
     record Recover(Membership membership) implements Decision {}
 
     /**
-     * Give up an incarnation that has no log entry, or fewer than the retired data. Retired data is restored; without any, start as {@code next}.
+     * Discard an incarnation that has no log entry, or fewer than the retired data. Restore retired data; without any,
+     * start as {@code next}.
      *
-     * @param isExpected whether this is the ordinary way of a newcomer, which deserves no warning
+     * @param isExpected whether this is the normal path of a new member, which needs no warning
      */
     record Discard(String why, Member next, boolean isExpected) implements Decision {}
 

@@ -9,7 +9,7 @@ public final class ExchangePolicy {
     private ExchangePolicy() {}
 
     /**
-     * Why a Raft message is refused; null if it is not. Members that a recovery left behind are fenced by its epoch.
+     * Returns why a Raft message is refused, or null. Members that a recovery left behind are fenced by its epoch.
      *
      * @param sender null for a member of release 0.2.0 or older
      */
@@ -23,7 +23,7 @@ public final class ExchangePolicy {
         return sender.epoch() < own.epoch() ? "the sender has missed a recovery of this cluster" : null;
     }
 
-    /** Why a request is refused; null if it is not. */
+    /** Returns why a request is refused, or null. */
     public static @Nullable String refusal(String self, ClusterId own, Envelope envelope) {
         if (!own.matches(envelope.clusterId())) {
             return otherCluster(own, envelope.clusterId());
@@ -37,12 +37,15 @@ public final class ExchangePolicy {
         return "this member belongs to the cluster with id " + own.text() + ", not " + sender.text();
     }
 
-    /** Whether a member reports its log position for another's read. This also guards readers that send no envelope. */
+    /**
+     * Returns whether a member reports its log position for another's read. This also guards readers that send no
+     * envelope.
+     */
     public static boolean reportsPosition(Membership membership, String self, String reader) {
         return membership.find(self) != null && membership.find(reader) != null;
     }
 
-    /** The cluster id of a follower whose log has reached the term of a leader with this id. */
+    /** Returns the cluster id of a follower whose log has reached the term of a leader with this id. */
     public static ClusterId following(ClusterId own, ClusterId leader) {
         return new ClusterId(
                 own.isKnown() ? own.bootstrap() : leader.bootstrap(), Math.max(own.epoch(), leader.epoch()));

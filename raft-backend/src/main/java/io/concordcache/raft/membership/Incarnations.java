@@ -5,12 +5,12 @@ import io.concordcache.raft.store.Member;
 import java.util.function.LongSupplier;
 
 /**
- * Decides as which incarnation a member starts. Its votes and acknowledgements are lost with its directory, so one that returns
- * without it is another member to Raft, under the same name.
+ * Chooses the incarnation that a member starts as. Its votes and acknowledgements are lost with its directory, so a
+ * member that returns without it is a different member to Raft, under the same name.
  */
 public final class Incarnations {
     /**
-     * What a directory holds.
+     * The contents of a directory.
      *
      * @param member the incarnation that it belongs to
      * @param hasGroup whether a Raft group was opened in it
@@ -21,7 +21,9 @@ public final class Incarnations {
 
     private Incarnations() {}
 
-    /** Whether the stored incarnation continues. If not, nothing that it did counted, and it is discarded. */
+    /**
+     * Returns whether the stored incarnation continues. If not, nothing that it did took effect, and it is discarded.
+     */
     public static boolean resumes(ClusterSettings cluster, Stored stored) {
         if (stored.hasEntries() || (stored.hasGroup() && stored.isInitialMember())) {
             return true;
@@ -34,14 +36,14 @@ public final class Incarnations {
     }
 
     /**
-     * Whether retired data comes back when the incarnation after it is discarded. Not with {@code start-empty}: others may have
-     * counted it as lost and bootstrapped a new cluster.
+     * Returns whether retired data is restored when the following incarnation is discarded. Not with
+     * {@code start-empty}: others may have considered it lost and bootstrapped a new cluster.
      */
     public static boolean restoresRetired(ClusterSettings cluster) {
         return !cluster.startsEmpty();
     }
 
-    /** The incarnation for an empty directory. */
+    /** Returns the incarnation for an empty directory. */
     public static Member forEmptyDirectory(ClusterSettings cluster, LongSupplier random) {
         Member first = first(cluster.self());
         return cluster.startsEmpty() || (cluster.takesIn() && cluster.joining())
@@ -49,7 +51,7 @@ public final class Incarnations {
                 : first;
     }
 
-    /** A member as the settings name it. */
+    /** Returns the member's first incarnation, as the settings name it. */
     public static Member first(Member member) {
         return new Member(member.name(), member.host(), member.port());
     }

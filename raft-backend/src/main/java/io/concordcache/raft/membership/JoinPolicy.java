@@ -20,17 +20,17 @@ final class JoinPolicy {
     private final ClusterSettings cluster;
     private final BootstrapPolicy bootstrap;
     private final SeedList seeds;
-    private final PeerSeedLists introductions;
+    private final PeerSeedLists peerSeeds;
 
-    JoinPolicy(MemberContext context, PeerSeedLists introductions) {
-        this.introductions = introductions;
+    JoinPolicy(MemberContext context, PeerSeedLists peerSeeds) {
+        this.peerSeeds = peerSeeds;
         this.context = context;
         this.cluster = context.cluster();
         this.bootstrap = new BootstrapPolicy(context);
         this.seeds = new SeedList(cluster.members());
     }
 
-    /** The seed list, with what was learned from the lists of others. */
+    /** Returns the seed list, merged with the lists of other members. */
     List<Member> list() {
         return seeds.members();
     }
@@ -42,8 +42,7 @@ final class JoinPolicy {
         }
         if (cluster.joining() && !cluster.takesIn()) {
             return cluster.others().isEmpty()
-                    ? new Decision.Stop(cluster.self() + " is to join a cluster, but the setting members names nobody"
-                            + " else; add the address of a running member")
+                    ? new Decision.Stop(cluster.self() + " is to join a cluster, but the setting members names no other member; add the address of a running member")
                     : join(peers, ClusterId.NONE);
         }
         if (cluster.takesIn() && !cluster.joining() && seeds.learn(lists(peers))) {
@@ -76,8 +75,8 @@ final class JoinPolicy {
     }
 
     /**
-     * How the fixed lists of empty members differ; null if they agree, or if there will be no bootstrap. A member that noticed the
-     * difference first has exited, so its last probe counts.
+     * Describes how the fixed lists of empty members differ; null if they agree, or if there will be no bootstrap. A
+     * member that noticed the difference first has exited, so its last probe is used.
      */
     private @Nullable String mismatch(Peers peers) {
         boolean hasData =
@@ -91,10 +90,10 @@ final class JoinPolicy {
                 return "the member at " + other.address() + " is " + here.member() + ", but the list says " + other
                         + "; give all members the same list";
             }
-            List<Member> list = here == null ? introductions.listOf(other) : here.hasGroup() ? null : here.list();
+            List<Member> list = here == null ? peerSeeds.listOf(other) : here.hasGroup() ? null : here.list();
             if (list != null && !names(list).equals(names(cluster.members()))) {
-                return "the members do not agree who they are: " + cluster.self() + " was started with "
-                        + cluster.members() + ", " + other + " with " + list + "; give all the same list";
+                return "the member lists differ: " + cluster.self() + " was started with "
+                        + cluster.members() + ", " + other + " with " + list + "; give all members the same list";
             }
         }
         return null;
@@ -104,7 +103,7 @@ final class JoinPolicy {
         return members.stream().map(Member::name).collect(Collectors.toSet());
     }
 
-    /** A first incarnation can only take part in a bootstrap; it makes way for a later one if there is a cluster. */
+    /** A first incarnation can only take part in a bootstrap; if a cluster exists, a later incarnation replaces it. */
     private Decision firstStart(Peers peers) {
         Member self = cluster.self();
         List<Here> existing = peers.others().stream()
@@ -121,7 +120,7 @@ final class JoinPolicy {
         Member other = existing.get(0).member();
         return cluster.takesIn()
                 ? new Decision.Discard(self + " joins the cluster of " + other, context.nextIncarnation(), true)
-                : new Decision.Stop("the cluster of " + other + " exists already and " + self.id()
+                : new Decision.Stop("the cluster of " + other + " already exists and " + self.id()
                         + " is not a member; start it with join, then run: concord members add " + self);
     }
 
@@ -151,9 +150,9 @@ final class JoinPolicy {
     }
 
     /**
-     * Why a member that is in no configuration finds no cluster to join.
+     * Explains why a member that is in no configuration finds no cluster to join.
      *
-     * @param otherwise the reason if nobody has data
+     * @param otherwise the reason if no member has data
      */
     static String whyNotJoined(MemberContext context, Peers peers, ClusterId wanted, String otherwise) {
         Here other = peers.running(ClusterId.NONE);
@@ -174,7 +173,7 @@ final class JoinPolicy {
                 })
                 .toList();
         if (context.predecessor() != null) {
-            return "no member of this member's cluster answers. Start them; if the cluster is gone for good, "
+            return "no member of this member's cluster responds. Start them; if the cluster is gone for good, "
                     + Advice.reset(context);
         }
         if (cluster.joining()) {
@@ -184,7 +183,7 @@ final class JoinPolicy {
         return missing.isEmpty()
                 ? "waiting for the first of " + list() + " by name to bootstrap the cluster. If that does not happen,"
                         + " correct the list of members on each of them and restart this member"
-                : "no answer from " + missing + ". At the first start all members of the list must run: start them,"
+                : "no response from " + missing + ". At the first start all members of the list must run: start them,"
                         + " or correct the list of members and restart this member";
     }
 }

@@ -5,7 +5,10 @@ import io.concordcache.raft.wire.Response.Here;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Decides whether the feature level may be raised, and who may join at a level. A member stops at a log entry that it cannot read. */
+/**
+ * Decides whether the feature level may be raised, and whether a member may join at a level. A member stops at a log
+ * entry that it cannot read.
+ */
 public final class LevelPolicy {
     /**
      * Why the level cannot be raised.
@@ -16,7 +19,10 @@ public final class LevelPolicy {
 
     private LevelPolicy() {}
 
-    /** On the leader: null if each member of its configuration, replicas included, has answered that it supports the level. */
+    /**
+     * On the leader: returns null if every member of its configuration, learners included, has confirmed that it
+     * supports the level.
+     */
     public static @Nullable Blocked raise(Peers peers, int target) {
         Here own = peers.own();
         List<Member> older = own.all().stream()
@@ -36,10 +42,10 @@ public final class LevelPolicy {
         return silent.isEmpty()
                 ? null
                 : new Blocked(
-                        "no answer from " + silent + ", which may run an older release; start or remove them", true);
+                        "no response from " + silent + ", which may run an older release; start or remove them", true);
     }
 
-    /** Why a member cannot join a cluster at this level; null if it can. */
+    /** Returns why a member cannot join a cluster at this level, or null if it can. */
     public static @Nullable String joinRefusal(Here joining, int level) {
         return joining.maxLevel() >= level
                 ? null

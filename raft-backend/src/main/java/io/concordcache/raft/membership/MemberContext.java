@@ -8,7 +8,7 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What stays the same for one incarnation of a member.
+ * The facts that stay constant during one incarnation of a member.
  *
  * @param cluster the settings, with the id of this incarnation
  * @param hasDisk whether its data outlives the process

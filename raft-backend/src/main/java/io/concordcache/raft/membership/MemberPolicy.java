@@ -12,25 +12,24 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides what one incarnation of a member does about its place in the cluster, from its start to its end. The caller probes the
- * {@link #contacts} and their {@link Peers#referrals} whenever {@link #needsProbes} says so, and carries out the {@link Decision}.
- * Not thread-safe.
+ * Makes the membership decisions of one incarnation of a member. The caller probes the {@link #contacts} and their
+ * {@link Peers#referrals} whenever {@link #needsProbes} says so, and carries out the {@link Decision}. Not thread-safe.
  */
 public final class MemberPolicy {
-    /** How often a member that has a Raft group is asked to decide. */
+    /** The interval between decisions once a member has a Raft group. */
     public static final Duration INTERVAL = Duration.ofMillis(500);
 
-    /** A leader that has been silent for so long counts as unknown. */
+    /** A leader that has been silent this long is treated as unknown. */
     public static final Duration LEADER_TIMEOUT = Duration.ofSeconds(2);
 
-    /** For how long a condition must last before it is taken as final. */
+    /** How long a condition must last before it is treated as final. */
     static final Duration SETTLE_TIMEOUT = RecoveryPolicy.SETTLE_TIMEOUT;
 
     private static final String RESTORES_RETIRED_DATA = "the cluster lost its quorum while this member was catching up;"
             + " it restores its retired data within " + SETTLE_TIMEOUT.toSeconds() + " s";
 
     private final MemberContext context;
-    private final PeerSeedLists introductions;
+    private final PeerSeedLists peerSeeds;
     private final JoinPolicy join;
 
     /** Whether this incarnation's configuration has named it since the start. */
@@ -39,7 +38,7 @@ public final class MemberPolicy {
     /** Configurations up to this index may name an earlier member that had the same id. */
     private long joinedAfter = Long.MIN_VALUE;
 
-    /** When each other member with data last answered, since this one has had no leader. */
+    /** When each other member with data last responded, since this one lost its leader. */
     private final Map<String, Long> survivorsSeenAt = new HashMap<>();
 
     private boolean hasProbed;
@@ -53,26 +52,26 @@ public final class MemberPolicy {
     private long notRefusedAt;
     private @Nullable String admissionFailure;
 
-    public MemberPolicy(MemberContext context, PeerSeedLists introductions, long nowNanos) {
+    public MemberPolicy(MemberContext context, PeerSeedLists peerSeeds, long nowNanos) {
         this.context = context;
-        this.introductions = introductions;
-        this.join = new JoinPolicy(context, introductions);
+        this.peerSeeds = peerSeeds;
+        this.join = new JoinPolicy(context, peerSeeds);
         this.leaderSeenAt = nowNanos;
         this.quorumSeenAt = nowNanos;
         this.electionPossibleSince = nowNanos;
         this.notRefusedAt = nowNanos;
     }
 
-    /** The seed list that this member tells others. */
+    /** Returns the seed list that this member sends to others. */
     public List<Member> list() {
         return join.list();
     }
 
-    /** Whom to probe first, possibly with duplicates and this member. */
+    /** Returns the members to probe first, possibly with duplicates and this member. */
     public List<Member> contacts(Here own, long nowNanos) {
         List<Member> contacts = new ArrayList<>(list());
         contacts.addAll(own.all());
-        contacts.addAll(introductions.contacts(nowNanos));
+        contacts.addAll(peerSeeds.contacts(nowNanos));
         Predecessor predecessor = context.predecessor();
         if (predecessor != null) {
             contacts.addAll(predecessor.contacts());
@@ -80,27 +79,27 @@ public final class MemberPolicy {
         return contacts;
     }
 
-    /** A follower that hears its leader learns everything from the log. */
+    /** A follower that is in contact with its leader learns everything from the log. */
     public boolean needsProbes(Here own) {
         return !hasProbed || !wasMember || own.leader() == null || own.status().role() == Role.LEADER;
     }
 
     /**
-     * Whether the member may ask for votes and grant them. Not before its first probes, which would show a recovery without it,
-     * and not at an address where others cannot reach it.
+     * Returns whether the member may request and grant votes. It may not before its first probes, which would reveal a
+     * recovery without it, nor at an address where others cannot reach it.
      */
     public boolean mayVote() {
         return mayVote;
     }
 
-    /** Whether a quorum has been running for a while without electing a leader. */
+    /** Returns whether a quorum has been running for a while without electing a leader. */
     public boolean isElectionStalled(long nowNanos) {
         return hasPassed(SETTLE_TIMEOUT, electionPossibleSince, nowNanos);
     }
 
     /**
-     * Whether a recovery has to wait for a member that survived the loss of the leader and has only just stopped answering. It may
-     * be restarting for a recovery of its own, and two would make two clusters.
+     * Returns whether a recovery has to wait for a member that survived the loss of the leader and has only just
+     * stopped responding. It may be restarting for a recovery of its own, and two recoveries would cause split brain.
      */
     public boolean awaitsSurvivor(Peers peers, long nowNanos) {
         return survivorsSeenAt.entrySet().stream()
@@ -109,7 +108,10 @@ public final class MemberPolicy {
                                 .noneMatch(here -> here.member().name().equals(seen.getKey())));
     }
 
-    /** Whether this incarnation has received only a part of the log, which ends before that of the retired data. */
+    /**
+     * Returns whether this incarnation has received only a prefix of the log, which ends before the log of the retired
+     * data.
+     */
     private boolean isBehindRetiredData(Here own) {
         LogPosition retired = context.retired();
         return retired != null
@@ -127,9 +129,9 @@ public final class MemberPolicy {
     }
 
     /**
-     * The next step.
+     * Decides the next step.
      *
-     * @param peers without answers if no probes were needed
+     * @param peers has no responses if no probes were needed
      * @param hasGroup whether the member has opened its Raft group
      */
     public Decision decide(Peers peers, boolean hasGroup, long nowNanos) {
@@ -200,7 +202,7 @@ public final class MemberPolicy {
             return context.cluster().startsEmpty() && peers.isLost(own)
                     ? RemovalPolicy.retire(context, "the cluster has lost its quorum", own, List.of())
                     : new Decision.Wait(JoinPolicy.whyNotJoined(
-                            context, peers, own.clusterId(), "no member of the cluster answers; start them"));
+                            context, peers, own.clusterId(), "no member of the cluster responds; start them"));
         }
         quorumSeenAt = nowNanos;
         if (waitsForOperator()) {
@@ -223,8 +225,8 @@ public final class MemberPolicy {
     }
 
     /**
-     * The result of a {@link Decision.RequestAdmission}. A refusal is final only if it is repeated: the previous incarnation may
-     * still be shutting down.
+     * Records the result of a {@link Decision.RequestAdmission}. A refusal is final only if it is repeated: the
+     * previous incarnation may still be shutting down.
      *
      * @param refusal null if the request succeeded or may succeed later
      */
@@ -262,7 +264,10 @@ public final class MemberPolicy {
                 : Decision.NONE;
     }
 
-    /** The id after a recovery that this member's log includes, but that it did not count because it ran release 0.2.0. */
+    /**
+     * Returns the id after a recovery that this member's log includes, but that it did not record because it ran
+     * release 0.2.0; or null.
+     */
     private static @Nullable ClusterId missedEpoch(Peers peers) {
         Here own = peers.own();
         return peers.others().stream()
@@ -313,7 +318,7 @@ public final class MemberPolicy {
             }
             if (context.cluster().startsEmpty()) {
                 return RemovalPolicy.retire(
-                        context, "more than half of " + own.members() + " have lost their data", own, List.of());
+                        context, "a majority of " + own.members() + " have lost their data", own, List.of());
             }
         }
         Here running = peers.running(own.clusterId());
@@ -348,7 +353,7 @@ public final class MemberPolicy {
                 : Decision.NONE;
     }
 
-    /** What a member does whose applied entries conflict with the leader's log. */
+    /** Decides for a member whose applied entries conflict with the leader's log. */
     public Decision.Retire diverged(Here own, String why) {
         return RemovalPolicy.retire(context, why, own, own.all());
     }

@@ -8,13 +8,13 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who belongs to a group.
+ * The configuration of a Raft group.
  *
- * @param voters who elect the leader, and of whom a majority has every write before it is acknowledged
- * @param replicas who get the log as well, and do not vote
+ * @param voters the members that elect the leader; a quorum of them has every write before it is acknowledged
+ * @param replicas the learners, which receive the log but do not vote
  */
 public record Membership(List<Member> voters, List<Member> replicas) {
-    /** Of a member that is in no configuration. */
+    /** The view of a member that is in no configuration. */
     public static final Membership NONE = new Membership(List.of(), List.of());
 
     public Membership {
@@ -22,25 +22,25 @@ public record Membership(List<Member> voters, List<Member> replicas) {
         replicas = List.copyOf(replicas);
     }
 
-    /** Those of the list vote in its order, up to so many. */
+    /** Makes up to {@code voters} members at the start of the list voters, and the rest learners. */
     public static Membership of(List<Member> members, int voters) {
         int most = Math.min(voters, members.size());
         return new Membership(members.subList(0, most), members.subList(most, members.size()));
     }
 
-    /** The configuration that a member reports. */
+    /** Returns the configuration that a member reports. */
     public static Membership of(Response.Here member) {
         return new Membership(member.members(), member.replicas());
     }
 
-    /** Voters first. */
+    /** Returns all members, voters first. */
     public List<Member> all() {
         return replicas.isEmpty()
                 ? voters
                 : Stream.concat(voters.stream(), replicas.stream()).toList();
     }
 
-    /** The member with this id, at the address that the configuration has for it; null if there is none. */
+    /** Returns the member with this id, at its address in this configuration, or null. */
     public @Nullable Member find(String id) {
         Member voter = find(voters, id);
         return voter == null ? find(replicas, id) : voter;
@@ -59,27 +59,27 @@ public record Membership(List<Member> voters, List<Member> replicas) {
         return find(voters, id) != null;
     }
 
-    /** Whether more than half of the voters pass the test. */
+    /** Returns whether a majority of the voters pass the test. */
     public boolean isQuorum(Predicate<Member> test) {
         return voters.stream().filter(test).count() > voters.size() / 2;
     }
 
-    /** The same with one more that votes, be it a replica until now or new. */
+    /** Returns a copy with this member, new or a learner until now, as a voter. */
     public Membership withVoter(Member member) {
         return new Membership(with(voters, member), without(replicas, member));
     }
 
-    /** The same with one more replica. */
+    /** Returns a copy with this member as a learner. */
     public Membership withReplica(Member member) {
         return new Membership(voters, with(replicas, member));
     }
 
-    /** The same without this member. */
+    /** Returns a copy without this member. */
     public Membership without(Member member) {
         return new Membership(without(voters, member), without(replicas, member));
     }
 
-    /** The same with another member in the place of one. */
+    /** Returns a copy with one member replaced by another. */
     public Membership replacing(Member before, Member next) {
         return new Membership(replacing(voters, before, next), replacing(replicas, before, next));
     }

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** What a member learns from the probes that others send it. Thread-safe. */
+/** Records the seed lists and addresses in the probes that other members send. Thread-safe. */
 public final class PeerSeedLists {
     /** Within this time a running cluster probes its seeds, even if one of them hangs. */
     static final Duration ANNOUNCEMENT_TIMEOUT = Duration.ofMillis(1500);
@@ -32,9 +32,9 @@ public final class PeerSeedLists {
     }
 
     /**
-     * Notes a probe. A caller of the same cluster becomes a contact, as it may have a new address. So does, for a member without a
-     * cluster, one whose list covers its own: a cluster that has moved away from its seeds announces itself in this way, and keeps
-     * them from bootstrapping a second one.
+     * Records a probe. A caller of the same cluster becomes a contact, as it may have a new address. For a member
+     * without a cluster, so does a caller whose list covers its own: this is how a cluster that has moved away from its
+     * seeds announces itself and keeps them from bootstrapping a second one.
      */
     public synchronized void heard(Request.Starting caller, ClusterId callerId, ClusterId ownId, long nowNanos) {
         String name = caller.self().name();
@@ -48,7 +48,7 @@ public final class PeerSeedLists {
         }
     }
 
-    /** Whether a list has the address of each of these members. */
+    /** Returns whether a list has the address of each of these members. */
     static boolean covers(List<Member> list, List<Member> members) {
         return members.stream()
                 .allMatch(member -> list.stream()
@@ -61,7 +61,7 @@ public final class PeerSeedLists {
         return contacts.values().stream().map(Contact::member).toList();
     }
 
-    /** The list that a seed sent; null if it has sent no probe. */
+    /** Returns the list that a seed sent, or null if it has sent no probe. */
     synchronized @Nullable List<Member> listOf(Member seed) {
         return lists.get(seed.name());
     }

@@ -15,7 +15,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** A member's own state and the answers to one round of probes. Members count by id and cluster id, never by address. */
+/**
+ * A member's own state and the responses to one round of probes. Members are identified by id and cluster id, never by
+ * address.
+ */
 public final class Peers {
     /** Orders the configurations of one cluster. */
     static final Comparator<Here> BY_CONFIGURATION = Comparator.<Here>comparingLong(
@@ -26,7 +29,7 @@ public final class Peers {
     private final Map<String, Here> byAddress;
     private final List<Here> others;
 
-    /** @param byAddress answers by the address that was asked */
+    /** @param byAddress the responses by probed address */
     public Peers(Here own, Map<String, Here> byAddress) {
         this.own = own;
         this.byAddress = new LinkedHashMap<>(byAddress);
@@ -37,8 +40,8 @@ public final class Peers {
     }
 
     /**
-     * Whom to ask next: the members that the answers name, but for addresses that were asked. A seed list only needs to lead to
-     * one member of the cluster.
+     * Returns the members to probe next: those named in the responses, except at addresses already probed. A seed list
+     * therefore only needs to lead to one member of the cluster.
      */
     public static List<Member> referrals(Collection<Here> answers, Set<String> asked) {
         Set<String> seen = new HashSet<>(asked);
@@ -60,13 +63,13 @@ public final class Peers {
         return Stream.concat(Stream.of(own), others.stream());
     }
 
-    /** Whoever answered at this member's address; null for nobody. */
+    /** Returns the response from this member's address, whoever sent it, or null. */
     @Nullable
     Here at(Member member) {
         return member.address().equals(own.member().address()) ? own : byAddress.get(member.address());
     }
 
-    /** The answer of exactly this member of this cluster, at this address; null if it gave none. */
+    /** Returns the response of exactly this member of this cluster at this address, or null. */
     @Nullable
     Here from(Member member, ClusterId cluster) {
         Here here = at(member);
@@ -79,7 +82,7 @@ public final class Peers {
                 && here.clusterId().matches(cluster);
     }
 
-    /** Ids of the members of a configuration that answered. */
+    /** Returns the ids of the members of a configuration that responded. */
     public Set<String> answering(Membership membership) {
         return membership.all().stream()
                 .filter(member -> {
@@ -90,21 +93,21 @@ public final class Peers {
                 .collect(Collectors.toSet());
     }
 
-    /** The voters in a member's configuration that did not answer. */
+    /** Returns the voters in a member's configuration that did not respond. */
     List<Member> missingVoters(Here view) {
         return view.members().stream()
                 .filter(voter -> from(voter, view.clusterId()) == null)
                 .toList();
     }
 
-    /** Whether a quorum of the voters in a member's configuration answered. */
+    /** Returns whether a quorum of the voters in a member's configuration responded. */
     boolean hasQuorum(Here view) {
         return Membership.of(view).isQuorum(voter -> from(voter, view.clusterId()) != null);
     }
 
     /**
-     * Whether a quorum of the voters in a member's configuration has lost its data: their names answer, but empty, as other
-     * incarnations or for another cluster. That configuration can never commit again.
+     * Returns whether a quorum of the voters in a member's configuration has lost its data: members with their names
+     * respond, but empty, as other incarnations or for another cluster. That configuration can never commit again.
      */
     boolean isLost(Here view) {
         return Membership.of(view).isQuorum(voter -> {
@@ -114,7 +117,7 @@ public final class Peers {
         });
     }
 
-    /** Other members that hold a configuration which may still commit. */
+    /** Returns the other members that hold a configuration which may still commit. */
     List<Here> surviving(ClusterId cluster) {
         return others.stream()
                 .filter(here -> !here.members().isEmpty() && here.clusterId().matches(cluster) && !isLost(here))
@@ -122,7 +125,7 @@ public final class Peers {
     }
 
     /**
-     * The other member with the newest configuration of a cluster that has a quorum; null if there is none.
+     * Returns the other member with the newest configuration of a cluster that has a quorum, or null.
      *
      * @param cluster {@link ClusterId#NONE} for any
      */
@@ -142,7 +145,7 @@ public final class Peers {
                 && ((newer.clusterId().isKnown() && older.clusterId().isKnown()) || !isLost(newer));
     }
 
-    /** A member of another cluster that has a quorum; null if there is none. */
+    /** Returns a member of another cluster that has a quorum, or null. */
     @Nullable
     Here otherCluster() {
         Here running = running(ClusterId.NONE);

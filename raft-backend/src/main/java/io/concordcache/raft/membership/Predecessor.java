@@ -5,7 +5,8 @@ import io.concordcache.raft.wire.ClusterId;
 import java.util.List;
 
 /**
- * What an incarnation inherits from one that held data: it joins that cluster only, and never helps to bootstrap another.
+ * Binds an incarnation to the cluster of an earlier one that held data: it joins only that cluster, and never helps to
+ * bootstrap another.
  *
  * @param contacts members of that cluster, as last known
  */

@@ -10,14 +10,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides how the surviving members continue after the quorum is lost for good. Raft has no safe way to do that: the operator
- * promises that the members which do not answer are not running.
+ * Decides how the surviving members continue after the quorum is permanently lost. Raft has no safe way to do that: the
+ * operator guarantees that the members which do not respond are not running.
  */
 public final class RecoveryPolicy {
-    /** For how long a quorum must elect no leader before it may be recovered. */
+    /** How long a quorum must fail to elect a leader before it may be recovered. */
     static final Duration SETTLE_TIMEOUT = Duration.ofSeconds(10);
 
-    /** What a member does when it is asked to recover. */
+    /** The outcome of a request to recover. */
     public sealed interface Outcome {}
 
     /** This member has the newest log, and continues with this configuration. */
@@ -42,7 +42,7 @@ public final class RecoveryPolicy {
                 .toList();
         for (Here here : survivors) {
             if (here.status().role() == Role.LEADER) {
-                return new Refused("the cluster has a leader, " + here.member() + ": nothing is to be recovered");
+                return new Refused("the cluster has a leader, " + here.member() + ", so there is nothing to recover");
             }
             if (here.status().role() == Role.IMPAIRED) {
                 return new Refused(here.member() + " is running but cannot read or write its log ("
@@ -53,14 +53,14 @@ public final class RecoveryPolicy {
         if (other != null) {
             return new Refused(
                     other.member() + " belongs to another cluster of the same name, and a recovery would"
-                            + " make two. Stop the members of the cluster that you give up; concord status shows their cluster ids");
+                            + " cause split brain. Stop the members of the cluster that you abandon; concord status shows their cluster ids");
         }
         Here best = survivors.stream()
                 .filter(here -> !here.members().isEmpty())
                 .max(byLog(survivors))
                 .orElse(null);
         if (best == null) {
-            return new Refused("no member that answers has any data; start one that has, or start all members of the"
+            return new Refused("no responding member has any data; start one that does, or start all members of the"
                     + " list to bootstrap an empty cluster");
         }
         if (best.incarnation() != own.incarnation()) {
@@ -74,7 +74,7 @@ public final class RecoveryPolicy {
         return new Proceed(remaining(peers));
     }
 
-    /** A member with data of another cluster than this member's, or than that of the others; null if there is none. */
+    /** Returns a member with data of a different cluster than this member's or the others', or null. */
     private static @Nullable Here otherCluster(Peers peers) {
         List<Here> withData =
                 peers.all().filter(here -> !here.members().isEmpty()).toList();
@@ -85,7 +85,10 @@ public final class RecoveryPolicy {
                 .orElseGet(peers::otherCluster);
     }
 
-    /** By term first (Raft, 5.4.1), unless a member of an older release does not tell it. All survivors get the same order. */
+    /**
+     * Compares by term first (Raft, 5.4.1), unless a member of an older release does not report it. All survivors get
+     * the same order.
+     */
     private static Comparator<Here> byLog(List<Here> survivors) {
         boolean knowsTerms = survivors.stream().allMatch(here -> here.details() != null);
         return Comparator.<Here>comparingLong(here -> here.clusterId().epoch())
@@ -96,8 +99,8 @@ public final class RecoveryPolicy {
     }
 
     /**
-     * This member, the voters that would vote for it, and the replicas. Ratis neither changes the address of a member nor takes
-     * the vote from a running one, so all others are dropped and rejoin as new incarnations.
+     * Returns this member, the voters that would vote for it, and the learners. Ratis can neither change a member's
+     * address nor demote a running voter, so all others are dropped and rejoin as new incarnations.
      */
     private static Membership remaining(Peers peers) {
         Here own = peers.own();

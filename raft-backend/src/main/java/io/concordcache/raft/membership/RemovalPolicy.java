@@ -7,13 +7,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Detects that the cluster continues without a member that holds data. The member's own log does not say so, and no leader sends
- * it more.
+ * Detects that the cluster continues without a member that holds data. The member's own log does not show that, and no
+ * leader replicates to it any more.
  */
 final class RemovalPolicy {
     private RemovalPolicy() {}
 
-    /** What the member does because it was removed or replaced; null if it may still be a member. */
+    /** Returns the decision for a member that was removed or replaced; null if it may still be a member. */
     static @Nullable Decision decide(MemberContext context, Peers peers) {
         Here own = peers.own();
         Here original = originalOfCopy(peers);
@@ -45,7 +45,7 @@ final class RemovalPolicy {
                         : " with join, then run: concord members add " + Incarnations.first(self)));
     }
 
-    /** The member that runs at the configured address with the same directory number as this one; null for none. */
+    /** Returns the member that runs at the configured address with the same directory number as this one, or null. */
     private static @Nullable Here originalOfCopy(Peers peers) {
         Here own = peers.own();
         Member configured = Membership.of(own).find(own.member().id());
@@ -58,8 +58,8 @@ final class RemovalPolicy {
     }
 
     /**
-     * A member whose configuration is final and at least as new as this member's. An entry that only a minority has may be
-     * truncated; a recovery needs no quorum.
+     * Returns a member whose configuration is final and at least as new as this member's, or null. An entry that only a
+     * minority has may be truncated; a recovery needs no quorum.
      */
     private static @Nullable Here evidence(Peers peers) {
         Here own = peers.own();
@@ -82,7 +82,7 @@ final class RemovalPolicy {
         return isAgreed ? newest : null;
     }
 
-    /** Whether the configuration has this member at an address where it does not answer. */
+    /** Returns whether the configuration has this member at an address where it does not respond. */
     static boolean hasMoved(Peers peers) {
         Here own = peers.own();
         Member configured = Membership.of(own).find(own.member().id());

@@ -25,7 +25,7 @@ final class SeedList {
         return List.copyOf(members);
     }
 
-    /** Merges the lists of others; returns whether they named anybody new. */
+    /** Merges the lists of other members; returns whether they named a new member. */
     boolean learn(Collection<List<Member>> lists) {
         Set<String> known = new HashSet<>();
         members.forEach(member -> {
@@ -46,9 +46,10 @@ final class SeedList {
     }
 
     /**
-     * Whether all expect the same member to bootstrap.
+     * Returns whether all members expect the same one to bootstrap.
      *
-     * @param lists of each other member, from the latest probes: a member that restarted may have another list now
+     * @param lists those of the other members, from the latest probes: a member that restarted may have another list
+     *     now
      */
     boolean isAgreed(Collection<List<Member>> lists) {
         String first = first(members);

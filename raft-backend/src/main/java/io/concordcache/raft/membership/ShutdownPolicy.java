@@ -5,25 +5,26 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides how the configuration changes before a graceful shutdown, where membership is dynamic. A member without a disk leaves,
- * since its data ends with it. One with a disk cannot know whether it will return, so it never reduces the number of voters.
+ * Decides how the configuration changes before a graceful shutdown, with dynamic membership. A member without a disk
+ * leaves, since its data is lost. One with a disk cannot know whether it will return, so it never reduces the number of
+ * voters.
  */
 public final class ShutdownPolicy {
-    /** A change to ask the leader for. */
+    /** A change to request from the leader. */
     public sealed interface Change {}
 
     /** Remove the member that shuts down. */
     public record Leave() implements Change {}
 
-    /** Give this voter's place to a replica, so that the others keep a quorum. */
+    /** Replace this voter with a learner, so that the others keep a quorum. */
     public record Replace(Member voter) implements Change {}
 
     private ShutdownPolicy() {}
 
     /**
-     * The next change; null if the member can shut down now.
+     * Returns the next change, or null if the member can shut down now.
      *
-     * @param answering ids of the members that answer
+     * @param answering ids of the members that respond
      */
     public static @Nullable Change next(Member self, boolean hasDisk, Membership now, Set<String> answering) {
         if (now.all().size() <= 1 || now.find(self.id()) == null) {

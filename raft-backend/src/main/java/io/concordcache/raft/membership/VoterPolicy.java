@@ -8,48 +8,48 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides, on the leader, which members vote where membership is dynamic: as many as allowed, and none that stays unreachable
- * while a replica could take its place. Decides one change at a time and holds no state.
+ * Decides, on the leader, which members vote with dynamic membership: as many as allowed, and none that stays
+ * unreachable while a learner could replace it. Decides one change at a time and holds no state.
  */
 public final class VoterPolicy {
-    /** One that has been silent for longer is not counted on. */
-    private static final long ANSWERS_MILLIS = 1_000;
+    /** A member that has been silent for longer is treated as unresponsive. */
+    private static final long RESPONSIVE_MILLIS = 1_000;
 
     /**
-     * What the leader knows of another member: for how long it has not answered, and up to where its log matches. A leader that has just
-     * been elected does not know yet who answers; then nothing matches.
+     * The leader's view of another member: how long it has been silent, and its match index. The match index is
+     * negative until the member has responded to a newly elected leader.
      */
     public record Seen(long silentMillis, long matched) {
         boolean answers() {
-            return matched >= 0 && silentMillis < ANSWERS_MILLIS;
+            return matched >= 0 && silentMillis < RESPONSIVE_MILLIS;
         }
 
-        /** The same of one that was asked and did not answer. */
+        /** Returns a copy for a member that did not respond to a probe. */
         public Seen unanswered() {
-            return new Seen(Math.max(silentMillis, ANSWERS_MILLIS), matched);
+            return new Seen(Math.max(silentMillis, RESPONSIVE_MILLIS), matched);
         }
 
         boolean isKnown() {
-            return matched >= 0 || silentMillis >= ANSWERS_MILLIS;
+            return matched >= 0 || silentMillis >= RESPONSIVE_MILLIS;
         }
     }
 
     private final int most;
-    private final long awayMillis;
+    private final long unreachableMillis;
 
     /**
-     * @param most how many members vote at most
-     * @param away after so long without an answer another takes the place of a member
+     * @param most the maximum number of voters
+     * @param away how long a member may be unreachable before it is replaced
      */
     public VoterPolicy(int most, Duration away) {
         this.most = most;
-        this.awayMillis = away.toMillis();
+        this.unreachableMillis = away.toMillis();
     }
 
     /**
-     * The next change; null if all is as it should be.
+     * Returns the next change, or null if none is needed.
      *
-     * @param seen of each member but the leader
+     * @param seen the status of each member except the leader
      */
     public @Nullable Membership next(Membership now, Member leader, Function<Member, Seen> seen) {
         Member heir = heir(now, leader, seen);
@@ -74,10 +74,10 @@ public final class VoterPolicy {
     }
 
     private boolean isAway(Member member, Member leader, Function<Member, Seen> seen) {
-        return !member.equals(leader) && seen.apply(member).silentMillis >= awayMillis;
+        return !member.equals(leader) && seen.apply(member).silentMillis >= unreachableMillis;
     }
 
-    /** The replica that answers and has most of the log. */
+    /** Returns the responsive learner with the longest log, or null. */
     private static @Nullable Member heir(Membership now, Member not, Function<Member, Seen> seen) {
         return now.replicas().stream()
                 .filter(replica -> !replica.equals(not) && seen.apply(replica).answers())
@@ -86,8 +86,9 @@ public final class VoterPolicy {
     }
 
     /**
-     * What comes of it when a member leaves in order: a replica takes its place, and those that would be missed for a majority
-     * are not waited for. The last that votes stays until another votes. Null if it is not known yet who answers.
+     * Returns the configuration after a member leaves gracefully. A learner replaces it, and unresponsive voters that
+     * would prevent a quorum are dropped. The last voter stays until there is another. Returns null if it is not known
+     * yet which members respond.
      */
     public @Nullable Membership without(Member leaving, Membership now, Member leader, Function<Member, Seen> seen) {
         if (!now.voters().contains(leaving)) {
@@ -118,7 +119,7 @@ public final class VoterPolicy {
         return left;
     }
 
-    /** As {@link #without}, but null unless a replica takes the voter's place. */
+    /** As {@link #without}, but returns null unless a learner replaces the voter. */
     public @Nullable Membership replacing(Member voter, Membership now, Member leader, Function<Member, Seen> seen) {
         Membership next = without(voter, now, leader, seen);
         return next == null

@@ -5,14 +5,14 @@ import java.security.PrivilegedAction;
 import java.util.function.Supplier;
 
 /**
- * Makes what outlives its caller. A thread inherits the context class loader and the protection domains of who makes it, and
- * so would keep an application in memory that has long ended.
+ * Creates objects that outlive their caller. A new thread inherits the context class loader and protection domains of
+ * its creator, and so would keep an undeployed application in memory.
  */
 public final class Detached {
     private Detached() {}
 
-    /** Calls it in this thread; threads that are made meanwhile inherit nothing of the callers of this. */
-    @SuppressWarnings("removal") // as long as threads inherit protection domains, nothing else keeps them from it
+    /** Calls the supplier on this thread, such that threads it creates inherit nothing from the caller. */
+    @SuppressWarnings("removal") // the only way to keep threads from inheriting protection domains
     public static <T> T call(Supplier<T> call) {
         Thread current = Thread.currentThread();
         ClassLoader before = current.getContextClassLoader();
@@ -24,7 +24,7 @@ public final class Detached {
         }
     }
 
-    /** A daemon, not yet started. */
+    /** Returns an unstarted daemon thread. */
     public static Thread thread(String name, Runnable task) {
         return call(() -> {
             Thread thread = new Thread(null, task, name, 0, false);

@@ -19,22 +19,25 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The stores that are open in this JVM, one for each URI: opened with the first user of the URI, closed with the last,
- * whichever class loaders they have. Who wants one for himself names an owner. Thread-safe.
+ * The registry of open stores in this JVM, one per URI. A store opens with the first user of its URI and closes with
+ * the last, whatever their class loaders. A user that needs a private store names an owner. Thread-safe.
  */
 public final class Nodes {
-    /** From the first open to the end of the close. Guarded by itself; never held while a store starts or closes. */
+    /**
+     * Holds a node from its first open until it has closed. Guarded by itself; the lock is never held while a store
+     * starts or closes.
+     */
     private static final Map<Place, Node> NODES = new HashMap<>();
 
-    /** Begins the URI of a resource, which may be another one for each application. */
+    /** The prefix of a class path URI, which may resolve to a different resource for each application. */
     private static final String RESOURCE = "concord:classpath:";
 
     private Nodes() {}
 
-    /** Where users find their store; without an owner it is of all who name the URI. */
+    /** The key of a store; without an owner, all users of the URI share it. */
     private record Place(URI uri, @Nullable Object owner) {}
 
-    /** A class loader that is not kept in memory by this. */
+    /** A weak identity key for a class loader. */
     private static final class Loader extends WeakReference<ClassLoader> {
         private final int hash;
 
@@ -58,12 +61,12 @@ public final class Nodes {
         }
     }
 
-    /** An owner that stands for all users of a class loader, and does not keep it in memory. */
+    /** Returns an owner that represents all users of a class loader, without keeping it reachable. */
     public static Object ownerOf(ClassLoader loader) {
         return new Loader(loader);
     }
 
-    /** Whether several in one JVM may have such a store each: it names no cluster, no directory and no port. */
+    /** Returns whether one JVM can run several such stores: the settings name no cluster, directory or port. */
     public static boolean canBeOwn(StoreSettings settings) {
         return settings instanceof MemberSettings member
                 && member.cluster() == null
@@ -71,7 +74,7 @@ public final class Nodes {
                 && member.listen() == null;
     }
 
-    /** One store and what all its users in this JVM share. */
+    /** A store, and the objects that its users in this JVM share. */
     public static final class Node implements AutoCloseable {
         private final Place place;
         private final StoreSettings settings;
@@ -79,7 +82,7 @@ public final class Nodes {
         private final CompletableFuture<Boolean> closed = new CompletableFuture<>();
         private volatile @Nullable Running running;
 
-        /** Includes those who wait for the start; 0 while the store closes. Guarded by {@link #NODES}. */
+        /** Includes users waiting for the start; 0 while the store closes. Guarded by {@link #NODES}. */
         private int users;
 
         private record Running(CacheStore store, StoreBean.Registration bean) {}
@@ -89,7 +92,7 @@ public final class Nodes {
             this.settings = settings;
         }
 
-        /** Only users of this node wait here: the start may wait for peers that start in this JVM, too. */
+        /** Blocks only users of this node, because the start may wait for peers that also start in this JVM. */
         private synchronized void start() {
             if (running != null) {
                 return;
@@ -103,22 +106,23 @@ public final class Nodes {
             }
         }
 
-        /** The store; not to be closed by a user of the node. */
+        /** Returns the store, which users of the node must not close. */
         public CacheStore store() {
             return Objects.requireNonNull(running).store();
         }
 
         /**
-         * The one instance of a type that all users of this node share. It is forgotten with the store, not closed.
+         * Returns the one instance of a type that all users of this node share. It is discarded with the store, not
+         * closed.
          *
-         * @param make makes it for the first who asks, while others who ask wait; must not ask this node itself
+         * @param make creates the instance for the first caller while other callers wait; must not call this method
          */
         public <T> T shared(Class<T> type, Supplier<T> make) {
             return type.cast(shared.computeIfAbsent(type, unknown -> make.get()));
         }
 
         /**
-         * Ends one use, and with the last one the store; blocks while that closes. To be called once for each
+         * Releases one use. The last release closes the store, and blocks until it is closed. Call once for each
          * {@link #open}.
          */
         @Override
@@ -145,10 +149,10 @@ public final class Nodes {
     }
 
     /**
-     * A store of the caller's own, which nobody else finds here and the caller closes: starts the member, or connects to the
-     * servers, and waits until the store serves.
+     * Opens a private store, which is not registered here and which the caller closes. Starts the member or connects to
+     * the servers, and waits until the store serves.
      *
-     * @throws StartException if it cannot; the message says why and what to do
+     * @throws StartException if the start fails; the message says why and what to do
      */
     public static CacheStore store(StoreSettings settings) {
         return settings instanceof MemberSettings member
@@ -157,10 +161,10 @@ public final class Nodes {
     }
 
     /**
-     * The store of a URI, opened if there is none. Blocks until it serves. A URI that names a resource of the class path may
-     * have one store for each settings that are found there.
+     * Returns the store of a URI, opening it if necessary. Blocks until it serves. A class path URI may have one store
+     * for each distinct set of settings that it resolves to.
      *
-     * @param uri what users who want to share the store have in common; the settings alone say how to open it
+     * @param uri identifies the store among the users that share it; only the settings determine how it is opened
      * @throws StartException if the store cannot be opened, or is open with other settings; the message says what to do
      */
     public static Node open(URI uri, StoreSettings settings) {
@@ -174,9 +178,9 @@ public final class Nodes {
     }
 
     /**
-     * The store that an owner has for a URI, opened if there is none. Blocks until it serves.
+     * Returns an owner's store for a URI, opening it if necessary. Blocks until it serves.
      *
-     * @param owner by whose {@code equals} users share it; null for the one of all who name the URI
+     * @param owner users with equal owners share the store; null for the store shared by all users of the URI
      * @throws StartException as {@link #open(URI, StoreSettings)}
      */
     public static Node open(URI uri, @Nullable Object owner, StoreSettings settings) {
@@ -194,7 +198,7 @@ public final class Nodes {
         }
     }
 
-    /** Counts a user, after the stores of the URI that are closing have released their directories and ports. */
+    /** Registers a user, after any closing stores of the URI have released their directories and ports. */
     private static Node acquire(URI uri, StoreSettings settings, Supplier<Place> place) {
         while (true) {
             Node closing;
@@ -215,8 +219,8 @@ public final class Nodes {
         Node node = NODES.computeIfAbsent(place, free -> new Node(free, settings));
         if (!node.settings.equals(settings)) {
             throw new StartException("the store of " + place.uri()
-                    + " is open in this JVM already, with other settings: it has " + node.settings
-                    + ", asked for are " + settings + "; use another URI, or the same settings");
+                    + " is already open in this JVM with other settings: it has " + node.settings
+                    + ", but the caller requested " + settings + "; use another URI, or the same settings");
         }
         node.users++;
         return node;

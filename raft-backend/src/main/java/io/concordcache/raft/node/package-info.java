@@ -1,8 +1,9 @@
 /**
- * The stores that are open in this JVM. Whoever opens one by its URI, JCache or Hibernate, goes through here, so that all
- * who name the same URI share one member: two of one directory could not run.
+ * The registry of open stores in this JVM. JCache and Hibernate open stores by URI through it, so that all users of a
+ * URI share one member; two members could not use the same directory.
  *
- * <p>Depends on the port, members, clients and their settings; where those come from is not its concern.
+ * <p>Depends on the store SPI, members, clients and their settings, but not on how settings are loaded. Internal: not
+ * part of the public API.
  */
 @NullMarked
 package io.concordcache.raft.node;

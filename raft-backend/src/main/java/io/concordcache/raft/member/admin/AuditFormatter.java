@@ -13,14 +13,14 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What the audit is told of requests and commands: the actions of administrators. */
+/** Describes administrative requests and commands for the audit log. */
 public final class AuditFormatter {
     private AuditFormatter() {}
 
-    /** One such action in an entry of the log. */
+    /** An administrative action and the index of its command in a log entry. */
     public record Action(int command, String what) {}
 
-    /** Does it, and tells. */
+    /** Runs the action and writes its result to the audit log. */
     public static void telling(String who, String from, String what, Runnable action) {
         try {
             action.run();
@@ -35,7 +35,7 @@ public final class AuditFormatter {
         return "failed: " + e.getMessage();
     }
 
-    /** What is told of a request, null if it is none of an administrator. */
+    /** Describes a request; returns null if it is not administrative. */
     public static @Nullable String what(Request request) {
         if (request instanceof Request.AddMember add) {
             return "add member " + add.member();
@@ -46,9 +46,9 @@ public final class AuditFormatter {
         } else if (request instanceof Request.RaiseLevel raise) {
             return "raise the feature level to " + raise.target();
         } else if (request instanceof Request.Recover) {
-            return "go on without the members that are lost";
+            return "recover without the lost members";
         } else if (request instanceof Request.Transfer transfer) {
-            return "transfer lead to " + (transfer.id().isEmpty() ? "any" : transfer.id());
+            return "transfer leadership to " + (transfer.id().isEmpty() ? "any" : transfer.id());
         } else if (request instanceof Request.Snapshot snapshot) {
             return "snapshot of " + (snapshot.id().isEmpty() ? "all" : snapshot.id());
         } else if (request instanceof Request.Backup) {
@@ -57,7 +57,7 @@ public final class AuditFormatter {
         return null;
     }
 
-    /** Those among the commands of an entry. */
+    /** Returns the administrative actions among the commands of an entry. */
     public static List<Action> actions(List<Command> commands, CacheState state) {
         List<Action> found = List.of();
         for (int i = 0; i < commands.size(); i++) {
@@ -82,7 +82,7 @@ public final class AuditFormatter {
         return amended == null ? "create cache " + definition.name() : "change cache " + amended;
     }
 
-    /** Null for a definition that does not count any more. */
+    /** Returns null for the removal of a superseded definition update. */
     private static @Nullable String destroyed(CacheState state, long cacheId) {
         CacheInfo cache = state.cache(cacheId);
         return cache != null && Amendment.of(cache.definition()) != null
@@ -95,17 +95,17 @@ public final class AuditFormatter {
         return cache == null ? String.valueOf(cacheId) : cache.definition().name();
     }
 
-    /** What came of one, in short. */
+    /** Summarizes the result of an action. */
     public static String result(Applied applied, Action action) {
         return switch (applied.result()) {
             case APPLIED, REPEATED ->
                 switch (applied.outcomes().get(action.command()).get(0).status()) {
                     case HELD -> "done";
-                    case FAILED -> "failed: it exists already";
+                    case FAILED -> "failed: it already exists";
                     case LOCKED -> "failed: locked";
                     case NO_CACHE -> "failed: there is no such cache";
                 };
-            case FORGOTTEN, CLIENT_UNKNOWN -> "failed: the session is not known any more";
+            case FORGOTTEN, CLIENT_UNKNOWN -> "failed: the session is no longer known";
         };
     }
 }

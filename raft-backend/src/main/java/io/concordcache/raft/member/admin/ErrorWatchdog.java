@@ -21,7 +21,7 @@ public final class ErrorWatchdog implements AutoCloseable {
     private static final long INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
     private static final long TRANSFER_TIMEOUT_MILLIS = 1_000;
 
-    /** A leader that no transfer has relieved after so many checks, five seconds, restarts its Raft server. */
+    /** A member that is still the leader after this many checks (five seconds) restarts its Raft server. */
     private static final int CHECKS_BEFORE_RESTART = 20;
 
     private static final int CHECKS_PER_TRANSFER = 4;
@@ -32,7 +32,7 @@ public final class ErrorWatchdog implements AutoCloseable {
     private final Thread thread = Threads.daemon("concord-watchdog").newThread(this::run);
     private volatile boolean closed;
 
-    // Used by the watchdog's thread.
+    // Confined to the watchdog's thread.
     private long checksAsLeader;
     private int errorsAtRestart;
     private @Nullable Thread transfer;

@@ -14,13 +14,15 @@ import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
-/** Requests the feature level that this member's settings ask for, or the newest for a new store, and logs what is off. */
+/**
+ * Requests the feature level in this member's settings, or the latest for a new store, and logs the disabled features.
+ */
 public final class FeatureLevelReconciler {
     private static final Logger LOG = Log.of(FeatureLevelReconciler.class);
 
     public static final long INTERVAL_MILLIS = 2_000;
 
-    /** The other founders of a cluster may still be opening their logs. */
+    /** The other initial members of a cluster may still be opening their logs. */
     private static final long START_NANOS = TimeUnit.SECONDS.toNanos(3);
 
     private static final long START_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
@@ -36,7 +38,7 @@ public final class FeatureLevelReconciler {
 
     /**
      * @param setting as {@link MemberSettings#featureLevel}
-     * @param request has the leader raise the level; blocks
+     * @param request makes the leader raise the level; blocks
      */
     public FeatureLevelReconciler(int setting, IntSupplier level, IntConsumer request) {
         this.setting = setting;
@@ -45,7 +47,7 @@ public final class FeatureLevelReconciler {
     }
 
     /**
-     * Before the member serves; blocks for a moment, so that the first loads of a new store are guarded.
+     * Called before the member serves. Blocks briefly, so that the first loads of a new store are guarded.
      *
      * @param isNew whether this process has just created the store
      */
@@ -92,7 +94,7 @@ public final class FeatureLevelReconciler {
             obstacle = e.getMessage();
             boolean isRefused = e instanceof RequestRejectedException;
             if (isRefused && setting == MemberSettings.AUTO_LEVEL) {
-                wanted = FeatureLevel.INITIAL; // founded with an older release, to which the operator may roll back
+                wanted = FeatureLevel.INITIAL; // bootstrapped with an older release, to which the operator may roll back
             }
             return !isRefused;
         }
@@ -115,20 +117,20 @@ public final class FeatureLevelReconciler {
         }
     }
 
-    /** Empty if there is nothing to say. */
+    /** Returns the warning to log; empty if there is none. */
     private String warning(int now, @Nullable String why) {
         if (setting != MemberSettings.AUTO_LEVEL && setting < now) {
             return "The setting feature-level is " + setting + ", but the level is " + now
-                    + " and never falls; remove the setting";
+                    + " and cannot be lowered; remove the setting";
         }
         if (now >= FeatureLevel.LATEST) {
             return "";
         }
-        return "The feature level is " + now + ", so these are off: " + String.join(", ", FeatureLevel.disabledAt(now))
+        return "The feature level is " + now + ", so these features are disabled: " + String.join(", ", FeatureLevel.disabledAt(now))
                 + ". "
                 + (now < wanted
                         ? "It is raised as soon as possible (" + why + ")"
-                        : "When no rollback is needed any more, run 'concord upgrade finalize' or set feature-level to "
+                        : "Once you no longer need to roll back, run 'concord upgrade finalize' or set feature-level to "
                                 + FeatureLevel.LATEST);
     }
 }

@@ -20,20 +20,23 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** On the leader: raises the feature level, and keeps members out that lack it. {@link LevelPolicy} decides. Thread-safe. */
+/**
+ * Raises the feature level on the leader, and rejects joining members that do not support it. {@link LevelPolicy}
+ * decides. Thread-safe.
+ */
 public final class FeatureLevelUpgrader {
     private final Replica replica;
     private final GroupCommit commit;
     private final @Nullable MembershipMonitor monitor;
     private final Duration timeout;
 
-    /** No admission begins during a raise. */
+    /** Keeps admissions from starting while the level is being raised. */
     private final Lock lock = new ReentrantLock();
 
-    /** Admissions that have not ended, whether anybody still waits for them or not. */
+    /** Admissions in flight, including those that nobody waits for. */
     private final AtomicInteger admissions = new AtomicInteger();
 
-    /** The highest level that was sent to the log; it may be applied even if no answer came. */
+    /** The highest level that was submitted to the log; it may be applied even if there was no response. */
     private volatile int proposed = FeatureLevel.INITIAL;
 
     /** @param monitor null for a single node */
@@ -78,7 +81,7 @@ public final class FeatureLevelUpgrader {
         try {
             var unused = Answers.await(commit.submit(command, CommandCodec.sizeBound(command)), timeout);
         } catch (StoreUnavailableException e) {
-            proposed = before; // it is in no log
+            proposed = before; // it was not appended
             throw e;
         }
     }
@@ -97,13 +100,13 @@ public final class FeatureLevelUpgrader {
         }
     }
 
-    /** Begins the admission of a member, if it supports the level. */
+    /** Starts admitting a member, if it supports the level. */
     CompletableFuture<?> admit(Response.Here joining, Supplier<CompletableFuture<?>> admission) {
         acquire();
         try {
             if (!replica.isLeading()
                     && joining.maxLevel() < FeatureLevel.LATEST) { // the log may hold a level that is not applied
-                throw new StoreUnavailableException("not added: this member has just begun to lead; try again");
+                throw new StoreUnavailableException("not added: this member has just become leader; try again");
             }
             String refusal = LevelPolicy.joinRefusal(joining, Math.max(proposed, level()));
             if (refusal != null) {

@@ -21,17 +21,17 @@ import java.util.concurrent.locks.LockSupport;
 import org.slf4j.Logger;
 
 /**
- * Prepares the graceful shutdown of a member: it transfers leadership, so that no election timeout has to pass, and where
- * membership is dynamic it makes the change that {@link ShutdownPolicy} asks for.
+ * Prepares the graceful shutdown of a member. Transfers leadership, so that no election timeout has to pass, and with
+ * dynamic membership makes the change that {@link ShutdownPolicy} decides.
  */
 public final class GracefulShutdown {
     private static final Logger LOG = Log.of(GracefulShutdown.class);
-    /** Of the election timeout; after that an election would be as quick. */
-    private static final double HAND_OVER_SHARE = 0.8;
+    /** The fraction of the election timeout to wait for a transfer; after that an election would be as quick. */
+    private static final double TRANSFER_TIMEOUT_FRACTION = 0.8;
 
     private static final long PAUSE_MILLIS = 20;
-    /** For so long others may be away for a moment only. */
-    private static final long ALONE_NANOS = TimeUnit.SECONDS.toNanos(1);
+    /** How long to wait for a quorum, since others may be unreachable only briefly. */
+    private static final long NO_QUORUM_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final ClusterSettings cluster;
     private final MemberAdmin admin;
@@ -63,7 +63,7 @@ public final class GracefulShutdown {
             }
             if (now.isQuorum(voter -> answering.contains(voter.id()))) {
                 quorumAt = System.nanoTime();
-            } else if (System.nanoTime() - quorumAt > ALONE_NANOS) {
+            } else if (System.nanoTime() - quorumAt > NO_QUORUM_NANOS) {
                 LOG.info("{} shuts down without a quorum that could change the configuration", cluster.self());
                 return;
             }
@@ -85,7 +85,7 @@ public final class GracefulShutdown {
                 return;
             }
         }
-        LOG.warn("{} shuts down without having given up its place in the cluster: {}", cluster.self(), why);
+        LOG.warn("{} shuts down without having left the cluster: {}", cluster.self(), why);
     }
 
     private void handOver(RatisMember ending) {
@@ -93,9 +93,9 @@ public final class GracefulShutdown {
         if (!ending.isLeader() || heir == null) {
             return;
         }
-        long millis = (long) (ending.electionTimeoutMillis() * HAND_OVER_SHARE);
+        long millis = (long) (ending.electionTimeoutMillis() * TRANSFER_TIMEOUT_FRACTION);
         CompletableFuture<Void> handed = new CompletableFuture<>();
-        // A Raft server that ends at this moment never returns from the call.
+        // On another thread: a Raft server that is stopping never returns from the call.
         Threads.daemon("concord-hand-over")
                 .newThread(() -> {
                     var unused = ending.transferLeadership(heir, millis)
@@ -106,7 +106,7 @@ public final class GracefulShutdown {
         try {
             var unused = handed.get(millis, TimeUnit.MILLISECONDS);
         } catch (ExecutionException | TimeoutException | RuntimeException e) {
-            LOG.info("the lead was not handed over; the others will elect: {}", e.toString());
+            LOG.info("Leadership was not transferred; the other members will elect a leader: {}", e.toString());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

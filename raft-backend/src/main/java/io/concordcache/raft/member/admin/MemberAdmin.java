@@ -40,13 +40,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
-/** Administers the cluster from this member, at the wish of this process or of another. Thread-safe. */
+/** Administers the cluster from this member, for local and remote callers. Thread-safe. */
 public final class MemberAdmin implements ClusterAdmin {
     private static final Duration JOIN_TIMEOUT = Duration.ofSeconds(3);
     private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(1);
     private static final Duration CHANGE_TIMEOUT = Duration.ofSeconds(75);
 
-    /** A joining member recognizes this in a refusal. */
+    /** Joining members match this text in a refusal. */
     static final String CHANGE_IN_PROGRESS = "another membership change is in progress";
 
     private final MemberSettings settings;
@@ -65,7 +65,7 @@ public final class MemberAdmin implements ClusterAdmin {
 
     private volatile @Nullable Addition latestAddition;
 
-    /** @param settings of a member in a cluster */
+    /** @param settings those of a cluster member */
     public MemberAdmin(
             MemberSettings settings,
             Replica replica,
@@ -152,7 +152,7 @@ public final class MemberAdmin implements ClusterAdmin {
     }
 
     private static String noAnswer(Duration timeout) {
-        return "no answer within " + timeout.toMillis() + " ms";
+        return "no response within " + timeout.toMillis() + " ms";
     }
 
     /** An address may have been reused; a new incarnation of the member is shown in its place. */
@@ -168,7 +168,7 @@ public final class MemberAdmin implements ClusterAdmin {
                 : MemberStatus.unreachable(asked, "its address is used by " + here.member());
     }
 
-    /** Does what another member, a client or this process wants. */
+    /** Executes a request from another member, a client or this process. */
     public void administer(Request request) {
         if (request instanceof Request.AddMember add) {
             add(add.member());
@@ -186,11 +186,11 @@ public final class MemberAdmin implements ClusterAdmin {
         } else if (request instanceof Request.Snapshot snapshot) {
             takeSnapshot(snapshot.id());
         } else {
-            throw new RequestRejectedException(Reason.NOT_UNDERSTOOD, "no answer to " + request);
+            throw new RequestRejectedException(Reason.NOT_UNDERSTOOD, "unsupported request: " + request);
         }
     }
 
-    /** At the wish of this process. */
+    /** Executes and audits a request from this process. */
     private void ofThisProcess(Request request) {
         AuditFormatter.telling(
                 "this process",
@@ -219,7 +219,7 @@ public final class MemberAdmin implements ClusterAdmin {
         ofThisProcess(new Request.RaiseLevel(FeatureLevel.LATEST));
     }
 
-    /** Without an entry in this member's audit log. */
+    /** Raises the feature level, without an entry in this member's audit log. */
     public void raiseLevel(int target) {
         if (replica.member().isLeader()) {
             levels.raise(target);
@@ -244,7 +244,7 @@ public final class MemberAdmin implements ClusterAdmin {
         ofThisProcess(new Request.Snapshot(id == null ? "" : id));
     }
 
-    /** Members that begin an empty cluster by themselves count those of their list, so nobody else may vote. */
+    /** With {@code start-empty}, members compute a quorum from their list, so no other member may vote. */
     private void requireNoList(String command) {
         if (cluster.startsEmpty()) {
             throw rejected(AdmissionPolicy.fixedList(command));
@@ -259,7 +259,7 @@ public final class MemberAdmin implements ClusterAdmin {
         }
         Addition last = latestAddition;
         if (last != null && last.member.equals(added) && !last.done.isDone()) {
-            change(last.done, "added"); // it asks again while it receives the data
+            change(last.done, "added"); // a joining member repeats its request while it receives the data
             return;
         }
         Membership now = member.membership();
@@ -278,19 +278,19 @@ public final class MemberAdmin implements ClusterAdmin {
                     .get(2 * JOIN_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
         } catch (ExecutionException | TimeoutException e) {
             throw new StoreUnavailableException(
-                    "not added: " + added + " does not answer; start it with join first", e);
+                    "not added: " + added + " does not respond; start it with join first", e);
         } catch (InterruptedException e) {
             throw interrupted(e);
         }
         if (!(answer instanceof Response.Here here)
                 || here.status().role() != Role.JOINING
                 || !here.status().member().equals(added)) {
-            throw rejected(added + " is not a member that waits to join; start it with join and an empty directory"
-                    + " (it answered " + answer + ")");
+            throw rejected(added + " is not waiting to join; start it with join and an empty directory"
+                    + " (its response was " + answer + ")");
         }
         if (member.members().size() == 2) {
-            clients.callBackAll(); // one that was alone granted leases of which others know nothing, and may soon lead
-            // without it
+            clients.callBackAll(); // a sole member granted client leases that the others do not know of,
+            // and they may soon form a quorum without it
         }
         CompletableFuture<?> done = levels.admit(here, () -> member.change(now, next));
         if (last == null || last.done.isDone()) {
@@ -344,15 +344,15 @@ public final class MemberAdmin implements ClusterAdmin {
     private static void remove(RatisMember leader, Member removed, Membership now, Membership next) {
         if (next.voters().equals(List.of(removed))) {
             throw new StoreUnavailableException(
-                    "not removed: " + removed + " is the only voter, and no replica answers");
+                    "not removed: " + removed + " is the only voter, and no learner responds");
         }
         change(leader.change(now, next), "removed");
-        if (next.all().contains(removed)) { // a replica had to become a voter first
+        if (next.all().contains(removed)) { // a learner had to become a voter first
             change(leader.change(next, next.without(removed)), "removed");
         }
     }
 
-    /** Has the leader carry out a request, without an entry in this member's audit log. */
+    /** Executes a request on the leader, without an entry in this member's audit log. */
     void atLeader(Request request, Duration timeout) {
         if (replica.member().isLeader()) {
             administer(request);
@@ -361,7 +361,9 @@ public final class MemberAdmin implements ClusterAdmin {
         }
     }
 
-    /** Id of the best successor as leader; null if no other voter answers, or this member does not lead. */
+    /**
+     * Returns the id of the best successor as leader; null if no other voter responds or this member is not the leader.
+     */
     @Nullable
     String heir(RatisMember leading) {
         List<String> heirs = leading.heirs();
@@ -383,16 +385,16 @@ public final class MemberAdmin implements ClusterAdmin {
         String heir = id.isEmpty() ? heir(member) : id;
         List<Member> members = member.members();
         if (heir == null) {
-            throw new StoreUnavailableException("not handed over: no other member answers");
+            throw new StoreUnavailableException("not transferred: no other voter responds");
         }
         change(
                 member.transferLeadership(
                         withName(heir, members).id(),
                         settings.operationTimeout().toMillis()),
-                "handed over");
+                "transferred");
     }
 
-    /** The member that is called so: by its id, or by the name that stays. */
+    /** Finds a member by its id or by its name, which is the same for all incarnations. */
     private static Member withName(String called, List<Member> members) {
         return members.stream()
                 .filter(known -> known.id().equals(called) || known.name().equals(called))
@@ -442,7 +444,7 @@ public final class MemberAdmin implements ClusterAdmin {
         } catch (ExecutionException | TimeoutException e) {
             throw Objects.requireNonNullElse(e.getCause(), e) instanceof NotSentException
                     ? new StoreUnavailableException("not done: " + member + " cannot be reached", e)
-                    : new OutcomeUnknownException("no answer from " + member + "; look at the status", e);
+                    : new OutcomeUnknownException("no response from " + member + "; check the cluster status", e);
         } catch (InterruptedException e) {
             throw interrupted(e);
         }
@@ -454,10 +456,10 @@ public final class MemberAdmin implements ClusterAdmin {
         } catch (ExecutionException e) {
             Throwable cause = Objects.requireNonNullElse(e.getCause(), e);
             if (RatisMember.isLostLead(cause)) {
-                // The change may stand in the log, and the next leader goes on with it.
+                // The change may be in the log, in which case the next leader completes it.
                 throw new OutcomeUnknownException(
-                        "not known whether it was " + what
-                                + ", for this member lost the lead meanwhile; look at the status",
+                        "unknown whether it was " + what
+                                + ", because this member lost leadership meanwhile; check the cluster status",
                         e);
             }
             String why =
@@ -465,7 +467,7 @@ public final class MemberAdmin implements ClusterAdmin {
             throw new StoreUnavailableException("not " + what + ": " + why, e);
         } catch (TimeoutException e) {
             throw new OutcomeUnknownException(
-                    "no answer within " + CHANGE_TIMEOUT.toSeconds() + " s; look at the status", e);
+                    "no response within " + CHANGE_TIMEOUT.toSeconds() + " s; check the cluster status", e);
         } catch (InterruptedException e) {
             throw interrupted(e);
         }
@@ -473,7 +475,7 @@ public final class MemberAdmin implements ClusterAdmin {
 
     private static OutcomeUnknownException interrupted(InterruptedException e) {
         Thread.currentThread().interrupt();
-        return new OutcomeUnknownException("interrupted; look at the status", e);
+        return new OutcomeUnknownException("interrupted; check the cluster status", e);
     }
 
     private static RequestRejectedException rejected(String message) {

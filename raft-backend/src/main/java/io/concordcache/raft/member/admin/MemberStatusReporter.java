@@ -21,10 +21,10 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** What this member does in the group, and how it fares. */
+/** Reports this member's role, status and metrics. */
 public final class MemberStatusReporter {
-    /** Stands for the id of a member that has none. */
-    private static final String ALONE = "member";
+    /** The id reported for a single node, which has none. */
+    private static final String SINGLE_NODE_ID = "member";
 
     private final MemberSettings settings;
     private final @Nullable ClusterSettings cluster;
@@ -35,7 +35,7 @@ public final class MemberStatusReporter {
     private final ClientLeaseManager clients;
     private final StoreRegistrations users;
 
-    /** Why this member has no place in a working cluster, and what helps; null if nothing is known to be wrong. */
+    /** Why this member is not part of a working cluster, and what to do; null if no problem is known. */
     private volatile @Nullable String advice;
 
     public MemberStatusReporter(
@@ -60,20 +60,23 @@ public final class MemberStatusReporter {
         advice = problem;
     }
 
-    /** Why this member cannot serve; null if nothing is known to be wrong. */
+    /** Returns why this member cannot serve, or null if no problem is known. */
     public @Nullable String problem() {
         String own = ownProblem();
         String advised = advice;
         return own != null || advised == null || leader() != null ? own : advised;
     }
 
-    /** A fatal error comes first: the member may get over the other problems by itself. */
+    /** A fatal error takes precedence, since the member may recover from other problems by itself. */
     private @Nullable String ownProblem() {
         String fatal = users.errors().problem();
         return fatal != null ? fatal : replica.problem();
     }
 
-    /** Null also for a single node, which has no address. Ratis would never let a replica forget a leader that is silent. */
+    /**
+     * Returns the leader, or null if it is unknown or silent, or for a single node, which has no address. Ratis alone
+     * never lets a learner forget a silent leader.
+     */
     public @Nullable Member leader() {
         RatisMember started = cluster == null ? null : replica.memberOrNull();
         return started == null || started.leaderSilentMillis() >= MemberPolicy.LEADER_TIMEOUT.toMillis()
@@ -81,7 +84,6 @@ public final class MemberStatusReporter {
                 : started.leader();
     }
 
-    /** What this member does in the group. */
     ClusterStatus.Role role(@Nullable RatisMember now) {
         if (now == null || replica.problem() != null) {
             return ClusterStatus.Role.IMPAIRED;
@@ -98,7 +100,7 @@ public final class MemberStatusReporter {
         return now.membership().isVoter(cluster.self().id()) ? ClusterStatus.Role.FOLLOWER : ClusterStatus.Role.REPLICA;
     }
 
-    /** As the members of a cluster tell each other. */
+    /** Returns the status that this member reports to its peers. */
     ClusterStatus.MemberStatus status() {
         Member self = Objects.requireNonNull(cluster).self();
         RatisMember now = replica.memberOrNull();
@@ -130,13 +132,13 @@ public final class MemberStatusReporter {
         return new StoreMetrics.LeasedClients(held.leases(), held.copies(), held.drops(), held.waiting());
     }
 
-    /** @param now null if no Raft server runs */
+    /** @param now null if no Raft server is running */
     public StoreMetrics.MemberMetrics metrics(@Nullable RatisMember now) {
         RatisStateMachine machine = replica.stateMachine();
         ClusterStatus.Role role = role(now);
         boolean leads = role == ClusterStatus.Role.LEADER;
         Member known = leader();
-        String alone = cluster == null && leads ? ALONE : null;
+        String alone = cluster == null && leads ? SINGLE_NODE_ID : null;
         String leader = known == null ? alone : known.name();
         long applied = machine.applied().get();
         long commit = Math.max(applied, now == null ? -1 : now.commitIndex());
@@ -146,7 +148,7 @@ public final class MemberStatusReporter {
         StoreDirectory.Sizes sizes = directory.sizes();
         return new StoreMetrics.MemberMetrics(
                 settings.clusterName(),
-                cluster == null ? ALONE : cluster.self().name(),
+                cluster == null ? SINGLE_NODE_ID : cluster.self().name(),
                 role,
                 leader,
                 problem == null && why != null ? why.getMessage() : problem,

@@ -43,13 +43,13 @@ import org.slf4j.Logger;
 public final class MembershipMonitor implements AutoCloseable {
     private static final Logger LOG = Log.of(MembershipMonitor.class);
 
-    /** Between two rounds while the member is in no configuration. */
+    /** The interval between rounds while the member is in no configuration. */
     private static final long JOIN_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
-    /** A problem is logged when it changes, and at most so often. */
+    /** A problem is logged when it changes, at most once in this interval. */
     private static final long LOG_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-    /** The leader continues with the admission after that, and the log tells when it is done. */
+    /** The leader continues the admission after this timeout, and the log shows when it is complete. */
     private static final Duration ADMISSION_TIMEOUT = Duration.ofSeconds(10);
 
     private static final long ADMISSION_RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
@@ -58,7 +58,7 @@ public final class MembershipMonitor implements AutoCloseable {
     private final IdentityFile identity;
     private final ClusterIdGuard guard;
     private final Replica replica;
-    private final MemberStatusReporter standing;
+    private final MemberStatusReporter statusReporter;
     private final Channels channels;
     private final PeerProber prober;
 
@@ -79,16 +79,16 @@ public final class MembershipMonitor implements AutoCloseable {
             MemberContext context,
             IdentityFile identity,
             Replica replica,
-            MemberStatusReporter standing,
+            MemberStatusReporter statusReporter,
             Channels channels) {
-        PeerSeedLists introductions = new PeerSeedLists(context.cluster().members());
+        PeerSeedLists peerSeeds = new PeerSeedLists(context.cluster().members());
         this.context = context;
         this.identity = identity;
-        this.guard = new ClusterIdGuard(context.cluster().self(), identity, introductions);
+        this.guard = new ClusterIdGuard(context.cluster().self(), identity, peerSeeds);
         this.replica = replica;
-        this.standing = standing;
+        this.statusReporter = statusReporter;
         this.channels = channels;
-        this.policy = new MemberPolicy(context, introductions, System.nanoTime());
+        this.policy = new MemberPolicy(context, peerSeeds, System.nanoTime());
         this.prober = new PeerProber(channels, () -> here(null));
         channels.identify(identity::clusterId);
     }
@@ -105,12 +105,15 @@ public final class MembershipMonitor implements AutoCloseable {
         return context.predecessor();
     }
 
-    /** Whether this incarnation took part in the bootstrap of its cluster since it was started. */
+    /** Returns whether this incarnation has taken part in the bootstrap of its cluster since it was started. */
     public boolean hasBootstrapped() {
         return hasBootstrapped;
     }
 
-    /** Whether the leader has deferred this member's admission for another membership change since the last call. */
+    /**
+     * Returns whether, since the last call, the leader has deferred this member's admission for another membership
+     * change.
+     */
     public boolean wasQueued() {
         return queued.getAndSet(false);
     }
@@ -121,9 +124,9 @@ public final class MembershipMonitor implements AutoCloseable {
     }
 
     /**
-     * Begins, once the Raft server runs.
+     * Starts monitoring; the Raft server must be running.
      *
-     * @param bootstrap one that the previous incarnation decided; null for none
+     * @param bootstrap the bootstrap that the previous incarnation decided, or null
      */
     public void start(Decision.@Nullable Bootstrap bootstrap) throws IOException {
         if (bootstrap != null) {
@@ -133,17 +136,17 @@ public final class MembershipMonitor implements AutoCloseable {
     }
 
     /**
-     * This member's answer to a probe.
+     * Returns this member's response to a probe.
      *
-     * @param caller null if it does not say who it is
+     * @param caller null if the caller does not identify itself
      */
     public Response.Here here(@Nullable Member caller) {
         RatisMember member = replica.memberOrNull();
         // The term is read before the cluster id: a leader assigns one only while its term lasts.
-        var status = standing.status();
+        var status = statusReporter.status();
         ClusterId clusterId = identity.settledClusterId();
         Membership membership = member == null ? Membership.NONE : member.membership();
-        Member leader = standing.leader();
+        Member leader = statusReporter.leader();
         Predecessor predecessor = context.predecessor();
         if (predecessor != null && !clusterId.isKnown()) {
             clusterId = new ClusterId(predecessor.clusterId().bootstrap(), 0);
@@ -156,7 +159,7 @@ public final class MembershipMonitor implements AutoCloseable {
                 status,
                 identity.incarnation(),
                 caller == null ? 0 : identity.known(caller.id()),
-                // Also while the group is being opened, which takes a cold JVM a while.
+                // Also true while the group is being opened, which takes a while in a cold JVM.
                 predecessor != null || clusterId.isKnown() || (member != null && member.hasGroup()),
                 member == null ? -1 : member.position().configurationIndex(),
                 membership.voters(),
@@ -167,7 +170,7 @@ public final class MembershipMonitor implements AutoCloseable {
                         clusterId, member == null ? 0 : member.lastTerm(), FeatureLevel.LATEST, replica.loadStamp()));
     }
 
-    /** Probes all members that this one knows or hears of; blocks. */
+    /** Probes all known members and those that they name; blocks. */
     PeerProber.Result discover() {
         Response.Here own = here(null);
         List<Member> contacts;
@@ -183,7 +186,7 @@ public final class MembershipMonitor implements AutoCloseable {
         return result;
     }
 
-    /** The members that the answers to the latest probes named. */
+    /** Returns the members named in the responses to the latest probes. */
     public List<Member> discovered() {
         return discovered;
     }
@@ -200,9 +203,9 @@ public final class MembershipMonitor implements AutoCloseable {
         }
     }
 
-    /** The leader's log conflicts with what this member has applied. Does not wait. */
+    /** Ends this incarnation because the leader's log conflicts with what it has applied. Does not wait. */
     public void diverged(String why) {
-        // Not on the caller's thread, which may hold locks of Ratis.
+        // Not on the caller's thread, which may hold Ratis locks.
         Threads.daemon("concord-diverged")
                 .newThread(() -> ended.complete(policy.diverged(here(null), why)))
                 .start();
@@ -218,7 +221,7 @@ public final class MembershipMonitor implements AutoCloseable {
                 }
             } catch (IOException e) {
                 ended.complete(new Decision.Stop("its directory cannot be written: " + e
-                        + "; make space or repair the disk, and restart this member"));
+                        + "; free space or repair the disk, and restart this member"));
             } catch (RuntimeException | OutOfMemoryError e) { // the Raft server may just be restarting
                 LOG.debug("no membership decision this time", e);
             }
@@ -342,18 +345,18 @@ public final class MembershipMonitor implements AutoCloseable {
     }
 
     private void report(@Nullable String problem) {
-        standing.advise(problem);
+        statusReporter.advise(problem);
         long now = System.nanoTime();
         if (problem != null && !problem.equals(logged) && now - loggedAt >= LOG_INTERVAL_NANOS) {
             LOG.warn("{} cannot serve: {}", context.cluster().self(), problem);
             logged = problem;
             loggedAt = now;
-        } else if (problem == null && standing.leader() != null) {
+        } else if (problem == null && statusReporter.leader() != null) {
             logged = null;
         }
     }
 
-    /** Makes no more decisions. Does not wait. */
+    /** Stops making decisions. Does not wait. */
     @Override
     public void close() {
         closed = true;

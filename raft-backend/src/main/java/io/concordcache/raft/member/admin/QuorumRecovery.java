@@ -28,7 +28,7 @@ import org.slf4j.Logger;
 public final class QuorumRecovery {
     private static final Logger LOG = Log.of(QuorumRecovery.class);
 
-    /** For the restart of the Raft server and an election. */
+    /** Covers the restart of the Raft server and an election. */
     public static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     private static final long POLL_MILLIS = 20;
@@ -56,7 +56,7 @@ public final class QuorumRecovery {
             List<Member> lost = new ArrayList<>(peers.own().all());
             lost.removeAll(proceed.membership().all());
             LOG.warn(
-                    "Recovering with the voters {} and the replicas {}; dropped are {}, with any writes that only they had",
+                    "Recovering with the voters {} and the learners {}; dropping {}, along with any writes that only they had",
                     proceed.membership().voters(),
                     proceed.membership().replicas(),
                     lost);
@@ -68,7 +68,7 @@ public final class QuorumRecovery {
         }
     }
 
-    /** Waits for survivors that have only just stopped answering; ten seconds at most for each. */
+    /** Waits for survivors that have only just stopped responding, up to ten seconds for each. */
     private Peers settledPeers() {
         long began = System.nanoTime();
         Peers peers = monitor.discover().peers();
@@ -84,7 +84,9 @@ public final class QuorumRecovery {
         return peers;
     }
 
-    /** That member restarts its Raft server, which ends the connection; so its answer is a refusal or none. */
+    /**
+     * The target restarts its Raft server, which closes the connection, so it sends either a refusal or no response.
+     */
     private void forward(Member newest) {
         Response answer = channels.call(newest, new Request.Recover(), TIMEOUT)
                 .handle((response, failure) -> response)
@@ -93,7 +95,7 @@ public final class QuorumRecovery {
         if (failure instanceof RequestRejectedException) {
             throw failure;
         }
-        // Not by way of this member, which may be dropped and restart meanwhile.
+        // Probe the target directly: this member may be dropped and restart meanwhile.
         if (answer == null || failure != null) {
             await(() -> channels.call(newest, new Request.Probe(null), Duration.ofSeconds(1))
                     .handle((response, none) -> response instanceof Response.Here here && here.leader() != null)
@@ -104,7 +106,7 @@ public final class QuorumRecovery {
     private static void await(BooleanSupplier hasLeader) {
         long began = System.nanoTime();
         while (!hasLeader.getAsBoolean()) {
-            if (Thread.currentThread().isInterrupted()) { // the restart ends all remote requests
+            if (Thread.currentThread().isInterrupted()) { // the restart interrupts all remote requests
                 throw new OutcomeUnknownException("interrupted; the recovery continues, see concord status");
             }
             if (System.nanoTime() - began > TIMEOUT.toNanos()) {

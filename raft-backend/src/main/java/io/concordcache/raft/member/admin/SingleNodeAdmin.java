@@ -14,7 +14,10 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** A member that stands alone, as a cluster of one: it can be looked at, and there is nothing to change. */
+/**
+ * Presents a single node as a cluster of one. Reports status and raises the feature level, but rejects cluster
+ * operations.
+ */
 public final class SingleNodeAdmin implements ClusterAdmin {
     private final CacheStore store;
     private final FeatureLevelUpgrader levels;
@@ -83,6 +86,6 @@ public final class SingleNodeAdmin implements ClusterAdmin {
     private static RequestRejectedException alone() {
         return new RequestRejectedException(
                 Reason.NO_CLUSTER,
-                "this store stands alone, and there is no cluster to change; the setting members makes one");
+                "this store is a single node, so there is no cluster to change; use the setting members to form one");
     }
 }

@@ -15,7 +15,10 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import org.slf4j.Logger;
 
-/** Keeps the number of voters up while this member leads a cluster with dynamic membership; {@link VoterPolicy} decides. */
+/**
+ * Maintains the number of voters while this member leads a cluster with dynamic membership; {@link VoterPolicy}
+ * decides.
+ */
 public final class VoterReconciler {
     private static final Logger LOG = Log.of(VoterReconciler.class);
 
@@ -30,7 +33,7 @@ public final class VoterReconciler {
         this.policy = new VoterPolicy(cluster.voters(), cluster.away());
     }
 
-    /** Makes the next change, if one is due and none is under way. Does not wait. */
+    /** Starts the next change, if one is due and none is in flight. Does not wait. */
     public void look() {
         RatisMember member = replica.memberOrNull();
         if (member == null || !cluster.takesIn() || !replica.isLeading() || !changing.compareAndSet(false, true)) {
@@ -42,7 +45,7 @@ public final class VoterReconciler {
             changing.set(false);
             return;
         }
-        // Whoever holds the lock of the Raft server may wait for a disk.
+        // On another thread: the holder of the Raft server's lock may be blocked on disk I/O.
         Threads.daemon("concord-seats")
                 .newThread(() -> change(member, now, next))
                 .start();
@@ -52,33 +55,34 @@ public final class VoterReconciler {
         var unused = member.change(now, next).whenComplete((done, failure) -> {
             changing.set(false);
             if (failure == null) {
-                LOG.info("voting members are {} now, replicas {}", next.voters(), next.replicas());
+                LOG.info("The voters are now {}, the learners {}", next.voters(), next.replicas());
             } else {
-                LOG.debug("the members that vote were not changed this time", failure);
+                LOG.debug("The change of voters failed", failure);
             }
         });
     }
 
     /**
-     * The configuration after a member is removed, see {@link VoterPolicy#without}.
+     * Returns the configuration after a member is removed; see {@link VoterPolicy#without}.
      *
-     * @param answering ids of the members that answered just now
-     * @throws StoreUnavailableException if this member has not led for long enough to know
+     * @param answering ids of the members that have just responded
+     * @throws StoreUnavailableException if this member has not been the leader long enough to know which members
+     *     respond
      */
     Membership without(Member leaving, Membership now, Set<String> answering) {
         Membership next = policy.without(leaving, now, cluster.self(), seen(answering));
         if (next == null) {
             throw new StoreUnavailableException(
-                    "not removed: " + cluster.self() + " has just become leader and does not know yet who answers");
+                    "not removed: " + cluster.self() + " has just become leader and does not know yet which members respond");
         }
         return next;
     }
 
-    /** As {@link #without}, if a replica takes the voter's place. */
+    /** As {@link #without}, but fails unless a learner takes the voter's place. */
     Membership replacing(Member voter, Membership now, Set<String> answering) {
         Membership next = policy.replacing(voter, now, cluster.self(), seen(answering));
         if (next == null) {
-            throw new StoreUnavailableException("not replaced: no replica can take the place of " + voter + " now");
+            throw new StoreUnavailableException("not replaced: no learner can take the place of " + voter + " now");
         }
         return next;
     }

@@ -13,21 +13,24 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Checks the cluster id in each exchange with others, and holds votes back until the {@link io.concordcache.raft.member.admin.MembershipMonitor} allows them. */
+/**
+ * Checks the cluster id of each message from a peer, and holds votes back until the
+ * {@link io.concordcache.raft.member.admin.MembershipMonitor} allows them.
+ */
 public final class ClusterIdGuard implements ClusterGuard {
     /** Longer than the first probes take. */
     private static final long FIRST_PROBES_MILLIS = 1_500;
 
     private final Member self;
     private final IdentityFile identity;
-    private final PeerSeedLists introductions;
+    private final PeerSeedLists peerSeeds;
     private final CountDownLatch decided = new CountDownLatch(1);
     private volatile boolean mayVote;
 
-    public ClusterIdGuard(Member self, IdentityFile identity, PeerSeedLists introductions) {
+    public ClusterIdGuard(Member self, IdentityFile identity, PeerSeedLists peerSeeds) {
         this.self = self;
         this.identity = identity;
-        this.introductions = introductions;
+        this.peerSeeds = peerSeeds;
     }
 
     @Override
@@ -59,14 +62,14 @@ public final class ClusterIdGuard implements ClusterGuard {
         }
     }
 
-    /** Notes a probe from a caller that may be a member. */
+    /** Records a probe from a caller that may be a member. */
     public void introduced(Request.Starting caller, @Nullable Envelope envelope) {
-        introductions.heard(
+        peerSeeds.heard(
                 caller, envelope == null ? ClusterId.NONE : envelope.clusterId(), clusterId(), System.nanoTime());
     }
 
     /**
-     * Why a request is not for this member; null if it is. Anybody may ask for its state.
+     * Returns why a request is not addressed to this member, or null if it is. Probes and status requests always pass.
      *
      * @param envelope null from a caller of release 0.2.0 or older
      */

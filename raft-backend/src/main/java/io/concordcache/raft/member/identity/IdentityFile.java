@@ -26,8 +26,9 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The file {@code concord.member}: whose directory this is, a random number that tells it from the member's other directories, the
- * cluster id, and the bootstrap that the member took part in. Release 0.2.0 keeps the properties that it does not know. Thread-safe.
+ * The file {@code concord.member}. It records the member that owns the directory, a random number that distinguishes it
+ * from that member's other directories, the cluster id, and the bootstrap that the member took part in. Release 0.2.0
+ * preserves unknown properties. Thread-safe.
  */
 public final class IdentityFile {
     private static final String OWN = "incarnation";
@@ -51,7 +52,7 @@ public final class IdentityFile {
         this.content = content;
         this.incarnation = HexFormat.fromHexDigitsToLong(content.getProperty(OWN, ""));
         this.clusterId = clusterId(content);
-        var unused = initialMembership(); // fails now if it is damaged
+        var unused = initialMembership(); // fails early if the file is corrupt
     }
 
     /**
@@ -93,9 +94,7 @@ public final class IdentityFile {
                 throw unusable(identity.file, e);
             }
         } else if (!owner.equals(member.id())) {
-            throw new StartException("the directory " + directory + " is that of the member '" + owner
-                    + "', and not of '" + member.id() + "'; give each member its own. A member that is named by its"
-                    + " address needs an empty directory at a new address");
+            throw new StartException("the directory " + directory + " belongs to member '" + owner + "', not to '" + member.id() + "'; give each member its own directory. A member that is named by its" + " address needs an empty directory at a new address");
         }
         return identity;
     }
@@ -112,12 +111,12 @@ public final class IdentityFile {
         return content.getProperty(ClusterSettings.MEMBER_ID);
     }
 
-    /** The number of this directory; never 0. */
+    /** Returns the random number of this directory; never 0. */
     public long incarnation() {
         return incarnation;
     }
 
-    /** The number of the directory with which this member took part in the bootstrap; 0 if that is not known here. */
+    /** Returns the directory number with which the given member took part in the bootstrap, or 0 if unknown. */
     public long known(String id) {
         return HexFormat.fromHexDigitsToLong(content.getProperty(OF + id, "0"));
     }
@@ -132,7 +131,10 @@ public final class IdentityFile {
                 Long.parseLong(content.getProperty(EPOCH, "0")));
     }
 
-    /** The configuration that applies until the log has one; empty unless this member took part in the bootstrap. */
+    /**
+     * Returns the configuration that applies until the log has one; empty unless this member took part in the
+     * bootstrap.
+     */
     public Membership initialMembership() {
         return new Membership(members(INITIAL_VOTERS), members(INITIAL_REPLICAS));
     }
@@ -171,9 +173,10 @@ public final class IdentityFile {
     }
 
     /**
-     * After each start: begins a new epoch if a recorded recovery has reached the log, even if the process died right after that.
+     * Begins a new epoch if a recorded recovery has reached the log, even if the process crashed right after that.
+     * Called after each start.
      *
-     * @param configurationIndex of the newest configuration in the log
+     * @param configurationIndex the index of the newest configuration in the log
      */
     public synchronized void settleRecovery(long configurationIndex) throws IOException {
         String after = content.getProperty(RECOVERY_AFTER, "");
@@ -190,14 +193,14 @@ public final class IdentityFile {
         save(Map.of(RETIRED_TERM, Long.toString(position.term()), RETIRED_INDEX, Long.toString(position.index())));
     }
 
-    /** Where the log ended when the data was last retired. */
+    /** Returns where the log ended when the data was last retired. */
     LogPosition retiredAt() {
         return new LogPosition(
                 Long.parseLong(content.getProperty(RETIRED_TERM, "0")),
                 Long.parseLong(content.getProperty(RETIRED_INDEX, "-1")));
     }
 
-    /** The cluster id after any {@link #update} that has begun. */
+    /** Returns the cluster id, after waiting for any {@link #update} in progress. */
     public synchronized ClusterId settledClusterId() {
         return clusterId;
     }

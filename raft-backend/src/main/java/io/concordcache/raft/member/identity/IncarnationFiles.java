@@ -17,9 +17,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * The files of a member's incarnation, its Raft group and its {@link IdentityFile}, and those of an earlier one in {@code retired/}.
- * Each operation is made of atomic renames, so that a crash leaves a state from which the next start continues. The caller holds
- * the directory's lock.
+ * Manages the files of a member's incarnation (its Raft group and {@link IdentityFile}) and those of an earlier one in
+ * {@code retired/}. Each operation consists of atomic renames, so the next start can continue after a crash. The caller
+ * holds the directory's lock.
  */
 public final class IncarnationFiles {
     private static final Logger LOG = Log.of(IncarnationFiles.class);
@@ -40,7 +40,7 @@ public final class IncarnationFiles {
         this.retiredIdentity = retired.resolve(ClusterSettings.MEMBER_FILE);
     }
 
-    /** The incarnation as which a process starts on this directory. */
+    /** Returns the incarnation that a process starts as in this directory. */
     public Member resume(ClusterSettings cluster) throws IOException {
         if (Files.exists(retiredGroup) && !Files.exists(retiredIdentity) && !Files.exists(group)) {
             DurableFiles.move(retiredGroup, group); // a crash between the two renames of retire or restore
@@ -61,12 +61,12 @@ public final class IncarnationFiles {
                 return member;
             }
         } else if (id != null || Files.exists(group)) {
-            return self; // not this member's; the start refuses it and says why
+            return self; // another member's directory; startup rejects it with an explanation
         }
         return discardAndRestore(cluster, Incarnations.forEmptyDirectory(cluster, new SecureRandom()::nextLong));
     }
 
-    /** As {@link #discard}. Returns the retired one if that is restored, else {@code next}. */
+    /** As {@link #discard}. Returns the retired incarnation if it is restored, otherwise {@code next}. */
     public Member discardAndRestore(ClusterSettings cluster, Member next) throws IOException {
         discard();
         if (!Files.exists(retiredIdentity) || !Incarnations.restoresRetired(cluster)) {
@@ -86,7 +86,7 @@ public final class IncarnationFiles {
         }
     }
 
-    /** Where the log of the retired data ends; null if there is none that would be restored. */
+    /** Returns where the log of the retired data ends, or null if there is no data to restore. */
     public @Nullable LogPosition restorable(ClusterSettings cluster) {
         return Incarnations.restoresRetired(cluster) ? retiredAt() : null;
     }
@@ -96,7 +96,10 @@ public final class IncarnationFiles {
         return stored == null ? null : stored.retiredAt();
     }
 
-    /** Sets aside the data, whose log ends there. If there is retired data already, the newer of the two stays. */
+    /**
+     * Sets aside the data, whose log ends at the given position. If there is retired data already, keeps the newer of
+     * the two.
+     */
     public void retire(LogPosition position) throws IOException {
         LogPosition earlier = retiredAt();
         IdentityFile own = IdentityFile.read(directory);

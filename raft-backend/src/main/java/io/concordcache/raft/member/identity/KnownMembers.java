@@ -18,20 +18,20 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 
 /**
- * The members that this node knows: those of its list, those of its log, and those of which they tell. The last are needed by
- * one that was away: while it was, others may have been added, and one of these may lead.
+ * The members known to this node: from its settings, from its log, and as reported by those members. A node that was
+ * offline needs the reported ones, because members may have been added meanwhile, and one of them may be the leader.
  */
 public final class KnownMembers implements MemberCheck.Known {
-    private static final Duration ASK_TIMEOUT = Duration.ofSeconds(1);
-    private static final long ASK_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+    private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(1);
+    private static final long PROBE_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
     private final ClusterSettings cluster;
     private final Supplier<List<Member>> logged;
     private final Channels channels;
-    /** By whoever told of them; it was asked over TLS, so it is who it says. */
-    private final Map<String, List<Member>> told = new ConcurrentHashMap<>();
+    /** By id of the reporting member, which TLS has authenticated. */
+    private final Map<String, List<Member>> reported = new ConcurrentHashMap<>();
 
-    private final AtomicLong askAgain = new AtomicLong(System.nanoTime());
+    private final AtomicLong nextProbeNanos = new AtomicLong(System.nanoTime());
 
     /** @param logged the members of the newest configuration in the log of this node */
     public KnownMembers(ClusterSettings cluster, Supplier<List<Member>> logged, Channels channels) {
@@ -43,7 +43,7 @@ public final class KnownMembers implements MemberCheck.Known {
     @Override
     public Collection<Member> members() {
         Set<Member> all = own();
-        told.values().forEach(all::addAll);
+        reported.values().forEach(all::addAll);
         return all;
     }
 
@@ -55,17 +55,17 @@ public final class KnownMembers implements MemberCheck.Known {
 
     @Override
     public void unknown() {
-        long next = askAgain.get();
+        long next = nextProbeNanos.get();
         long now = System.nanoTime();
-        if (now - next < 0 || !askAgain.compareAndSet(next, now + ASK_NANOS)) {
+        if (now - next < 0 || !nextProbeNanos.compareAndSet(next, now + PROBE_INTERVAL_NANOS)) {
             return;
         }
         for (Member other : own()) {
             if (!other.equals(cluster.self())) {
-                var unused = channels.call(other, new Request.Probe(null), ASK_TIMEOUT)
+                var unused = channels.call(other, new Request.Probe(null), PROBE_TIMEOUT)
                         .thenAccept(answer -> {
                             if (answer instanceof Response.Here here) {
-                                told.put(other.id(), here.all());
+                                reported.put(other.id(), here.all());
                             }
                         });
             }

@@ -17,17 +17,17 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
-/** Asks other members for their state. Each call blocks for up to a second per round. Thread-safe. */
+/** Probes other members for their state. Each call blocks for up to a second per round. Thread-safe. */
 public final class PeerProber {
     private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
-    /** Members that are named by members that are named by the seeds. */
+    /** The seeds, the members that they name, and the members that those name. */
     private static final int MAX_ROUNDS = 3;
 
     /**
      * The outcome of the probes.
      *
-     * @param refusals by address: why a member does not talk to this one, such as another cluster name
+     * @param refusals by address, why a member rejected the probe, such as a different cluster name
      */
     public record Result(Peers peers, Map<String, String> refusals) {}
 
@@ -39,12 +39,12 @@ public final class PeerProber {
         this.own = own;
     }
 
-    /** Asks these members and those that they name. */
+    /** Probes these members and those that they name. */
     public Result discover(List<Member> contacts) {
         return probe(contacts, MAX_ROUNDS);
     }
 
-    /** Ids of those of the members that answer as themselves; this member is not asked. */
+    /** Returns the ids of the members that respond with the expected identity. This member is not probed. */
     public Set<String> answering(Membership membership) {
         return probe(membership.all(), 1).peers().answering(membership);
     }
@@ -77,7 +77,7 @@ public final class PeerProber {
             });
             next = Peers.referrals(answers.values(), asked);
         }
-        // Its own state is the newest: a decision must not rest on a log or a leader that this member no longer has.
+        // Read the local state last: a decision must not rest on a log or a leader that this member no longer has.
         return new Result(new Peers(own.get(), answers), refusals);
     }
 }

@@ -1,4 +1,4 @@
-/** A member's identity on disk, the cluster id, and the peers that it knows. Internal. */
+/** A member's identity on disk, the cluster id, and its known peers. Internal: not part of the public API. */
 @NullMarked
 package io.concordcache.raft.member.identity;
 

@@ -6,11 +6,11 @@ import io.concordcache.raft.core.Footprint;
 import java.util.Locale;
 
 /**
- * How much heap the replicated data of a cluster may take, and the thresholds that follow from it. All sizes are in bytes.
+ * The heap limit for the replicated data of a cluster, and the thresholds derived from it. All sizes are in bytes.
  *
  * @param bytes the lowest data limit of all members
- * @param peakBytes what the smallest heap allows the data and the copies of commands in parts
- * @param member the name of the member that has it; empty on a single node
+ * @param peakBytes what the smallest heap allows for the data plus the copies of chunked commands
+ * @param member the name of the member with the lowest limit; empty on a single node
  */
 public record DataLimit(long bytes, long peakBytes, String member) {
     /** Eviction starts here, so that writes rarely have to wait for it. */
@@ -22,21 +22,22 @@ public record DataLimit(long bytes, long peakBytes, String member) {
     /** Each round frees a little more than it must, so that rounds are few. */
     private static final double EVICTION_STEP = 0.005;
 
-    /** How far small overwrites may go. */
+    /** The limit for small overwrites, which may use a reserve. */
     private static final double WITH_RESERVE = 1.02;
 
-    /** How far the short-lived copies of a command in parts may go, if the heap allows it. */
+    /** The limit including the short-lived copies of a chunked command, if the heap allows it. */
     private static final double WITH_PEAK = 1.5;
 
-    /** How much of the remembered outcomes is free of charge. */
+    /** The share up to which outcomes retained for deduplication are not charged. */
     private static final double UNCHARGED_OUTCOMES = 0.15;
 
-    /** What the records of recent writes may displace of the entries. */
+    /** The share that the history of recent writes may take from the entries. */
     private static final double BOOKKEEPING = 0.1;
 
     /**
-     * What counts against the limit. The history is bounded and cannot be trimmed, so it must not fill a small budget. Remembered outcomes
-     * leave with a client's next write, so a value that it has just removed must not block that write.
+     * Returns the bytes charged against the limit. The history is bounded and cannot be trimmed, so it must not fill a
+     * small budget. Retained outcomes are freed by a client's next write, so a value that it has just removed must not
+     * block that write.
      */
     long used(CacheState state) {
         Footprint footprint = state.footprint();
@@ -45,7 +46,9 @@ public record DataLimit(long bytes, long peakBytes, String member) {
                 - Math.min(footprint.sessionBytes(), share(UNCHARGED_OUTCOMES));
     }
 
-    /** What is left after a write; negative if it does not fit, and {@link Long#MAX_VALUE} if it needs no room. */
+    /**
+     * Returns the space left after a write; negative if it does not fit, and {@link Long#MAX_VALUE} if it needs none.
+     */
     long room(WriteCost cost, CacheState state) {
         long used = used(state);
         long room = Long.MAX_VALUE;
@@ -64,18 +67,20 @@ public record DataLimit(long bytes, long peakBytes, String member) {
         return room;
     }
 
-    /** What the commands that are arriving in parts leave for the data. */
+    /** Returns the space for data that chunked commands in flight leave below the peak limit. */
     private long belowPeak(CacheState state) {
         long peak = Math.max(bytes, Math.min(peakBytes, share(WITH_PEAK)));
         return peak - WriteCost.TRANSFER_COPIES * state.transferBytes();
     }
 
-    /** What the leader can free by itself. */
+    /** Returns the bytes that the leader can free by eviction. */
     long reclaimable(CacheState state) {
         return state.footprint().evictableBytes();
     }
 
-    /** How much to evict now, if a write waits for {@code demand} bytes below the limit; 0 for nothing. */
+    /**
+     * Returns the bytes to evict now, given a write that waits for {@code demand} bytes below the limit; 0 for none.
+     */
     long excess(CacheState state, long demand) {
         long over = used(state) + demand - Math.min(share(EVICTION_START), belowPeak(state));
         return over <= 0 ? 0 : over + share(EVICTION_STEP);
@@ -85,7 +90,10 @@ public record DataLimit(long bytes, long peakBytes, String member) {
         return used(state) < share(EVICTION_END);
     }
 
-    /** Whether the keys that regions remember should be dropped, which a cluster at the initial feature level cannot do. */
+    /**
+     * Returns whether the keys that regions retain to guard loads should be dropped. The initial feature level does not
+     * support that.
+     */
     boolean hasLargeGuards(CacheState state) {
         return state.level() >= FeatureLevel.GUARDED_LOADS && state.footprint().guardBytes() > share(BOOKKEEPING);
     }

@@ -8,11 +8,11 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
 
-/** Logs the first eviction of each cache by each bound, once in the life of a member. Thread-safe. */
+/** Logs the first eviction for each cache and bound, once per incarnation. Thread-safe. */
 final class EvictionLogger {
     private static final Logger LOG = Log.of(EvictionLogger.class);
 
-    /** Bounds the memory where caches with ever new names come and go. */
+    /** Bounds memory use when caches keep being created under new names. */
     private static final int MAX_REMEMBERED = 10_000;
 
     private record Cause(String cache, Bound bound) {}

@@ -30,26 +30,27 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Keeps bounded caches within their bounds, and the store within its memory budget. On the leader: writes to the log what {@link Evictions} choose, all that is due
- * at once, and again until it is done. Elsewhere: tells the leader from time to time what was read here.
+ * Keeps bounded caches within their bounds, and the store within its memory budget. The leader appends the evictions
+ * that {@link Evictions} chooses, in rounds of all that are due. Other members periodically report their reads to the
+ * leader.
  *
- * <p>While evictions are on their way, a cache exceeds its bounds by what other entries of the log bring meanwhile. An eviction
- * names the version that it removes, so it does no harm if it comes after a later write of its key.
+ * <p>While evictions are in flight, a cache exceeds its bounds by whatever other log entries add meanwhile. An eviction
+ * names the version that it removes, so it is harmless if it follows a later write of its key.
  */
 public final class Evictor {
     private static final Logger LOG = Log.of(Evictor.class);
-    /** So often the policy hears of reads, or sooner when there are many. */
-    private static final long TELL_MILLIS = 100;
+    /** How often reads are reported to the eviction policy; sooner if there are many. */
+    private static final long REPORT_MILLIS = 100;
 
-    private static final long TELL_SOON_MILLIS = 10;
-    private static final Duration TELL_TIMEOUT = Duration.ofSeconds(1);
-    /** What a message tells at most; under more load the policy hears of a part of the reads. */
-    private static final int TELL_BYTES = 64 << 10;
+    private static final long REPORT_SOON_MILLIS = 10;
+    private static final Duration REPORT_TIMEOUT = Duration.ofSeconds(1);
+    /** The maximum size of a report; under higher load the policy sees only a sample of the reads. */
+    private static final int REPORT_BYTES = 64 << 10;
 
-    /** So long few evictions wait for others: each round is an entry of the log. */
+    /** How long a few evictions wait to be batched with others, since each round costs a log entry. */
     private static final long COLLECT_MILLIS = 2;
 
-    /** Evictions in one command at most: readers wait while one over several keys is applied. */
+    /** The maximum number of evictions per command, since readers block while a multi-key command is applied. */
     private static final int BATCH = 64;
 
     private static final int BATCH_BYTES = 256 << 10;
@@ -72,21 +73,21 @@ public final class Evictor {
     private final ScheduledExecutorService scheduler;
     private final Supplier<CacheState> state;
     private final Lead lead;
-    /** Whether {@link #tell} is to come: it does while there are reads to tell of, or evictions that failed. */
-    private final AtomicBoolean telling = new AtomicBoolean();
+    /** Whether {@link #tell} is scheduled, as it is while there are reads to report or failed evictions to retry. */
+    private final AtomicBoolean reportScheduled = new AtomicBoolean();
 
     private final AtomicBoolean woken = new AtomicBoolean();
     private final AtomicBoolean collecting = new AtomicBoolean();
-    /** Told last; of the timer's thread. */
+    /** The last report. Confined to the timer thread. */
     private CompletableFuture<?> told = CompletableFuture.completedFuture(null);
 
-    /** Chosen and not yet sent, by cache and key: a key has one place, and its newest version counts. */
+    /** Evictions not yet sent, by cache and key; the newest version of a key replaces an older one. */
     private final Map<Long, Map<Bytes, Command.Write>> due = new LinkedHashMap<>();
 
     private int inFlight;
     private long lastFenceNanos = System.nanoTime() - FENCE_NANOS;
 
-    /** Takes the state as it is now from {@code state}. */
+    /** @param state supplies the current state */
     public Evictor(
             GroupCommit commit,
             Channels channels,
@@ -102,23 +103,23 @@ public final class Evictor {
         this.lead = lead;
     }
 
-    /** An entry was read here; costs a reader little. */
+    /** Records a local read; cheap for the reader. */
     public void used(long cacheId, Bytes key) {
         evictions.used(cacheId, key, state);
-        if (!telling.get()) {
+        if (!reportScheduled.get()) {
             tellLater();
         }
     }
 
     private void tellLater() {
-        once(telling, this::tell, TELL_MILLIS);
+        once(reportScheduled, this::tell, REPORT_MILLIS);
     }
 
     private void manyReads() {
-        once(woken, this::tell, TELL_SOON_MILLIS);
+        once(woken, this::tell, REPORT_SOON_MILLIS);
     }
 
-    /** Does this in a while, unless it is to be done already. */
+    /** Schedules the task, unless it is already scheduled. */
     private void once(AtomicBoolean scheduled, Runnable task, long millis) {
         if (scheduled.compareAndSet(false, true)) {
             try {
@@ -135,45 +136,45 @@ public final class Evictor {
         }
     }
 
-    /** On the timer's thread; what fails is lost, and the next time goes on. */
+    /** Runs on the timer thread. A failed report is dropped, not retried. */
     private void tell() {
         try {
             if (tellLeader()) {
                 tellLater();
             }
         } catch (RuntimeException e) {
-            LOG.debug("the leader was not told what was read here", e);
+            LOG.debug("local reads could not be reported to the leader", e);
         }
     }
 
-    /** Whether there may be more to tell. */
+    /** Returns whether there may be more to report. */
     private boolean tellLeader() {
         Member leader = lead.member();
         CacheState now = state.get();
         if (lead.isHere()) {
             evictions.takeReads(Integer.MAX_VALUE, now).forEach(evictions::learnReads);
-            send(); // what failed before
+            send(); // retries failed evictions
             return false;
         }
         if (leader == null || !told.isDone()) {
             return true;
         }
-        Map<Long, List<Bytes>> keys = evictions.takeReads(TELL_BYTES, now);
+        Map<Long, List<Bytes>> keys = evictions.takeReads(REPORT_BYTES, now);
         if (keys.isEmpty()) {
             return false;
         }
-        told = channels.call(leader, new Request.Used(keys), TELL_TIMEOUT);
+        told = channels.call(leader, new Request.Used(keys), REPORT_TIMEOUT);
         return true;
     }
 
-    /** Another member tells what was read there; of no use unless this one leads. */
+    /** Records the reads that another member reports; ignored unless this member is the leader. */
     public void readElsewhere(Request.Used used) {
         if (lead.isHere()) {
             used.keys().forEach(evictions::learnReads);
         }
     }
 
-    /** On the leader: what the log did. */
+    /** On the leader: updates the eviction policy with the changes of a log entry. */
     public void applied(List<Change> changes, CacheState after) {
         if (evictions.hasShrunk() && pressure.isLow(after)) {
             evictions.restoreCapacities();
@@ -197,7 +198,7 @@ public final class Evictor {
         }
     }
 
-    /** This member leads from now on. */
+    /** Called when this member becomes the leader. */
     public void leading(CacheState from) {
         add(evictions.restored(from));
         send();
@@ -220,12 +221,12 @@ public final class Evictor {
         }
     }
 
-    /** Not on the thread that applies the log: the caller whose write made it necessary would wait for it. */
+    /** Not on the apply thread, which would delay the write that caused the eviction. */
     private void sendSoon() {
         once(collecting, this::send, COLLECT_MILLIS);
     }
 
-    /** One round at a time, of all that is due, so that evictions keep pace with what makes them necessary. */
+    /** Sends one round at a time, with all due evictions, so that they keep pace with the writes. */
     private void send() {
         List<Command> round = new ArrayList<>();
         synchronized (this) {
@@ -245,7 +246,9 @@ public final class Evictor {
         }
     }
 
-    /** Guarded by this, with no round in flight: adds what the budget asks for beyond the evictions that are due. */
+    /**
+     * Adds what the budget requires beyond the evictions already due. Called with the lock held and no round in flight.
+     */
     private void reclaim(CacheState now, List<Command> round) {
         long excess = pressure.takeExcess(now);
         if (excess == 0) {
@@ -272,7 +275,7 @@ public final class Evictor {
         }
     }
 
-    /** A fence frees nothing of the keys that are still locked, and refuses loads: it must not be repeated without pause. */
+    /** Rate-limits fences: a fence rejects loads, and frees nothing for keys that are still locked. */
     private boolean mayFence() {
         long now = System.nanoTime();
         if (now - lastFenceNanos < FENCE_NANOS) {
@@ -298,7 +301,10 @@ public final class Evictor {
         into.add(new Command.Batch(cacheId, some));
     }
 
-    /** What was not applied for sure is tried again with the next round: the policy has forgotten these entries. */
+    /**
+     * Retries evictions that may not have been applied in the next round, because the policy has forgotten these
+     * entries.
+     */
     private void done(Command command, @Nullable Throwable failure) {
         synchronized (this) {
             if (failure != null && lead.isHere() && command instanceof Command.Batch batch) {

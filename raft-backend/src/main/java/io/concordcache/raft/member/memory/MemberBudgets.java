@@ -19,15 +19,17 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The data limits of the other members. The leader asks all of them each second. Other voters ask every ten seconds, so that they know
- * the limit of one that is down when they are elected. Thread-safe; does not block.
+ * Tracks the data limits of the other members. The leader polls them every second. Other voters poll every ten seconds,
+ * so that once elected they know the limit of a member that is down. Thread-safe; does not block.
  */
 public final class MemberBudgets {
     public static final long POLL_MILLIS = 1_000;
 
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
-    /** For followers, and for a member of release 0.2.0, which has no budget until it is upgraded. */
+    /**
+     * The interval for followers, and for polling a member of release 0.2.0, which has no budget until it is upgraded.
+     */
     private static final long SLOW_POLL_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     /** @param bounds null if the member has no budget */
@@ -38,7 +40,7 @@ public final class MemberBudgets {
     private final Channels channels;
     /** By member id. Guarded by this. */
     private final Map<String, Report> reports = new HashMap<>();
-    /** Ids of the members whose answer is awaited. Guarded by this. */
+    /** Ids of the members with a request in flight. Guarded by this. */
     private final Set<String> asked = new HashSet<>();
 
     /** A copy of the reports, for readers without a lock. */
@@ -51,7 +53,7 @@ public final class MemberBudgets {
         this.channels = channels;
     }
 
-    /** The lowest limit that is known, this member's included, for entries with this surplus. */
+    /** Returns the lowest known limit, including this member's, for entries with this surplus. */
     public DataLimit lowest(long surplusBytes) {
         DataBounds own = budget.dataBounds();
         long limit = own.limit(surplusBytes);
@@ -74,19 +76,19 @@ public final class MemberBudgets {
         return budget.use();
     }
 
-    /** Asks another member now; empty if it does not answer or has no budget. */
+    /** Requests another member's memory use; empty if it does not respond or has no budget. */
     public CompletableFuture<Optional<MemoryUse>> useOf(Member member) {
         return channels.call(member, new Request.Memory(), TIMEOUT)
                 .handle((response, failure) ->
                         response instanceof Response.Memory memory ? Optional.of(memory.use()) : Optional.empty());
     }
 
-    /** As the leader: asks these members, and forgets all others. */
+    /** On the leader: polls these members, and forgets all others. */
     public void refresh(List<Member> members) {
         due(members, 0).forEach(this::ask);
     }
 
-    /** As a follower: asks those of these members that have not answered lately, and forgets all others. */
+    /** On a follower: polls those of these members that have not responded lately, and forgets all others. */
     public void complete(List<Member> members) {
         due(members, SLOW_POLL_NANOS).forEach(this::ask);
     }

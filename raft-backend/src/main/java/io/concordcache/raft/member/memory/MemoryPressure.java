@@ -6,8 +6,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 
 /**
- * How much the leader has to evict for the memory budget. Nothing until it has been asked to add data: a store that is larger than its
- * budget opens whole. Thread-safe.
+ * Determines how much the leader has to evict for the memory budget. Nothing is evicted before the first write that
+ * adds data, so a store that exceeds its budget opens intact. Thread-safe.
  */
 public final class MemoryPressure {
     private final Supplier<DataLimit> limit;
@@ -20,7 +20,7 @@ public final class MemoryPressure {
         this.budget = budget;
     }
 
-    /** A write adds data; it waits for so many bytes below the limit, 0 if it need not wait. */
+    /** Records a write that adds data and waits for this many bytes below the limit; 0 if it need not wait. */
     public void growing(long bytes) {
         if (!hasGrown) {
             hasGrown = true;
@@ -30,7 +30,7 @@ public final class MemoryPressure {
         }
     }
 
-    /** Whether a round of evictions would free anything. */
+    /** Returns whether eviction is needed and would free anything. */
     boolean isHigh(CacheState state) {
         if (!hasGrown) {
             return false;
@@ -39,12 +39,15 @@ public final class MemoryPressure {
         return now.excess(state, demand.get()) > 0 && (now.reclaimable(state) > 0 || now.hasLargeGuards(state));
     }
 
-    /** Whether there is so much room that no cache needs to be held below its bounds. */
+    /** Returns whether there is so much space that no cache needs to be held below its bounds. */
     boolean isLow(CacheState state) {
         return limit.get().isFarAbove(state);
     }
 
-    /** The bytes that the next round should free. A write that still waits after it asks again. */
+    /**
+     * Returns the bytes that the next round should free, and resets the demand. A write that is still waiting renews
+     * it.
+     */
     long takeExcess(CacheState state) {
         return hasGrown ? limit.get().excess(state, demand.getAndSet(0)) : 0;
     }

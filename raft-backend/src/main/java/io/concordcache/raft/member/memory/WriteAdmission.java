@@ -31,12 +31,12 @@ public final class WriteAdmission implements LogWriter.Admission {
     private final LongConsumer growing;
     private final MemoryBudget budget;
 
-    /** Bytes of the entries that were admitted and have not been answered. Guarded by this. */
+    /** Bytes of the admitted entries that are still in flight. Guarded by this. */
     private long pending;
 
     /**
-     * @param leadingState null unless this member leads and has applied all entries of earlier leaders
-     * @param growing hears of each entry that adds data, with the bytes that it waits for; 0 if it fits
+     * @param leadingState supplies null unless this member is the leader and has applied all entries of earlier terms
+     * @param growing called for each entry that adds data, with the bytes that it waits for; 0 if it fits
      */
     public WriteAdmission(
             Supplier<@Nullable CacheState> leadingState,
@@ -89,8 +89,7 @@ public final class WriteAdmission implements LogWriter.Admission {
     }
 
     private RuntimeException notAdmitted(LogEntry entry, CacheState state, DataLimit now, long room, WriteCost cost) {
-        // A command in parts can also wait for others to finish; a small write is not held up by one that was
-        // abandoned.
+        // A chunked command can also wait for others to finish; a small write is not held up by an abandoned one.
         long transfers = cost.peak() > 0 ? WriteCost.TRANSFER_COPIES * state.transferBytes() : 0;
         if (-room <= now.reclaimable(state) + transfers) {
             growing.accept(-room <= transfers ? 0 : Math.max(0, now.bytes() - now.used(state) - room));
@@ -103,14 +102,16 @@ public final class WriteAdmission implements LogWriter.Admission {
                 + now.describe(state)
                 + ", and eviction cannot make room. Remove entries, give caches max-entries or a time-to-live, or raise"
                 + " memory.max and the heap";
-        if (entry.commands().size() == 1) { // else each command comes again by itself
+        if (entry.commands().size() == 1) { // otherwise each command is retried separately
             budget.refused();
             REFUSALS.warn("{}: {}", "Refusing writes", message);
         }
         return new RequestRejectedException(RequestRejectedException.Reason.STORE_FULL, message);
     }
 
-    /** A lock must end in any case. Without its fill a key stays empty, as it does after concurrent updates. */
+    /**
+     * A soft lock must always be released. Without its fill the key stays empty, as it does after concurrent updates.
+     */
     private static LogEntry withoutFills(LogEntry entry) {
         List<Command> commands = entry.commands().stream()
                 .map(command -> command instanceof Command.SoftUnlock unlock

@@ -14,15 +14,18 @@ import io.concordcache.raft.core.Slot;
 import io.concordcache.raft.wire.CommandCodec;
 import java.util.List;
 
-/** Estimates how many bytes of heap the commands of a log entry will add to a state. Used by one thread. */
+/** Estimates how many bytes of heap the commands of a log entry will add to a state. Not thread-safe. */
 final class WriteCost {
-    /** An overwrite that grows by no more than this may use the reserve: a flag is switched off, a session gets an attribute. */
+    /**
+     * An overwrite that grows by no more than this may use the reserve, for example to switch off a flag or add a
+     * session attribute.
+     */
     private static final int SMALL_GROWTH = 1024;
 
-    /** A command in parts exists three times when it is applied: as parts, assembled and decoded. */
+    /** A chunked command exists three times when it is applied: as chunks, assembled and decoded. */
     static final int TRANSFER_COPIES = 3;
 
-    /** What one write of a batch takes while it is decoded, applied and answered. */
+    /** The heap that one write of a batch takes while it is decoded, applied and acknowledged. */
     private static final int DECODED_WRITE_BYTES = 300;
 
     private final CacheState state;
@@ -37,27 +40,27 @@ final class WriteCost {
         commands.forEach(this::add);
     }
 
-    /** Of new entries, and of overwrites that grow much; less what the entry removes. */
+    /** Returns the growth from new entries and large overwrites, less what the log entry removes. */
     long growth() {
         return Math.max(0, growth);
     }
 
-    /** Of overwrites that grow a little, and of new caches. */
+    /** Returns the growth from small overwrites and new caches. */
     long smallGrowth() {
         return smallGrowth;
     }
 
-    /** Of the values that come with Hibernate's unlocks, which can be left out. */
+    /** Returns the size of the values that come with Hibernate's unlocks, which can be omitted. */
     long fills() {
         return fills;
     }
 
-    /** What commands in parts, which begin in this entry, need for a moment when they are applied. */
+    /** Returns the transient heap needed to apply the chunked commands that begin in this entry. */
     long peak() {
         return peak;
     }
 
-    /** Whether the entry has the last part of a command, whose room was reserved with the first. */
+    /** Returns whether the entry has the last chunk of a command, whose space was reserved with the first. */
     boolean completesTransfer() {
         return completesTransfer;
     }
@@ -74,7 +77,7 @@ final class WriteCost {
                     .forEach(fill -> fills += state.footprint()
                             .entryBytes(fill.slot().key(), fill.value().length(), true, true));
         } else if (command instanceof Command.CreateCache create) {
-            // An amendment may be the remedy: it can give a cache bounds.
+            // A definition update may be the remedy, since it can bound a cache.
             boolean isNew = Amendment.of(create.definition()) == null
                     && state.cache(create.definition().name()) == null;
             smallGrowth += isNew ? Footprint.CACHE_BYTES : 0;
@@ -124,10 +127,10 @@ final class WriteCost {
             CommandCodec.Head head = CommandCodec.head(part.content());
             peak += TRANSFER_COPIES * size + (long) head.writes() * DECODED_WRITE_BYTES;
             Slot first = head.firstStored();
-            // The last part is checked exactly. This refuses early what is likely to add data and cannot fit.
+            // The last chunk is checked exactly. This rejects early a command that probably adds data and cannot fit.
             if (first != null && state.get(first.cacheId(), first.key()) == null) {
                 long overhead = state.footprint().entryBytes(Bytes.EMPTY, 0, false, false);
-                growth += size - part.content().length() + head.writes() * overhead; // the last part may be tiny
+                growth += size - part.content().length() + head.writes() * overhead; // the last chunk may be tiny
             }
         } else if (part.isLast()) {
             addCompleted(part);
@@ -139,7 +142,7 @@ final class WriteCost {
         try {
             whole = state.completedBy(last);
         } catch (IllegalStateException e) {
-            return; // this leader has not applied the other parts yet; they were admitted
+            return; // this leader has not applied the other chunks yet; they were admitted
         }
         if (whole != null) {
             add(whole);

@@ -1,4 +1,7 @@
-/** The memory budget of the replicated data: write admission and eviction on the leader. Internal. */
+/**
+ * The memory budget of the replicated data: write admission and eviction on the leader. Internal: not part of the
+ * public API.
+ */
 @NullMarked
 package io.concordcache.raft.member.memory;
 

@@ -13,8 +13,8 @@ import io.concordcache.raft.store.ReadLevel;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads of one cache at a member: the one path on which single keys are read there. What it remembers of the state is
- * looked up anew when the member took over a snapshot or was started again.
+ * Reads single keys of one cache on a member; all such reads take this path. Its cached reference to the state is
+ * refreshed after the member installs a snapshot or restarts.
  */
 public final class MemberReader implements EntryReader {
     private final ReadConsistency consistency;
@@ -25,7 +25,7 @@ public final class MemberReader implements EntryReader {
     private volatile @Nullable Source source;
     private long lastBase;
 
-    /** Revisions of different sources differ by their base. */
+    /** The base keeps the revisions of different sources distinct. */
     private record Source(CacheState state, CacheReader reader, long base) {}
 
     private static final long NEXT_BASE = 1L << 40;
@@ -44,7 +44,8 @@ public final class MemberReader implements EntryReader {
         replica.checkReadable();
         Entry entry;
         if (level == ReadLevel.LINEARIZABLE && !alone) {
-            // The lease first, then the entry, then whether it is settled: docs/adr/0009-read-leases.md.
+            // Order matters: check the lease, read the entry, then check that it is settled
+            // (docs/adr/0009-read-leases.md).
             ReadLeases leases = from.leases();
             if (!leases.mayRead(cacheId, key, System.nanoTime())) {
                 from = consistency.passWithoutLease(from);
@@ -76,7 +77,7 @@ public final class MemberReader implements EntryReader {
         RatisStateMachine from = replica.stateMachine();
         replica.checkReadable();
         boolean leased = level == ReadLevel.LINEARIZABLE && !alone;
-        // As in get: the lease, the state, whether it is settled.
+        // Same order as in get: lease, state, settled.
         if (leased && !from.leases().mayRead(cacheId, key, System.nanoTime())) {
             return false;
         }

@@ -13,14 +13,14 @@ import java.util.Iterator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Reads from the replica of a member, each as {@link ReadConsistency} has it. Thread-safe. */
+/** Reads from a member's replica, at the consistency that {@link ReadConsistency} enforces. Thread-safe. */
 public final class MemberReads {
     private final ReadConsistency consistency;
     private final Replica replica;
     private final Evictor evictor;
     private final boolean alone;
 
-    /** @param alone whether this member is in no cluster */
+    /** @param alone whether this member is a single node */
     public MemberReads(ReadConsistency consistency, Replica replica, Evictor evictor, boolean alone) {
         this.consistency = consistency;
         this.replica = replica;
@@ -47,7 +47,7 @@ public final class MemberReads {
         return entries;
     }
 
-    /** As {@link #getAll} at level {@link ReadLevel#LINEARIZABLE} if nothing has to be waited for, else null. */
+    /** As {@link #getAll} at level {@link ReadLevel#LINEARIZABLE}, but returns null if that would block. */
     public @Nullable List<@Nullable Entry> getAllAtOnce(long cacheId, List<Bytes> keys) {
         RatisStateMachine from = replica.stateMachine();
         if (replica.unreadable() != null
@@ -93,7 +93,7 @@ public final class MemberReads {
         return consistency.loaded(from, state -> from.getAll(cacheId, keys));
     }
 
-    /** The keys of a cache, as they are when the iterator comes to them. */
+    /** Returns a weakly consistent iterator over the keys of a cache. */
     public Iterator<Bytes> keys(long cacheId, ReadLevel level) {
         consistency.ready(level);
         consistency.checkExists(cacheId);
@@ -101,7 +101,7 @@ public final class MemberReads {
                 readable(), state -> new KeyIterator(state, state.keys(cacheId).iterator()));
     }
 
-    /** Fails in place of ending early when its state is released. */
+    /** Throws instead of ending early when its state is released. */
     private record KeyIterator(CacheState state, Iterator<Bytes> keys) implements Iterator<Bytes> {
         @Override
         public boolean hasNext() {
@@ -132,7 +132,7 @@ public final class MemberReads {
         return replica.state().cache(name);
     }
 
-    /** A cache that this replica lacks may only not have arrived yet, so its absence is confirmed with a quorum. */
+    /** A cache that this replica lacks may not have been replicated yet, so its absence is confirmed with a quorum. */
     public @Nullable CacheInfo cache(String name, ReadLevel level) {
         consistency.ready(level);
         CacheInfo local = replica.state().cache(name);
@@ -144,7 +144,7 @@ public final class MemberReads {
         return replica.state().caches();
     }
 
-    /** Up to where the log is applied here; no less than the index of each write acknowledged before the call. */
+    /** Returns the applied index, which is at least the index of every write acknowledged before the call. */
     public long acknowledgedIndex() {
         consistency.ready(ReadLevel.LINEARIZABLE);
         return replica.stateMachine().applied().get();

@@ -15,8 +15,8 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The other members, whom a read asks how far they are; and connections to them: ours, which are given up soon when nothing
- * answers, and those of Ratis.
+ * Gives the read barrier and the reconnector access to the other members. Log positions are requested over Concord's
+ * connections, which time out quickly; {@link #connect} opens Ratis' connections.
  */
 public final class PeerConnections implements ReadBarrier.Group, PeerReconnector.Links {
     private final @Nullable ClusterSettings cluster;
@@ -72,7 +72,7 @@ public final class PeerConnections implements ReadBarrier.Group, PeerReconnector
             }
         };
         Thread opens = Threads.daemon("concord-connect").newThread(open);
-        if (anew) { // on a thread of its own, for it is left interrupted
+        if (anew) { // on a separate thread, because the disconnect leaves it interrupted
             Threads.daemon("concord-disconnect")
                     .newThread(() -> {
                         connections.drop(other);

@@ -10,20 +10,21 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 
 /**
- * Keeps Ratis' connections to the other voters ready, so that an election does not wait for them. It has one opened as soon as
- * a member answers, and another when it answers again after it did not: Ratis keeps a connection through a cut, and TCP sends
- * again in ever longer intervals, so that after a cut of ten seconds nothing may pass for ten more.
+ * Keeps Ratis' connections to the other voters ready, so that an election does not wait for them. Opens a connection as
+ * soon as a member responds, and replaces it when the member responds again after being unreachable. Ratis keeps a
+ * connection through a partition, and TCP retransmits with exponential backoff, so after a ten-second partition the old
+ * connection may stall for ten more.
  */
 public final class PeerReconnector {
-    /** What is asked and told. */
+    /** Pings members and opens connections to them. */
     interface Links {
         CompletableFuture<?> ask(Member other);
 
         /**
-         * Does not wait.
+         * Opens a connection. Does not wait.
          *
-         * @param anew whether the connection of before is given up
-         * @return completes when the connection is there
+         * @param anew whether to close the previous connection first
+         * @return a future that completes when the connection is open
          */
         CompletableFuture<?> connect(Member other, boolean anew);
     }
@@ -32,7 +33,7 @@ public final class PeerReconnector {
         NONE,
         OPENING,
         OPEN,
-        /** The member did not answer the last time. */
+        /** The member did not respond to the last ping. */
         SILENT
     }
 
@@ -45,7 +46,7 @@ public final class PeerReconnector {
         this.links = links;
     }
 
-    /** Asks each once. Does not wait for answers. */
+    /** Pings each member once. Does not wait for responses. */
     public void look(List<Member> others) {
         connections.keySet().retainAll(others.stream().map(Member::id).collect(Collectors.toSet()));
         for (Member other : others) {
@@ -59,7 +60,7 @@ public final class PeerReconnector {
         }
     }
 
-    /** Whether there is a connection to each of those that answer. */
+    /** Returns whether there is a connection to each member that responds. */
     public boolean areOpen(List<Member> others) {
         return others.stream().map(other -> connections.get(other.id())).allMatch(SETTLED::contains);
     }

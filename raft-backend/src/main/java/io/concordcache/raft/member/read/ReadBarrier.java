@@ -14,32 +14,32 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a linearizable read waits for: that this replica has applied every write that was acknowledged before the read
+ * Makes a linearizable read wait until this replica has applied every write that was acknowledged before the read
  * began.
  *
- * <p>A quorum read (Charapko, Ailijani, Demirbas: "Linearizable Quorum Reads in Paxos", HotStorage 2019) over Raft's log: a
- * write is acknowledged when a majority has it in their logs, so of any majority asked later at least one has it still;
- * committed entries are never cut off. The highest last index among a majority is thus an index that no such write lies
- * behind. No leader takes part, and no clock: a member that is cut off gets no majority and so no answer. If the highest
- * index belongs to an entry that is cut off again, we ask anew.
+ * <p>This is a quorum read (Charapko, Ailijiang, Demirbas: "Linearizable Quorum Reads in Paxos", HotStorage 2019) over
+ * Raft's log. A write is acknowledged once a majority has logged it, and committed entries are never truncated, so any
+ * majority queried later includes a member that has it. The highest last index in that majority is therefore at least
+ * the index of every such write. Neither a leader nor a clock is involved: a partitioned member gets no majority and so
+ * serves no read. If the entry at the highest index is truncated later, the query is retried.
  *
- * <p>A majority counts by the newest configuration that any of the answers knows: if one knows a newer one than we do, we
- * wait until we know it too. Each configuration is committed by majorities of it and of the one before (Raft
- * dissertation, 4.3), so a majority of an old one cannot miss that there is a newer.
+ * <p>The majority is that of the newest configuration in any response: if a peer knows a newer one, this member waits
+ * until it has it too. Each configuration is committed by majorities of itself and of its predecessor (Raft
+ * dissertation, 4.3), so a majority of an old one always reveals that there is a newer.
  *
- * <p>One round at a time: who comes while one runs is served by the next.
+ * <p>One round runs at a time; callers that arrive during a round are served by the next.
  */
 public final class ReadBarrier implements AutoCloseable {
-    /** A round that brings no majority is given up and begun again. */
+    /** A round that gets no majority within this time is retried. */
     private static final long ROUND_MILLIS = 250;
 
     private static final long PAUSE_MILLIS = 10;
 
-    /** What the barrier asks. */
+    /** The barrier's view of the Raft group. */
     interface Group {
         String self();
 
-        /** Null when this member is in no state to read. */
+        /** Returns null if this member cannot serve reads now. */
         @Nullable
         Voters voters();
 
@@ -54,9 +54,9 @@ public final class ReadBarrier implements AutoCloseable {
     private final Group group;
     private final ScheduledExecutorService scheduler;
     private final long roundMillis;
-    /** How many callers wait; without any, no round is begun again. */
+    /** The number of waiting callers; without any, a round is not retried. */
     private final AtomicLong interested = new AtomicLong();
-    /** How many rounds ended well. */
+    /** The number of successful rounds. */
     private final AtomicLong rounds = new AtomicLong();
 
     private @Nullable CompletableFuture<Void> running;
@@ -73,7 +73,10 @@ public final class ReadBarrier implements AutoCloseable {
         this.roundMillis = roundMillis;
     }
 
-    /** Completes when a read may be answered here. The caller gives up by completing it himself. */
+    /**
+     * Returns a future that completes when a read may be served locally. A caller gives up by completing or cancelling
+     * it.
+     */
     public CompletableFuture<Void> await() {
         CompletableFuture<Void> mine;
         boolean first;
@@ -105,7 +108,7 @@ public final class ReadBarrier implements AutoCloseable {
         return rounds.get();
     }
 
-    /** How many callers wait. */
+    /** Returns the number of waiting callers. */
     public long waiting() {
         return Math.max(0, interested.get());
     }
@@ -122,7 +125,7 @@ public final class ReadBarrier implements AutoCloseable {
         }
     }
 
-    /** Asks until a majority has answered and this replica has caught up with it. */
+    /** Retries until a majority has responded and this replica has caught up with it. */
     private final class Round {
         private final CompletableFuture<Void> done;
 
@@ -146,7 +149,7 @@ public final class ReadBarrier implements AutoCloseable {
             }
         }
 
-        /** Begins again after a pause, if anybody still waits. */
+        /** Retries after a pause, if any caller is still waiting. */
         void again(Attempt attempt) {
             if (!attempt.end() || done.isDone()) {
                 return;
@@ -180,7 +183,7 @@ public final class ReadBarrier implements AutoCloseable {
             this.round = round;
         }
 
-        /** False if it had ended before. */
+        /** Returns false if the attempt had already ended. */
         synchronized boolean end() {
             boolean was = ended;
             ended = true;
@@ -241,7 +244,7 @@ public final class ReadBarrier implements AutoCloseable {
         }
     }
 
-    /** Ends all waits. */
+    /** Cancels all waits. */
     @Override
     public void close() {
         List<CompletableFuture<Void>> ends = new ArrayList<>();

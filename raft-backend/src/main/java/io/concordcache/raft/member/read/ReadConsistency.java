@@ -28,11 +28,11 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a read of each level waits for, and whether what it finds may be told. Called by any thread, which is blocked for the
- * operation timeout at most.
+ * Enforces the read levels: decides what a read waits for, and whether its result may be returned. Thread-safe; blocks
+ * for the operation timeout at most.
  *
- * <p>LINEARIZABLE reads hold a read lease or pass the {@link ReadBarrier}: docs/adr/0009-read-leases.md. SESSION reads go no
- * further back than what was read here before, and EVENTUAL ones wait only while a snapshot is loaded.
+ * <p>LINEARIZABLE reads hold a read lease or pass the {@link ReadBarrier} (docs/adr/0009-read-leases.md). SESSION reads
+ * never see a state older than one read here before. EVENTUAL reads wait only while a snapshot is loading.
  */
 public final class ReadConsistency {
     private final Replica replica;
@@ -45,7 +45,7 @@ public final class ReadConsistency {
     private final Duration operationTimeout;
     private final boolean alone;
 
-    /** @param leaseWanted called when a read comes that a lease would have answered; must not wait */
+    /** @param leaseWanted called for a read that a lease could have served; must not block */
     public ReadConsistency(
             MemberSettings settings,
             Replica replica,
@@ -67,7 +67,7 @@ public final class ReadConsistency {
 
     // Before a read
 
-    /** Waits until a read of this level may be answered here, whatever it reads. */
+    /** Waits until a read of this level may be served locally, for any key. */
     public void ready(ReadLevel level) {
         RatisStateMachine from = replica.stateMachine();
         replica.checkReadable();
@@ -78,7 +78,7 @@ public final class ReadConsistency {
         }
     }
 
-    /** Waits until a read of this level may be answered here; returns what from. */
+    /** Waits until a read of this level may be served locally; returns the state machine to read from. */
     RatisStateMachine readable(ReadLevel level, Predicate<ReadLeases> byLease) {
         RatisStateMachine from = replica.stateMachine();
         replica.checkReadable();
@@ -88,18 +88,18 @@ public final class ReadConsistency {
         return level != ReadLevel.LINEARIZABLE || alone || byLease.test(from.leases()) ? from : passWithoutLease(from);
     }
 
-    /** For a read that no lease answers: as {@link #passBarrier}, and there may be a lease for the next. */
+    /** As {@link #passBarrier}, and requests a lease for later reads. */
     RatisStateMachine passWithoutLease(RatisStateMachine asked) {
         leaseWanted.run();
         return passBarrier(asked);
     }
 
-    /** Passes the barrier with this state machine, or the one that took its place; returns it. */
+    /** Passes the barrier; returns this state machine or its replacement. */
     private RatisStateMachine passBarrier(RatisStateMachine asked) {
         RatisStateMachine from = asked;
         while (true) {
             traces.waiting("barrier", this::awaitBarrier);
-            if (from == replica.stateMachine()) { // else the member was started again meanwhile
+            if (from == replica.stateMachine()) { // otherwise the Raft server restarted meanwhile
                 return from;
             }
             from = replica.stateMachine();
@@ -130,10 +130,9 @@ public final class ReadConsistency {
         } catch (TimeoutException e) {
             pass.cancel(false);
             throw new StoreUnavailableException(
-                    "not read: no majority of the members answered within "
+                    "not read: no majority of the members responded within "
                             + timeout.toMillis()
-                            + " ms, so this one cannot tell whether it is up to date; reads of level SESSION and EVENTUAL"
-                            + " go on",
+                            + " ms, so this member cannot tell whether it is up to date; SESSION and EVENTUAL reads still work",
                     e);
         } catch (ExecutionException | CancellationException e) {
             throw new RequestRejectedException(Reason.STORE_CLOSED, "the store is closed");
@@ -143,8 +142,8 @@ public final class ReadConsistency {
     }
 
     /**
-     * This state machine, or the one that took its place, when it has what sessions here may have seen: one that was started
-     * again begins with what the disk has, until the leader says what is committed.
+     * Returns this state machine or its replacement, once it has applied everything that sessions here may have seen.
+     * After a restart it has only the state on disk, until the leader reports the commit index.
      */
     RatisStateMachine seen(RatisStateMachine asked) {
         RatisStateMachine from = asked;
@@ -156,7 +155,7 @@ public final class ReadConsistency {
         return from;
     }
 
-    /** Waits until this replica has applied the entry of this index; for clients that have seen it elsewhere. */
+    /** Waits until this replica has applied the entry at this index, which a client has seen on another member. */
     public void awaitApplied(long index) {
         try {
             var unused = replica.stateMachine()
@@ -170,7 +169,7 @@ public final class ReadConsistency {
         }
     }
 
-    /** Waits until the snapshot is loaded for which this state machine has released its state. */
+    /** Waits for the snapshot load for which this state machine has released its state. */
     void awaitLoaded(RatisStateMachine from) {
         replica.checkReadable();
         long before = from.applied().get(); // advances when the new state is in place
@@ -188,7 +187,7 @@ public final class ReadConsistency {
         }
     }
 
-    /** Reads entries, and again from the next state if this one was released meanwhile. */
+    /** Reads from the state, and retries on the next one if it was released meanwhile. */
     <T> T loaded(RatisStateMachine from, Function<CacheState, T> read) {
         while (true) {
             CacheState state = from.state();
@@ -200,9 +199,9 @@ public final class ReadConsistency {
         }
     }
 
-    // After it
+    // After a read
 
-    /** Reads again, each time when what was applied before is stable, until what is found may be told. */
+    /** Repeats the read, each time after everything applied so far is stable, until its result may be returned. */
     <T extends @Nullable Object> T settled(RatisStateMachine from, Supplier<T> read, Predicate<T> isSettled) {
         long deadline = System.nanoTime() + operationTimeout.toNanos();
         while (true) {
@@ -235,8 +234,8 @@ public final class ReadConsistency {
     }
 
     /**
-     * A cache that this replica does not know may only not have come here yet, whatever its lease says of the key: refused
-     * is what surely is not there.
+     * Throws if the cache does not exist. A cache that this replica lacks may not have been replicated yet, even under
+     * a read lease, so its absence is confirmed with a quorum.
      */
     public void checkExists(long cacheId) {
         if (replica.state().exists(cacheId)) {
@@ -250,26 +249,26 @@ public final class ReadConsistency {
 
     // Time
 
-    /** The time of the caches, as far as this member can tell. */
+    /** Returns this member's estimate of the cluster time. */
     public long nowMillis() {
         return alone || replica.isLeading() ? clock.millis() : clock.estimate();
     }
 
-    /** Whether what ends then should have ended, as far as this member can tell. */
+    /** Returns whether this expiry time has passed, by this member's estimate. */
     boolean isLate(long expiresAtMillis) {
         return expiresAtMillis != Expiry.NEVER && expiresAtMillis <= nowMillis();
     }
 
     /**
-     * Whether what ends then may have ended, so that {@link #passTime} must tell: after a change of the leader no entry of
-     * the log says yet for how long there was none.
+     * Returns whether this expiry time may have passed, so that {@link #passTime} must decide. After a leader change,
+     * no log entry shows yet how long there was no leader.
      */
     public boolean mayBeLate(long expiresAtMillis) {
         return expiresAtMillis != Expiry.NEVER
                 && expiresAtMillis <= (alone || replica.isLeading() ? clock.millis() : clock.latest());
     }
 
-    /** Has the log look at the clock, and so end what is to end; blocks until that is applied here. */
+    /** Appends a tick, which advances the cluster time and expires due entries; blocks until it is applied locally. */
     public void passTime() {
         var unused = writes.execute(new Command.Tick());
         clock.settled();

@@ -11,7 +11,7 @@ final class LoadBackoff {
     private long failedNanos;
     private long delayNanos;
 
-    /** Notes why a snapshot was not loaded; returns whether it was for lack of heap. */
+    /** Records a failed snapshot load; returns whether it failed for lack of heap. */
     synchronized boolean failed(Throwable failure, long nowNanos) {
         if (!(failure.getCause() instanceof SnapshotTooLargeException tooLarge)) {
             return false;

@@ -17,8 +17,8 @@ import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a member counts: what the log did to each cache, on the thread that applies it, what clients read here, and who led.
- * Reads of this JVM are not counted here, for they cost less than counting them would.
+ * Counts a member's changes per cache (on the apply thread), client reads and leader changes. Reads from this JVM are
+ * not counted here, because counting would cost more than the read.
  */
 public final class MemberMeters {
     private static final class Counts {
@@ -29,7 +29,7 @@ public final class MemberMeters {
         private final AtomicLong evictions = new AtomicLong();
         private final AtomicLong expirations = new AtomicLong();
 
-        /** Only the thread that applies the log counts so. */
+        /** Safe only with a single writer, the apply thread. */
         private static void one(AtomicLong more) {
             more.lazySet(more.get() + 1);
         }
@@ -61,7 +61,7 @@ public final class MemberMeters {
     private final CacheUses uses;
     private final AtomicLong elections = new AtomicLong();
     private volatile long leaderSince = System.nanoTime();
-    /** Since when this replica is known to be behind, 0 while it is not. */
+    /** When this replica was first seen to be behind; 0 while it is up to date. */
     private long behindSince;
 
     public MemberMeters(CacheUses uses) {
@@ -72,7 +72,7 @@ public final class MemberMeters {
         return caches.computeIfAbsent(cacheId, unknown -> new Counts());
     }
 
-    /** What an entry of the log did. */
+    /** Counts the changes of a log entry. */
     public void applied(List<Change> changes) {
         long id = -1;
         Counts counts = null;
@@ -89,7 +89,7 @@ public final class MemberMeters {
         }
     }
 
-    /** Answers to clients that read a cache here. */
+    /** Counts the hits and misses of a client's read. */
     public void served(long cacheId, List<? extends @Nullable Object> found) {
         Counts counts = of(cacheId);
         long hits = found.stream().filter(each -> each != null).count();
@@ -111,9 +111,9 @@ public final class MemberMeters {
     }
 
     /**
-     * For how long this replica may have missed something, as far as those who ask have seen it.
+     * Returns how long this replica may have been stale, as sampled by the calls of this method.
      *
-     * @param silentMillis since the leader was heard last
+     * @param silentMillis the time since the last message from the leader
      */
     public synchronized long lagMillis(boolean current, long silentMillis) {
         if (current) {

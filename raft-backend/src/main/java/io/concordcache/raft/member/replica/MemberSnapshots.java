@@ -7,26 +7,26 @@ import io.concordcache.raft.wire.Request;
 import io.concordcache.raft.wire.Response;
 import java.nio.file.Path;
 
-/** The snapshots of this member: when they are taken, and pieces of them for members whose own are damaged. */
+/** Triggers this member's snapshots, and serves their chunks to members whose own snapshot is corrupt. */
 public final class MemberSnapshots {
     private final Replica replica;
     private final GroupCommit commit;
     private final Path membersFile;
 
-    /** @param group where Ratis keeps what it has of the group */
+    /** @param group Ratis' storage directory for the Raft group */
     public MemberSnapshots(Replica replica, GroupCommit commit, Path group) {
         this.replica = replica;
         this.commit = commit;
         this.membersFile = group.resolve("current/raft-meta.conf");
     }
 
-    /** Takes a snapshot with the next entry, which comes at once. */
+    /** Requests a snapshot at the next entry, and appends a tick to trigger it. */
     public void want() {
         replica.stateMachine().wantSnapshot();
         tick();
     }
 
-    /** Takes the snapshot that is due while nobody writes: a tick makes the state machine look at the clock. */
+    /** Triggers a snapshot that is due on an idle cluster: a tick makes the state machine check the interval. */
     public void shortenIdleLog() {
         if (replica.isLeading() && replica.stateMachine().hasGrown()) {
             tick();
@@ -37,7 +37,7 @@ public final class MemberSnapshots {
         var unused = commit.submit(new Command.Tick(), 1);
     }
 
-    /** @throws io.concordcache.raft.store.StoreUnavailableException if there is none yet; then one is taken */
+    /** @throws io.concordcache.raft.store.StoreUnavailableException if there is no snapshot yet; one is then taken */
     public Response piece(Request.Fetch fetch) {
         return SnapshotChunkReader.read(replica.member(), replica.stateMachine(), this::want, membersFile, fetch);
     }

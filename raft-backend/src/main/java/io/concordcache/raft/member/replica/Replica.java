@@ -36,68 +36,68 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * What this member has of the log: the state machine and the Raft server that feeds it, and those that take their place when
- * the log could not be written, or Ratis gave the server up.
+ * This member's current state machine and the Raft server that feeds it. Both are replaced when the log cannot be
+ * written or Ratis stops the server.
  *
- * <p>A new pair begins with what the disk has. What readers here have seen before is not taken back ({@link #hasSeen}), and
- * nobody is told twice ({@link Listener#changed}).
+ * <p>A new pair starts from the state on disk. Reads do not go back behind what was read before ({@link #hasSeen}), and
+ * no change is reported twice ({@link Listener#changed}).
  */
 public final class Replica {
     private static final Logger LOG = Log.of(Replica.class);
-    private static final long LOOK_MILLIS = 10;
+    private static final long POLL_MILLIS = 10;
     private static final long END_TIMEOUT_SECONDS = 30;
 
-    /** How a Raft server is started here; called on one thread at a time, which may be blocked. */
+    /** Starts Raft servers. Called on one thread at a time; may block. */
     public interface Starter {
         /**
          * Starts a server that feeds this state machine.
          *
-         * @throws StartException if it cannot; the message says why and what to do
+         * @throws StartException if the start fails; the message says why and what to do
          */
         RatisMember start(RatisStateMachine machine);
 
-        /** Mends what kept a server from starting; false if there is nothing that can be mended. */
+        /** Repairs the cause of a failed start; returns false if there is nothing to repair. */
         boolean mend();
 
         /**
-         * The next start writes the configuration of a recovery after the one at this index.
+         * Records that the next start writes a recovery configuration after the one at this index.
          *
          * @throws StartException if that cannot be recorded
          */
         void recovering(long configurationIndex);
     }
 
-    /** Hears what the log brings, but for what a server says that has ended; called on threads that must not be blocked. */
+    /** Receives the events of the current Raft server, but none from a stopped one. Must not block. */
     public interface Listener {
-        /** These were not told before; entries that are applied again after a start bring none. */
+        /** Reports new changes. Not called for entries that are replayed after a restart. */
         void changed(List<Change> changes);
 
-        /** There were changes that were not told. */
+        /** Reports that some changes may not have been reported. */
         void missed();
 
-        /** After {@link #changed}; also of entries that are applied again. */
+        /** Called after {@link #changed}, and also for replayed entries. */
         void applied(Applied applied, CacheState state, long index);
 
-        /** The log went on up to there, be it by an entry of Raft's own. */
+        /** The applied index has advanced, possibly by one of Raft's own entries. */
         void advanced(long index);
 
         void leading(CacheState state);
 
         void notLeading();
 
-        /** Another member leads, or none. */
+        /** The leader has changed, or there is none. */
         void leaderChanged();
 
-        /** The server has ended, and with it what was known of its followers. */
+        /** The server has stopped, and its follower state is gone. */
         void ended();
 
         /** The leader's log conflicts with entries that were applied here. */
         default void diverged(String why) {}
 
-        /** An {@link Error} has stopped this replica for good; called on the thread that met it. */
+        /** An {@link Error} has stopped this replica permanently; called on the thread that caught it. */
         default void fatal(Error error) {}
 
-        /** No more can be written here, and nobody mends it. */
+        /** Writes have failed permanently on this member. */
         void failed(StoreUnavailableException why);
     }
 
@@ -127,26 +127,26 @@ public final class Replica {
 
     /** A recovery that cannot start must not happen much later, when the lost members may be back. */
     private volatile long recoveryDeadline;
-    /** Whether this member is none any more. */
+    /** Whether this incarnation has ended. */
     private volatile boolean retired;
-    /** Why nothing can be read now, null while all is well. */
+    /** Why reads fail now; null if they do not. */
     private volatile @Nullable StoreException unreadable;
-    /** Why the log of this member cannot be written, null while it can. */
+    /** Why the Raft server needs a restart, such as a log that cannot be written; null if it does not. */
     private volatile @Nullable String problem;
 
-    /** What readers here may have seen of the log before the member was last started again. */
+    /** The highest index that readers may have seen before the last restart. */
     private volatile long seenIndex = -1;
 
     private volatile int levelBeforeRestart = FeatureLevel.INITIAL;
 
-    /** What listeners have heard of it. */
-    private volatile long heardIndex = -1;
+    /** The highest index reported to the listener before the last restart. */
+    private volatile long reportedIndex = -1;
 
-    /** Hears what the log brings to {@link #stateMachine}. Set by the thread that starts. */
+    /** Receives the events of {@link #stateMachine}. Set by the starting thread. */
     private volatile Events events;
 
-    /** Why the last attempt to start again failed, null if it did not. Guarded by the thread that starts. */
-    private volatile @Nullable String saidFailure;
+    /** Why the last restart failed; null if it did not. Written only by the starting thread. */
+    private volatile @Nullable String loggedFailure;
 
     public Replica(
             MemberSettings settings,
@@ -186,7 +186,7 @@ public final class Replica {
         }
     }
 
-    // What runs now
+    // Current state
 
     public RatisStateMachine stateMachine() {
         return stateMachine;
@@ -196,7 +196,7 @@ public final class Replica {
         return stateMachine.state();
     }
 
-    /** The highest feature level that was applied here; a restarted server may still be replaying the log below it. */
+    /** Returns the highest feature level applied here; a restarted server may still be replaying the log below it. */
     public int level() {
         return Math.max(levelBeforeRestart, state().level());
     }
@@ -206,7 +206,7 @@ public final class Replica {
         return level() < FeatureLevel.GUARDED_LOADS ? Stamp.ZERO : Math.max(1, state().lastStamp());
     }
 
-    /** @throws StoreUnavailableException if no Raft server runs now */
+    /** @throws StoreUnavailableException if no Raft server is running */
     public RatisMember member() {
         RatisMember started = member;
         if (started == null) {
@@ -215,45 +215,48 @@ public final class Replica {
         return started;
     }
 
-    /** As {@link #member}, null if none runs. */
+    /** As {@link #member}, but returns null if no Raft server is running. */
     public @Nullable RatisMember memberOrNull() {
         return member;
     }
 
-    /** The members of the newest configuration in its log; none while no Raft server runs. */
+    /** Returns the members of the newest configuration in the log; empty while no Raft server is running. */
     public List<Member> members() {
         RatisMember started = member;
         return started == null ? List.of() : started.members();
     }
 
-    /** Who of them votes; nobody while no Raft server runs. */
+    /** Returns the voters and learners; none while no Raft server is running. */
     public Membership membership() {
         RatisMember started = member;
         return started == null ? Membership.NONE : started.membership();
     }
 
-    /** Whether this member leads, and has applied all that came before. */
+    /** Returns whether this member is the leader and has applied all entries of earlier terms. */
     public boolean isLeading() {
         return leading;
     }
 
-    /** Whether there is no other member, so that nobody else can lead. */
+    /** Returns whether this member is the leader and the only member. */
     public boolean leadsAlone() {
         RatisMember started = member;
         return leading && started != null && started.leadsAlone();
     }
 
-    /** Why the log of this member cannot be written, null while it can. */
+    /** Returns why the Raft server needs a restart, such as a log that cannot be written; null if it does not. */
     public @Nullable String problem() {
         return problem;
     }
 
-    /** Why nothing can be read now, null while all is well. */
+    /** Returns why reads fail now, or null if they do not. */
     public @Nullable StoreException unreadable() {
         return unreadable;
     }
 
-    /** Whether this replica is unreadable because it conflicts with the leader's log; a new incarnation replaces it. */
+    /**
+     * Returns whether this replica is unreadable because it conflicts with the leader's log; a new incarnation replaces
+     * it.
+     */
     public boolean hasDiverged() {
         return hasDiverged;
     }
@@ -265,12 +268,15 @@ public final class Replica {
         }
     }
 
-    /** No reader here has seen anything that the log says after this, and listeners hear of all that it says. */
+    /** Returns an index beyond which no reader here has seen anything; listeners will receive all changes after it. */
     public long newestIndex() {
         return Math.max(seenIndex, stateMachine.newestIndex());
     }
 
-    /** What readers here may have seen before; a state machine that has not applied it goes back. */
+    /**
+     * Returns the highest index that readers may have seen before the last restart. An older state would be a stale
+     * read.
+     */
     public long seenIndex() {
         return seenIndex;
     }
@@ -284,18 +290,21 @@ public final class Replica {
     /**
      * Starts the Raft server; blocks.
      *
-     * @throws StartException if it cannot; the message says why and what to do
+     * @throws StartException if the start fails; the message says why and what to do
      */
     public void start() {
         inDaemon("concord-start", this::startServer);
     }
 
-    /** Waits until this member leads, which stands alone. */
+    /** Waits until this member, a single node, is the leader. */
     public void awaitLead() {
         await(led);
     }
 
-    /** Ratis' threads inherit from the one that starts it that they do not keep the JVM alive. */
+    /**
+     * Runs the task on a daemon thread and waits for it. Ratis' threads inherit the daemon status of the thread that
+     * starts them.
+     */
     private void inDaemon(String name, Runnable task) {
         CompletableFuture<Void> done = new CompletableFuture<>();
         starting = done;
@@ -312,7 +321,7 @@ public final class Replica {
         await(done);
     }
 
-    /** Waits a second at most. */
+    /** Waits up to a second. */
     private static boolean isDone(CompletableFuture<?> phase) throws ExecutionException, InterruptedException {
         try {
             phase.get(1, TimeUnit.SECONDS);
@@ -338,7 +347,7 @@ public final class Replica {
                     : new StartException("the store in " + directory + " cannot serve: " + cause, cause);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new StartException("interrupted while the store started", e);
+            throw new StartException("interrupted while the store was starting", e);
         }
     }
 
@@ -363,7 +372,7 @@ public final class Replica {
     /** Gives the state machine the pending recovery, unless that has expired. Returns whether there is one. */
     private boolean prepareRecovery() {
         if (recovery != null && System.nanoTime() - recoveryDeadline > 0) {
-            LOG.warn("The recovery of the member in {} could not start in time and was abandoned", directory);
+            LOG.warn("The recovery of the member in {} could not start within the timeout and was abandoned", directory);
             recovery = null;
         }
         Membership pending = recovery;
@@ -374,7 +383,9 @@ public final class Replica {
         return pending != null;
     }
 
-    /** Starts the server again when its log could not be written, or Ratis gave it up, and there is reason to hope. */
+    /**
+     * Restarts the server if its log could not be written or Ratis stopped it, unless a backoff applies. Does not wait.
+     */
     public void supervise() {
         if (isToStartAgain() && restarting.compareAndSet(false, true)) {
             Threads.daemon("concord-restart").newThread(this::restart).start();
@@ -387,19 +398,17 @@ public final class Replica {
         supervise();
     }
 
-    /**
-     * As {@link #supervise}, for one that waits until the server serves; blocks while it is started.
-     */
+    /** As {@link #supervise}, for use during startup; blocks during the restart. */
     public void superviseStart() {
         if (isToStartAgain()) {
             inDaemon("concord-restart", this::restart);
         }
     }
 
-    /** This incarnation serves no more, and nothing is started again. Waits for a restart that is in progress. */
+    /** Stops this incarnation permanently. Waits for a restart in progress. */
     public void retire(StoreUnavailableException why) {
         while (!closed && !restarting.compareAndSet(false, true)) {
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(LOOK_MILLIS));
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(POLL_MILLIS));
         }
         if (closed) {
             return;
@@ -424,7 +433,7 @@ public final class Replica {
         }
     }
 
-    /** Has the supervisor restart the server with this configuration. Does not wait. */
+    /** Schedules a restart of the server with this configuration. Does not wait. */
     public void recover(Membership membership) {
         recoveryDeadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(END_TIMEOUT_SECONDS);
         recoveryAfter = member().position().configurationIndex();
@@ -438,13 +447,13 @@ public final class Replica {
         }
         RatisMember started = member;
         if (started != null && started.votesByOldConfiguration()) {
-            problem = "it votes by an old configuration";
+            problem = "it votes with an outdated configuration";
         }
         return problem != null || recovery != null || (started != null && !started.isRunning() && unreadable == null);
     }
 
     private void restart() {
-        String why = problem == null ? "the Raft server of this member ended" : problem;
+        String why = problem == null ? "the Raft server of this member stopped" : problem;
         RatisMember ended = member;
         try {
             if (ended != null) {
@@ -454,7 +463,7 @@ public final class Replica {
                 leading = false;
             }
             stateMachine.fallSilent();
-            heardIndex = newestIndex();
+            reportedIndex = newestIndex();
             if (ended != null) {
                 ended.close();
             }
@@ -465,11 +474,11 @@ public final class Replica {
             if (closed || !StartupChecks.hasRoom(directory)) {
                 return;
             }
-            if (!stateMachine.hasServerEnded()) { // or it would write to files that the next has looked at
-                throw new IOException("the Raft server before has not ended yet");
+            if (!stateMachine.hasServerEnded()) { // or it could write to files that the next server has already read
+                throw new IOException("the previous Raft server has not stopped yet");
             }
-            if (saidFailure == null) {
-                LOG.warn("starting the member in {} again: {}", directory, why);
+            if (loggedFailure == null) {
+                LOG.warn("restarting the member in {}: {}", directory, why);
             }
             stateMachine = newStateMachine();
             if (startServer()) {
@@ -477,7 +486,7 @@ public final class Replica {
             }
             backoff.succeeded();
             events.serve();
-            saidFailure = null;
+            loggedFailure = null;
             listener.missed();
         } catch (IOException | RuntimeException e) {
             String failure = String.valueOf(e.getMessage());
@@ -485,9 +494,9 @@ public final class Replica {
                 problem = failure;
                 unreadable = new StoreUnavailableException("this member cannot serve: " + failure, e);
             }
-            if (!failure.equals(saidFailure)) { // tried again twice a second
+            if (!failure.equals(loggedFailure)) { // retried twice a second
                 LOG.warn("the member in {} cannot be started yet: {}", directory, failure);
-                saidFailure = failure;
+                loggedFailure = failure;
             }
         } finally {
             restarting.set(false);
@@ -498,15 +507,15 @@ public final class Replica {
         }
     }
 
-    /** Nothing can be read from now on, and nothing is started again. */
+    /** Fails all further reads and prevents restarts. */
     public void close() {
         closed = true;
-        if (!retired) { // else that is why
+        if (!retired) { // otherwise keep the reason for the retirement
             unreadable = closedException();
         }
     }
 
-    /** The server to end, null for none. Waits for one that is being started: whoever waited for that may have been interrupted. */
+    /** Returns the server to close, or null. Waits for a start in progress, whose caller may have been interrupted. */
     public @Nullable RatisMember awaitStart() {
         try {
             var unused = starting.handle((done, failure) -> done).get(END_TIMEOUT_SECONDS, TimeUnit.SECONDS);
@@ -518,17 +527,17 @@ public final class Replica {
         return member;
     }
 
-    /** Waits until a server that was closed writes to its files no more; not for a disk that never answers. */
+    /** Waits until a closed server has stopped writing to its files; gives up if the disk hangs. */
     public void awaitEnd() {
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(END_TIMEOUT_SECONDS);
         while (!stateMachine.hasServerEnded()) {
             if (System.nanoTime() - deadline > 0) {
                 LOG.warn(
-                        "The log in {} is still written to: open no store there before this process has ended",
+                        "The log in {} is still being written; do not open a store there until this process has exited",
                         directory);
                 return;
             }
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(LOOK_MILLIS));
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(POLL_MILLIS));
         }
     }
 
@@ -536,20 +545,20 @@ public final class Replica {
         return new RequestRejectedException(Reason.STORE_CLOSED, "the store is closed");
     }
 
-    /** What the log brings while one Raft server runs. */
+    /** Handles the events of one Raft server. */
     private final class Events implements RatisStateMachine.Listener {
-        /** Why the server is to be started again. */
-        private volatile @Nullable String whyAgain;
+        /** Why the server needs a restart. */
+        private volatile @Nullable String restartReason;
 
         private volatile @Nullable StoreException applyFailure;
 
-        /** The server serves from now on, unless something failed while it started. */
+        /** Marks the replica as serving, unless something failed during the start. */
         void serve() {
             problem = null;
             unreadable = null;
-            // Who fails or closes meanwhile has noted it before.
-            if (whyAgain != null) {
-                problem = whyAgain;
+            // A concurrent failure or close sets its own field first, so checking these afterwards loses none.
+            if (restartReason != null) {
+                problem = restartReason;
             }
             if (applyFailure != null) {
                 unreadable = applyFailure;
@@ -561,7 +570,7 @@ public final class Replica {
 
         @Override
         public void applied(Applied applied, CacheState state, long index) {
-            if (index > heardIndex) { // else it is applied again
+            if (index > reportedIndex) { // otherwise it is being replayed
                 listener.changed(applied.changes());
             }
             listener.applied(applied, state, index);
@@ -602,7 +611,7 @@ public final class Replica {
                     ? String.valueOf(cause.getMessage())
                     : "the snapshot of the leader cannot be loaded (" + cause + ")";
             LOG.error("{}", why);
-            whyAgain = why;
+            restartReason = why;
             problem = why;
             StoreUnavailableException failure =
                     new StoreUnavailableException("this member cannot serve: " + why, cause);
@@ -613,7 +622,7 @@ public final class Replica {
         @Override
         public void diverged(String why) {
             hasDiverged = true;
-            // At once: the member is retired later, on another thread.
+            // Fail reads at once: the member is retired later, on another thread.
             StoreUnavailableException failure = new StoreUnavailableException("this member cannot serve: " + why);
             applyFailure = failure;
             unreadable = failure;
@@ -623,7 +632,7 @@ public final class Replica {
         @Override
         public void logFailed(Throwable cause) {
             if (closed) {
-                return; // with the log of one that keeps nothing, its thread ends in the middle of what it does
+                return; // with durability memory, closing stops the log's thread in mid-write
             }
             Throwable root = cause;
             while (root.getCause() != null) {
@@ -631,16 +640,16 @@ public final class Replica {
             }
             String what = "the log in " + directory + " cannot be written (" + root.getMessage() + ")";
             if (settings.cluster() != null) {
-                if (whyAgain == null) { // each entry that was to be written says so
-                    LOG.error("{}; this member steps down and starts again when it can be", what, cause);
+                if (restartReason == null) { // every pending entry reports the failure
+                    LOG.error("{}; this member steps down, and restarts once the log is writable", what, cause);
                 }
-                whyAgain = what;
+                restartReason = what;
                 problem = what;
                 return;
             }
-            LOG.error("{}; this member takes no more writes", what, cause);
+            LOG.error("{}; this member accepts no more writes", what, cause);
             listener.failed(new StoreUnavailableException(
-                    "not applied: " + what + "; make space or mend the disk, then start the member again", cause));
+                    "not applied: " + what + "; free space or repair the disk, then restart the member", cause));
         }
 
         @Override
@@ -653,9 +662,9 @@ public final class Replica {
             applyFailure = failure;
             unreadable = failure;
             if (restarts) {
-                // Whoever took the memory may have given it back, and the others have what is missed meanwhile.
-                whyAgain = what + " (" + cause.getMessage() + "; if it happens again, give the JVM more memory)";
-                problem = whyAgain;
+                // The memory may have been freed since, and the other members have the entries that this one misses.
+                restartReason = what + " (" + cause.getMessage() + "; if it happens again, give the JVM more memory)";
+                problem = restartReason;
                 return;
             }
             led.completeExceptionally(failure);

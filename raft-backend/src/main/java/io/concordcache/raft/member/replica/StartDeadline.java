@@ -5,7 +5,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * How long a member may take to start: two minutes, and more for the data that it has to receive, load or replay. Used by one thread.
+ * The startup timeout of a member: two minutes, plus time for the data that it has to receive, load or replay. Not
+ * thread-safe.
  */
 public final class StartDeadline {
     /** For a member without data. */
@@ -14,7 +15,7 @@ public final class StartDeadline {
     /** How long a member waits for its turn to join. */
     private static final long MAX_QUEUED_SECONDS = 3600;
 
-    /** Far below the rate of a busy machine: 100 MB a minute. */
+    /** 100 MB a minute, far below the throughput of even a busy machine. */
     private static final long BYTES_PER_SECOND = (100L << 20) / 60;
 
     private final LongSupplier storedBytes;
@@ -24,7 +25,7 @@ public final class StartDeadline {
     private long queuedSeconds;
     private long seconds = BASE_SECONDS;
 
-    /** @param storedBytes of the log and the snapshots; called now, and whenever the time has run out */
+    /** @param storedBytes the size of the log and snapshots; called now, and whenever the deadline is reached */
     StartDeadline(LongSupplier storedBytes, LongSupplier nanoTime) {
         this.storedBytes = storedBytes;
         this.nanoTime = nanoTime;
@@ -32,7 +33,7 @@ public final class StartDeadline {
         this.initialBytes = storedBytes.getAsLong();
     }
 
-    /** One that begins now, and allows for the data in this directory. */
+    /** Returns a deadline that starts now and allows for the data in this directory. */
     public static StartDeadline of(Path directory) {
         return new StartDeadline(
                 () -> {
@@ -42,13 +43,19 @@ public final class StartDeadline {
                 System::nanoTime);
     }
 
-    /** The leader has deferred the admission, because another member is joining. The time up to now does not count, within a limit. */
+    /**
+     * Extends the deadline by the time elapsed so far, up to a limit, because the leader has deferred the admission
+     * while another member joins.
+     */
     public void deferred() {
         queuedSeconds = Math.min(elapsedSeconds(), MAX_QUEUED_SECONDS);
         seconds = Math.max(seconds, queuedSeconds + BASE_SECONDS);
     }
 
-    /** @param isLoading false while the member waits for a quorum; then only data that has arrived since the start counts */
+    /**
+     * @param isLoading false while the member waits for a quorum; then only data received since the start extends the
+     *     deadline
+     */
     public boolean hasPassed(boolean isLoading) {
         long elapsed = elapsedSeconds();
         if (elapsed >= seconds) {
@@ -62,7 +69,7 @@ public final class StartDeadline {
         return TimeUnit.NANOSECONDS.toSeconds(nanoTime.getAsLong() - began);
     }
 
-    /** The time that has been allowed so far. */
+    /** Returns the timeout, including extensions so far. */
     public long seconds() {
         return seconds;
     }

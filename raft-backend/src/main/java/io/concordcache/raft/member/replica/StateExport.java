@@ -23,7 +23,10 @@ import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
-/** The whole state as of one moment, in a file of its own, which is deleted when it was read. */
+/**
+ * Exports a consistent copy of the whole state for a backup, through a temporary file that is deleted once it has been
+ * read.
+ */
 public final class StateExport {
     private static final Logger LOG = Log.of(StateExport.class);
     private static final long TIMEOUT_MILLIS = 600_000;
@@ -53,19 +56,19 @@ public final class StateExport {
     }
 
     /**
-     * Writes a copy that has all that was acknowledged before this call.
+     * Writes a copy that includes every write acknowledged before this call.
      *
-     * @throws StoreException if it cannot be made
+     * @throws StoreException if the copy cannot be created
      */
     private Path make() {
         Path file = null;
         try {
             file = directory.createCopyFile();
-            var unused = writes.execute(new Command.Tick()); // this replica has seen what was acknowledged
+            var unused = writes.execute(new Command.Tick()); // catches up with all acknowledged writes
             CompletableFuture<Void> written = replica.stateMachine().copy(file);
             long begun = System.nanoTime();
             do {
-                unused = writes.execute(new Command.Tick()); // the next entry begins it
+                unused = writes.execute(new Command.Tick()); // the next entry triggers the copy
             } while (!isDone(written, begun));
             return file;
         } catch (IOException | StoreException e) {
@@ -81,20 +84,20 @@ public final class StateExport {
         } catch (TimeoutException e) {
             if (System.nanoTime() - begunNanos > TimeUnit.MILLISECONDS.toNanos(TIMEOUT_MILLIS)) {
                 throw new StoreUnavailableException(
-                        "no copy: it was not written in " + TIMEOUT_MILLIS / 60_000 + " min", e);
+                        "backup failed: the state was not written within " + TIMEOUT_MILLIS / 60_000 + " min", e);
             }
             return false;
         } catch (ExecutionException e) {
             throw e.getCause() instanceof IOException failure ? failure : new IOException(e.getCause());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new StoreUnavailableException("no copy: interrupted", e);
+            throw new StoreUnavailableException("backup failed: interrupted", e);
         }
     }
 
     private static StoreUnavailableException failed(Path directory, Exception e) {
         return new StoreUnavailableException(
-                "no copy: it cannot be written to " + directory + ": "
+                "backup failed: the state cannot be written to " + directory + ": "
                         + e.getClass().getSimpleName() + ": " + e.getMessage(),
                 e);
     }
@@ -105,11 +108,11 @@ public final class StateExport {
                 Files.deleteIfExists(file);
             }
         } catch (IOException e) {
-            LOG.warn("the copy {} cannot be deleted: {}", file, e.toString());
+            LOG.warn("the temporary backup file {} cannot be deleted: {}", file, e.toString());
         }
     }
 
-    /** Sends a copy as fast as the connection takes it. Returns at once. */
+    /** Sends a copy as fast as the connection accepts it. Returns at once. */
     public void stream(RpcService.Sink sink) {
         Sending sending = new Sending(sink);
         sink.onReady(sending::send);
@@ -164,7 +167,7 @@ public final class StateExport {
                     }
                 }
             } catch (IOException e) {
-                fail(new StoreUnavailableException("no copy: it cannot be read: " + e.getMessage(), e));
+                fail(new StoreUnavailableException("backup failed: its temporary file cannot be read: " + e.getMessage(), e));
             }
         }
 
@@ -174,7 +177,7 @@ public final class StateExport {
                     in.close();
                 }
             } catch (IOException e) {
-                LOG.debug("a copy did not close cleanly", e);
+                LOG.debug("a temporary backup file did not close cleanly", e);
             }
             in = null;
             delete(file);

@@ -26,9 +26,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * The directory of a member, locked against every other process. A temporary one goes with the store, at the latest when
- * the JVM ends; what a killed process left behind is removed by the next that starts. If a cleaner of temporary files
- * deletes it earlier, it is restored.
+ * A member's directory, locked against other processes. A temporary directory is deleted when the store closes or the
+ * JVM exits; one left by a killed process is deleted by the next start. If a cleaner of temporary files deletes it
+ * while in use, it is restored.
  */
 public final class StoreDirectory implements AutoCloseable {
     private static final Logger LOG = Log.of(StoreDirectory.class);
@@ -42,9 +42,9 @@ public final class StoreDirectory implements AutoCloseable {
     private static final String SNAPSHOT_PREFIX = "snapshot.";
 
     /**
-     * The locked file in a directory.
+     * The lock on a directory.
      *
-     * @param held the system property that tells this JVM of it
+     * @param held the system property that marks the directory as locked within this JVM
      */
     private record Lock(String held, FileChannel file) implements AutoCloseable {
         @Override
@@ -57,14 +57,14 @@ public final class StoreDirectory implements AutoCloseable {
         }
     }
 
-    /** Bytes of the files of Ratis. */
+    /** The sizes of Ratis' files, in bytes. */
     public record Sizes(long log, long snapshots) {}
 
     private final Path path;
     private final boolean temporary;
     private final @Nullable Thread removeAtExit;
     private final RetainedFiles retained;
-    /** Of a temporary directory. */
+    /** Null unless the directory is temporary. */
     private final @Nullable UserPrincipal owner;
 
     // Guarded by this.
@@ -84,13 +84,13 @@ public final class StoreDirectory implements AutoCloseable {
         return path;
     }
 
-    /** Creates a temporary directory and its lock again if they were deleted. */
+    /** Recreates a temporary directory and its lock if they were deleted. */
     private synchronized void recreate() throws IOException {
         if (!temporary || deleted) {
             return;
         }
         PrivateFiles.createDirectory(path);
-        // The name is known by now, and the parent is open to all users.
+        // Other users may know the name by now, and can write to the parent.
         if (Files.isSymbolicLink(path)
                 || !Files.getOwner(path, LinkOption.NOFOLLOW_LINKS).equals(owner)) {
             throw new IOException(path + " was replaced by a link, or by a directory of another user");
@@ -105,12 +105,12 @@ public final class StoreDirectory implements AutoCloseable {
         }
     }
 
-    /** Has the Raft server restarted if some of its temporary files were deleted. Call periodically. */
+    /** Triggers a restart of the Raft server if some of its temporary files were deleted. Call periodically. */
     public void checkFiles() {
         try {
             recreate();
         } catch (IOException e) {
-            LOG.debug("{} cannot be created again yet", path, e);
+            LOG.debug("{} cannot be recreated yet", path, e);
         }
         retained.check();
     }
@@ -145,7 +145,7 @@ public final class StoreDirectory implements AutoCloseable {
         }
     }
 
-    /** How much lies here now. */
+    /** Returns the current size of the log and the snapshots. */
     public Sizes sizes() {
         return sizes(path);
     }
@@ -168,29 +168,29 @@ public final class StoreDirectory implements AutoCloseable {
 
                 @Override
                 public FileVisitResult visitFileFailed(Path file, IOException e) {
-                    return FileVisitResult.CONTINUE; // gone meanwhile
+                    return FileVisitResult.CONTINUE; // deleted meanwhile
                 }
             });
         } catch (IOException e) {
-            LOG.debug("cannot look into {}", path, e);
+            LOG.debug("cannot list {}", path, e);
         }
         return new Sizes(log.get(), snapshots.get());
     }
 
-    /** The directory of a durable store; a missing one is created with mode 0700. */
+    /** Opens the directory of a durable store; creates a missing one with mode 0700. */
     public static StoreDirectory open(Path path) {
         try {
             PrivateFiles.createDirectory(path);
         } catch (FileAlreadyExistsException e) {
-            throw new StartException("the directory " + path + " cannot be used: a file stands in its place", e);
+            throw new StartException("the directory " + path + " cannot be used: a file of that name exists", e);
         } catch (IOException e) {
-            throw new StartException("the directory " + path + " cannot be made: " + reason(e), e);
+            throw new StartException("the directory " + path + " cannot be created: " + reason(e), e);
         }
         try {
             Lock lock = lock(path);
             if (lock == null) {
                 throw new StartException("the directory " + path + " is in use by another store (" + holder(path)
-                        + "); give each its own, or end that one first");
+                        + "); give each store its own directory, or stop the other one first");
             }
             deleteCopyFiles(path);
             return new StoreDirectory(path, lock, false, false);
@@ -200,14 +200,14 @@ public final class StoreDirectory implements AutoCloseable {
     }
 
     /**
-     * A new directory for durability {@code memory}, at the {@link TemporaryLocation}.
+     * Creates a directory for durability {@code memory} at the {@link TemporaryLocation}.
      *
-     * @param inCluster whether the store needs it while the JVM ends: the member hands over and leaves then. If the application
-     *     does not close it, the next start on this machine removes the directory
+     * @param inCluster whether the store still needs it during JVM shutdown, to transfer leadership and leave. If the
+     *     application does not close the store, the next start on this machine removes the directory
      * @param dataLimit how many bytes of heap the data may take
      */
     public static StoreDirectory temporary(boolean inCluster, long dataLimit) {
-        TemporaryLocation.candidates().forEach(StoreDirectory::removeLeftovers); // first: they take room
+        TemporaryLocation.candidates().forEach(StoreDirectory::removeLeftovers); // first, because they take up space
         Path parent = TemporaryLocation.choose(TemporaryLocation.neededBytes(dataLimit, inCluster));
         try {
             StoreDirectory directory = lockNew(parent, inCluster);
@@ -216,11 +216,14 @@ public final class StoreDirectory implements AutoCloseable {
             }
             return directory;
         } catch (IOException e) {
-            throw new StartException("no temporary directory can be made in " + parent + ": " + reason(e), e);
+            throw new StartException("cannot create a temporary directory in " + parent + ": " + reason(e), e);
         }
     }
 
-    /** Another process that starts now may take a directory for a leftover, between the creation of its lock file and the lock. */
+    /**
+     * Retries, because another starting process may mistake the directory for a leftover before its new lock file is
+     * locked.
+     */
     private static StoreDirectory lockNew(Path parent, boolean inCluster) throws IOException {
         for (int attempt = 0; attempt < CREATE_ATTEMPTS; attempt++) {
             Path path = Files.createTempDirectory(parent, TEMPORARY_PREFIX);
@@ -238,7 +241,7 @@ public final class StoreDirectory implements AutoCloseable {
     private static void removeLeftovers(Path parent) {
         try (DirectoryStream<Path> found = Files.newDirectoryStream(parent, TEMPORARY_PREFIX + "*")) {
             for (Path leftover : found) {
-                // One without a lock file is being made at this moment by somebody else.
+                // A directory without a lock file is being created by another process.
                 if (Files.isWritable(leftover) && Files.exists(leftover.resolve(LOCK_FILE))) {
                     removeUnlessLocked(leftover);
                 }
@@ -251,7 +254,7 @@ public final class StoreDirectory implements AutoCloseable {
     private static void removeUnlessLocked(Path leftover) {
         try (Lock held = lock(leftover)) {
             if (held != null) {
-                LOG.info("removing what an ended process left in {}", leftover);
+                LOG.info("removing {}, which a terminated process left behind", leftover);
                 Directories.delete(leftover);
             }
         } catch (IOException e) {
@@ -260,8 +263,8 @@ public final class StoreDirectory implements AutoCloseable {
     }
 
     /**
-     * The locked channel, null if somebody else has it. The lock file of a store of this JVM is not even opened: to close it again would
-     * give up the lock (POSIX), and another process could take the directory, or remove it.
+     * Locks the directory; returns null if it is already locked. Does not even open a lock file that this JVM holds:
+     * closing it would release the lock (POSIX), and another process could take or remove the directory.
      */
     private static @Nullable Lock lock(Path directory) throws IOException {
         String held = held(directory);
@@ -279,7 +282,10 @@ public final class StoreDirectory implements AutoCloseable {
         }
     }
 
-    /** The system property that says so in this JVM, where several class loaders may have this class. */
+    /**
+     * Returns the system property that marks the directory as locked. A static field would not do, since several class
+     * loaders may load this class.
+     */
     private static String held(Path directory) throws IOException {
         return HELD + directory.toRealPath();
     }
@@ -338,7 +344,7 @@ public final class StoreDirectory implements AutoCloseable {
             try {
                 Runtime.getRuntime().removeShutdownHook(removeAtExit);
             } catch (IllegalStateException e) {
-                LOG.debug("the JVM is ending already", e);
+                LOG.debug("the JVM is already shutting down", e);
             }
         }
     }
@@ -358,7 +364,7 @@ public final class StoreDirectory implements AutoCloseable {
         try {
             lock.close();
         } catch (IOException e) {
-            LOG.warn("the lock of {} cannot be given back: {}", path, reason(e));
+            LOG.warn("the lock of {} cannot be released: {}", path, reason(e));
         }
     }
 }

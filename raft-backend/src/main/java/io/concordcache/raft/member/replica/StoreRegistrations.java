@@ -10,7 +10,10 @@ import io.concordcache.raft.store.Subscriptions;
 import io.concordcache.raft.store.Traces;
 import java.util.function.Function;
 
-/** What those who use a store have left with it, which outlives a member that begins anew. */
+/**
+ * The registered listeners, observers and counters of a store, and other state that outlives an incarnation of its
+ * member.
+ */
 public record StoreRegistrations(
         Observers observers,
         Traces traces,

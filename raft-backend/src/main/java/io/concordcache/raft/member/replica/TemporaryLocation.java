@@ -10,8 +10,8 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * Chooses where a member with durability {@code memory} keeps its files. Those in shared memory count against the memory limit of a
- * container, so it is used only if the files of a full store fit there.
+ * Chooses where a member with durability {@code memory} keeps its files. Files in shared memory count against a
+ * container's memory limit, so it is used only if the files of a full store fit there.
  */
 final class TemporaryLocation {
     private static final Path SHARED_MEMORY = Path.of("/dev/shm");
@@ -27,14 +27,14 @@ final class TemporaryLocation {
     private static final long JVM_NATIVE_BYTES = 192L << 20;
 
     /**
-     * The room that there is, in bytes.
+     * The available space, in bytes.
      *
      * @param sharedFree free space in shared memory, 0 if it cannot be used
-     * @param memoryBesideJvm what the JVM leaves of the container's or machine's memory
+     * @param memoryBesideJvm the container's or machine's memory that the JVM does not use
      * @param diskFree free space in the temporary directory, 0 if that is in memory too or cannot be used
      */
     record Room(long sharedFree, long memoryBesideJvm, long diskFree) {
-        /** Where neither has enough, the larger one is taken. */
+        /** If neither has enough space, prefers the larger. */
         boolean prefersSharedMemory(long neededBytes) {
             return sharedFree >= MIN_SHARED_MEMORY
                     && Math.min(sharedFree, Math.max(0, memoryBesideJvm)) >= Math.min(neededBytes, diskFree);
@@ -43,12 +43,14 @@ final class TemporaryLocation {
 
     private TemporaryLocation() {}
 
-    /** The most that the files take if the data may take so much heap. A single node writes only the copy for a backup. */
+    /**
+     * Returns the maximum size of the files for a given data limit. A single node writes only the copy for a backup.
+     */
     static long neededBytes(long dataLimit, boolean inCluster) {
         return inCluster ? COPIES_IN_CLUSTER * dataLimit + EXTRA_LOG_BYTES : dataLimit;
     }
 
-    /** The parent directory for files of this size. */
+    /** Returns the parent directory for files of this size. */
     static Path choose(long neededBytes) {
         Path disk = temporaryDirectory();
         Room room = new Room(
@@ -58,7 +60,7 @@ final class TemporaryLocation {
         return room.prefersSharedMemory(neededBytes) ? SHARED_MEMORY : disk;
     }
 
-    /** Where an earlier member may have kept its files. */
+    /** Returns the directories where an earlier member may have kept its files. */
     static List<Path> candidates() {
         return List.of(SHARED_MEMORY, temporaryDirectory());
     }

@@ -1,4 +1,7 @@
-/** A member's local replica: its directory, its state machine and Raft server, and their restarts. Internal. */
+/**
+ * A member's local replica: its directory, its state machine and Raft server, and their restarts. Internal: not part of
+ * the public API.
+ */
 @NullMarked
 package io.concordcache.raft.member.replica;
 

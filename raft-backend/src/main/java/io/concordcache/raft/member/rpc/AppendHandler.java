@@ -26,7 +26,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** Appends the entries that other members and clients send to this one, if it leads, or forwards them on request. */
+/** Appends entries from other members and clients if this member is the leader, or forwards them on request. */
 public final class AppendHandler {
     private final MemberSettings settings;
     private final Replica replica;
@@ -72,7 +72,7 @@ public final class AppendHandler {
             actions.forEach(action -> gate.tell(caller, action.what(), AuditFormatter.failed(e)));
             return CompletableFuture.completedFuture(Replies.response(e));
         }
-        // Not on the thread that reads the leader's answers, which a slow client would block.
+        // Not on the thread that reads the leader's responses, which a slow client would block.
         return relayed.handleAsync(
                 (logged, failure) -> {
                     boolean isRetried =
@@ -82,7 +82,7 @@ public final class AppendHandler {
                 forwarding.relayReplies());
     }
 
-    /** Must not wait. */
+    /** Must not block. */
     CompletableFuture<Response> answer(Request.Append append, Caller caller) {
         RatisMember member;
         try {
@@ -100,13 +100,13 @@ public final class AppendHandler {
             LogEntryValidator.check(append.entry(), replica.stateMachine(), settings);
             requireRoom(append.entry().commands());
         } catch (RequestRejectedException e) {
-            // A leader that has just been elected may not know each cache yet, nor the feature level.
-            StoreException told =
+            // A newly elected leader may not know all caches or the feature level yet.
+            StoreException reported =
                     (e.reason() == Reason.NO_SUCH_CACHE || e.reason() == Reason.NOT_UNDERSTOOD) && !member.isReady()
-                            ? new StoreUnavailableException("this member has just begun to lead")
+                            ? new StoreUnavailableException("this member has just become leader")
                             : e;
-            actions.forEach(action -> gate.tell(caller, action.what(), AuditFormatter.failed(told)));
-            return CompletableFuture.completedFuture(Replies.response(told));
+            actions.forEach(action -> gate.tell(caller, action.what(), AuditFormatter.failed(reported)));
+            return CompletableFuture.completedFuture(Replies.response(reported));
         } catch (StoreException e) {
             return CompletableFuture.completedFuture(Replies.response(e));
         }
@@ -131,13 +131,13 @@ public final class AppendHandler {
             return new Response.Appended(logged.applied(), logged.index(), append.wantsTerm() ? logged.term() : 0);
         }
         Throwable cause = Causes.of(Objects.requireNonNull(failure));
-        StoreException told = cause instanceof RequestRejectedException rejected
+        StoreException reported = cause instanceof RequestRejectedException rejected
                 ? rejected
                 : cause instanceof GroupCommit.NotAppendedException
                         ? new StoreUnavailableException(String.valueOf(cause.getMessage()))
                         : new OutcomeUnknownException(String.valueOf(cause.getMessage()));
-        actions.forEach(action -> gate.tell(caller, action.what(), AuditFormatter.failed(told)));
-        return Replies.response(told);
+        actions.forEach(action -> gate.tell(caller, action.what(), AuditFormatter.failed(reported)));
+        return Replies.response(reported);
     }
 
     private void requireRoom(List<Command> commands) {

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * batch is exempt, so that a change of any value can wait for its connection. Thread-safe.
  */
 final class ChangeBacklog {
-    /** In the list of a stream, with its spare capacity. */
+    /** The cost of a change in a stream's list, including spare capacity. */
     private static final int REFERENCE_BYTES = 8;
 
     private final BufferPool.Account account;
@@ -38,7 +38,9 @@ final class ChangeBacklog {
         var unused = recount();
     }
 
-    /** Sends what waits, after a connection has become ready or has ended. The caller must hold no lock of a stream. */
+    /**
+     * Sends pending changes after a connection has become ready or has closed. The caller must hold no stream's lock.
+     */
     void resume() {
         for (ChangeStream stream : streams) {
             if (stream.waitingBytes() > 0) {
@@ -48,14 +50,19 @@ final class ChangeBacklog {
         var unused = recount();
     }
 
-    /** Enforces the limit, after the streams have taken the changes of an entry. The caller must hold no lock of a stream. */
+    /**
+     * Enforces the limit after the streams have queued the changes of an entry. The caller must hold no stream's lock.
+     */
     void enforce() {
         for (ChangeStream slowest = recount(); slowest != null; slowest = recount()) {
             slowest.missed();
         }
     }
 
-    /** Updates the account, and returns the stream to cut off; null if the limit holds. Takes no lock of a stream. */
+    /**
+     * Updates the account, and returns the stream whose backlog to drop; null if the limit holds. Takes no stream's
+     * lock.
+     */
     private synchronized @Nullable ChangeStream recount() {
         // The streams of a cache share their changes, so the longest backlog contains the others.
         Map<Long, Long> longest = null;

@@ -16,15 +16,18 @@ import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.Semaphore;
 
-/** The changes of one cache on their way to one client; they wait while the connection is busy. Thread-safe. */
+/** Streams the changes of one cache to one client, and queues them while the connection is busy. Thread-safe. */
 final class ChangeStream implements ChangeListener {
-    /** A client that lags by more is told that it missed something. */
+    /** A client that lags by more changes is notified that it missed some. */
     private static final int MAX_WAITING = 20_000;
 
     private static final int BATCH_ENTRIES = 64;
     private static final int BATCH_BYTES = 16 << 10;
 
-    /** A backlog leaves in messages of this size, unless one log entry has more, so that a small client can take it. */
+    /**
+     * A backlog is sent in messages of this size, unless one log entry is larger, so that a client with a small heap
+     * can receive it.
+     */
     private static final int MESSAGE_BYTES = 256 << 10;
 
     private static final RateLimitedLogger NOT_SENT = new RateLimitedLogger(Log.of(ChangeStream.class));
@@ -32,13 +35,13 @@ final class ChangeStream implements ChangeListener {
     /**
      * The limits that all streams of a member share.
      *
-     * @param maxEntryBytes a log entry with more changes than this is missed
-     * @param inFlight a permit for each byte of large messages that the transport holds, outside the heap; at least {@code
-     *     maxEntryBytes}
+     * @param maxEntryBytes the changes of a log entry that exceed this size are reported as missed
+     * @param inFlight a permit for each byte of large messages that the transport holds, outside the heap; at least
+     *     {@code maxEntryBytes}
      */
     record Limits(long maxEntryBytes, Semaphore inFlight) {}
 
-    /** The changes of whole log entries, which leave as one message: a client's copies rely on that. */
+    /** The changes of whole log entries, sent as one message; a client's near cache relies on that. */
     private static final class Batch {
         final List<Change> changes = new ArrayList<>();
         final long firstIndex;
@@ -76,7 +79,7 @@ final class ChangeStream implements ChangeListener {
     private volatile long largestBatchBytes;
     private volatile long oldestIndex;
 
-    /** Creates a stream whose {@code check} throws if the client may not hear of the changes any more. */
+    /** Creates a stream whose {@code check} throws once the client is no longer authorized to receive the changes. */
     ChangeStream(long cacheId, RpcService.Sink sink, Runnable check, Limits limits) {
         this.cacheId = cacheId;
         this.sink = sink;
@@ -100,7 +103,7 @@ final class ChangeStream implements ChangeListener {
         return largestBatchBytes;
     }
 
-    /** The log index of the oldest change that waits, if any does. */
+    /** Returns the log index of the oldest pending change, if there is one. */
     long oldestIndex() {
         return oldestIndex;
     }
@@ -133,7 +136,7 @@ final class ChangeStream implements ChangeListener {
         closing.run();
     }
 
-    /** All changes after this index are heard, and what was before is to be read. */
+    /** Starts the stream. The client receives all changes after this index, and has to read anything earlier. */
     synchronized void begin(long at, long millis) {
         begun = true;
         index = Math.max(index, at);
@@ -166,7 +169,9 @@ final class ChangeStream implements ChangeListener {
         oldestIndex = waiting.isEmpty() ? Long.MAX_VALUE : waiting.getFirst().firstIndex;
     }
 
-    /** A member that is behind sends many entries in one message, or many streams could keep it from catching up. */
+    /**
+     * A member that is behind batches many entries per message; otherwise many streams could keep it from catching up.
+     */
     synchronized void applied(long at, long committed, LeaderClock clock) {
         index = at;
         nowMillis = clock.estimate();
@@ -199,7 +204,7 @@ final class ChangeStream implements ChangeListener {
         setBacklog(waitingBytes + comingBytes, waitingChanges + coming.size(), Math.max(largestBatchBytes, last.bytes));
     }
 
-    /** Sends as much as the connection takes now. */
+    /** Sends as much as the connection accepts now. */
     synchronized void flush() {
         boolean goesOn = begun;
         while (goesOn && (index > sentIndex || inFlightBytes > 0) && sink.isReady()) {
@@ -215,7 +220,7 @@ final class ChangeStream implements ChangeListener {
         }
     }
 
-    /** Sends the next message; false if it did not. */
+    /** Sends the next message; returns false if it did not. */
     private boolean send() {
         Batch first = waiting.peekFirst();
         int permits = first == null || first.bytes <= MESSAGE_BYTES ? 0 : (int) first.bytes;
@@ -230,9 +235,9 @@ final class ChangeStream implements ChangeListener {
         try {
             sink.send(message);
         } catch (RuntimeException | OutOfMemoryError e) {
-            // The thread that applies the log may have come here, and the log goes on without this client.
+            // This may be the apply thread, which has to continue without this client.
             NOT_SENT.warn(
-                    "a client is told that it missed changes up to entry {} of the log, since they could not be sent: {}",
+                    "Changes up to log entry {} could not be sent, so the client is notified that it missed them: {}",
                     index,
                     e.toString());
             missed();

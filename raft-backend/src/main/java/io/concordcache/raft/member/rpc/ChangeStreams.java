@@ -13,7 +13,7 @@ import io.concordcache.raft.store.ReadLevel;
 import io.concordcache.raft.store.Subscriptions;
 import java.util.concurrent.Semaphore;
 
-/** The streams of changes that clients read from this member. */
+/** Manages the change streams from this member to its clients. */
 public final class ChangeStreams {
     private static final long MAX_MESSAGE_BYTES = Rpc.MAX_MESSAGE_BYTES - (8L << 20);
     private static final int CHANGE_OVERHEAD = 1 << 10;
@@ -44,7 +44,7 @@ public final class ChangeStreams {
                 new ChangeStream.Limits(maxEntryBytes, new Semaphore((int) Math.min(Integer.MAX_VALUE, inFlight)));
     }
 
-    /** Called on the thread that applies the log, after the changes of the entry were published. */
+    /** Called on the apply thread, after the changes of the entry were published. */
     public void applied(long index, LeaderClock clock) {
         if (backlog.streams().isEmpty()) {
             return;
@@ -57,9 +57,9 @@ public final class ChangeStreams {
     }
 
     /**
-     * Opens a stream of the changes of a cache. The first message says that it is open.
+     * Opens a stream of the changes of a cache. The first message confirms that it is open.
      *
-     * @param check throws if the client may not hear of them any more
+     * @param check throws once the client is no longer authorized to receive them
      */
     void open(long cacheId, RpcService.Sink sink, Runnable check) {
         ChangeStream feed = new ChangeStream(cacheId, sink, check, limits);
@@ -78,7 +78,7 @@ public final class ChangeStreams {
             feed.flush();
             backlog.resume();
         });
-        // The changes of an entry that is just being applied may have been published before the feed was there to hear.
+        // The changes of an entry that is being applied may have been published before the stream subscribed.
         long from = replica.newestIndex();
         var unused = replica.stateMachine()
                 .applied()
@@ -86,7 +86,7 @@ public final class ChangeStreams {
                 .thenAccept(applied -> feed.begin(from, consistency.nowMillis()));
     }
 
-    /** Ends the streams of those who may not hear any more. */
+    /** Closes the streams of clients that are no longer authorized. */
     public void checkAll() {
         backlog.streams().forEach(ChangeStream::check);
     }

@@ -15,18 +15,18 @@ import io.concordcache.raft.wire.CorruptDataException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether an entry that another JVM sent may get into the log. One that is larger than an entry may be would make the leader
- * step down, and the next that is asked (Ratis 3.3.0, {@code RaftLogBase.appendImpl}); one that cannot be applied would stop
- * every replica, again at each start.
+ * Validates entries from other JVMs before they are appended. An oversized entry would make the leader step down, and
+ * then each leader that it is retried on (Ratis 3.3.0, {@code RaftLogBase.appendImpl}). An entry that cannot be applied
+ * would stop every replica, and again after each restart.
  */
 public final class LogEntryValidator {
     private LogEntryValidator() {}
 
     /**
-     * Checks on the leader.
+     * Validates an entry on the leader.
      *
-     * @throws RequestRejectedException if it must not get into the log
-     * @throws StoreUnavailableException if it may later
+     * @throws RequestRejectedException if it must not be appended
+     * @throws StoreUnavailableException if it cannot be validated yet
      */
     static void check(LogEntry entry, RatisStateMachine machine, MemberSettings settings) {
         long size = 0;
@@ -40,9 +40,9 @@ public final class LogEntryValidator {
         if (size > settings.limits().logEntryBytes()) {
             throw new RequestRejectedException(
                     Reason.BATCH_TOO_LARGE,
-                    "an entry of about " + size + " bytes for the log; the limit of the members is "
+                    "a log entry of about " + size + " bytes exceeds the members' limit of "
                             + settings.limits().logEntryBytes()
-                            + " (setting limits.log-entry): give members and clients the same");
+                            + " (setting limits.log-entry): use the same value on members and clients");
         }
     }
 
@@ -60,7 +60,7 @@ public final class LogEntryValidator {
         }
     }
 
-    /** @throws RequestRejectedException if there are as many caches as there may be, and this would be one more */
+    /** @throws RequestRejectedException if creating this cache would exceed the limit on the number of caches */
     public static void requireRoom(Command.CreateCache create, CacheState state, MemberSettings settings) {
         int limit = settings.security().limits().caches();
         String amended = Amendment.of(create.definition());
@@ -77,7 +77,7 @@ public final class LogEntryValidator {
         if (machine.state().bytesWith(part) > SizeLimits.MAX_COMMAND_BYTES) {
             throw new RequestRejectedException(
                     Reason.BATCH_TOO_LARGE,
-                    "a command of more than the " + SizeLimits.MAX_COMMAND_BYTES + " bytes that are allowed");
+                    "the command exceeds the limit of " + SizeLimits.MAX_COMMAND_BYTES + " bytes");
         }
         Command whole = part.isLast() ? completedBy(machine, part) : null;
         if (whole != null) {
@@ -86,23 +86,23 @@ public final class LogEntryValidator {
     }
 
     /**
-     * The command that a last part completes, null for none. What is none must not get into the log: it would stop each
-     * replica.
+     * Returns the command that a last chunk completes, or null if there is none. An invalid command must not be
+     * appended, because it would stop every replica.
      *
-     * @throws RequestRejectedException if it is none that may come in parts
-     * @throws StoreUnavailableException if that cannot be told yet
+     * @throws RequestRejectedException if the command is invalid or cannot be chunked
+     * @throws StoreUnavailableException if that cannot be determined yet
      */
     static @Nullable Command completedBy(RatisStateMachine machine, Command.Part last) {
         Command whole;
         try {
             whole = machine.state().completedBy(last);
         } catch (CorruptDataException e) {
-            throw new RequestRejectedException(Reason.NOT_UNDERSTOOD, "the parts are no command: " + e.getMessage());
+            throw new RequestRejectedException(Reason.NOT_UNDERSTOOD, "the chunks do not form a valid command: " + e.getMessage());
         } catch (IllegalStateException e) {
             throw new StoreUnavailableException("not applied: " + e.getMessage(), e);
         }
         if (whole instanceof Command.Part || whole instanceof Command.Register || whole instanceof Command.RenewLease) {
-            throw new RequestRejectedException(Reason.NOT_UNDERSTOOD, "this command never comes in parts");
+            throw new RequestRejectedException(Reason.NOT_UNDERSTOOD, "this command cannot be sent in chunks");
         }
         return whole;
     }

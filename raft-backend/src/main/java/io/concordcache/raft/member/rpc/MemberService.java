@@ -20,21 +20,21 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Answers the requests of other members, of clients, and of whoever administers the cluster. Ratis' server gives each request
- * a thread, which may wait.
+ * Dispatches requests from other members, clients and administrators. Ratis' server gives each request a thread, which
+ * may block.
  */
 public final class MemberService implements RpcService.Handler {
-    /** Answers requests of some kinds. */
+    /** Handles some kinds of request. */
     public interface Answers {
         /**
-         * Null for a request of another kind.
+         * Returns the response, or null for a kind of request that it does not handle.
          *
-         * @throws StoreException if it cannot be done; the caller is told
+         * @throws StoreException if the request fails; it is sent to the caller
          */
         @Nullable
         Response answer(Request request, Caller caller);
 
-        /** The same if nothing has to be waited for, else null. */
+        /** As {@link #answer}, but returns null if that would block. */
         default @Nullable Response answerAtOnce(Request request) {
             return null;
         }
@@ -71,7 +71,7 @@ public final class MemberService implements RpcService.Handler {
     @Override
     public @Nullable String refusal(Request request, @Nullable Envelope envelope, Caller caller) {
         Request.Starting from = request instanceof Request.Probe probe ? probe.from() : null;
-        if (from != null && gate.mayJoin(caller, from.self())) { // its answers will be believed
+        if (from != null && gate.mayJoin(caller, from.self())) { // its responses will be trusted
             guard.introduced(from, envelope);
         }
         return guard.refusal(request, envelope);
@@ -117,7 +117,7 @@ public final class MemberService implements RpcService.Handler {
             }
             return null;
         } catch (StoreException e) {
-            return null; // to be told in full
+            return null; // the blocking path reports the failure
         }
     }
 
@@ -134,7 +134,7 @@ public final class MemberService implements RpcService.Handler {
         }
         String what = AuditFormatter.what(request);
         if (what == null) {
-            throw new RequestRejectedException(Reason.NOT_UNDERSTOOD, "no answer to " + request);
+            throw new RequestRejectedException(Reason.NOT_UNDERSTOOD, "unsupported request: " + request);
         }
         AuditFormatter.telling(gate.name(caller), caller.address(), what, () -> admin.administer(request));
         return new Response.Done();

@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** What other members ask this one: how far its log goes, who it is, and pieces of its snapshot. */
+/** Handles requests from other members for this member's log position, its identity, and chunks of its snapshot. */
 public final class PeerHandler implements MemberService.Answers {
     private final Member self;
     private final Replica replica;
@@ -25,7 +25,7 @@ public final class PeerHandler implements MemberService.Answers {
     private final MemberSnapshots snapshots;
     private final BooleanSupplier hasData;
 
-    /** @param hasData whether the directory of this member has anything of the group */
+    /** @param hasData whether this member's directory holds any data of the Raft group */
     public PeerHandler(
             Member self,
             Replica replica,
@@ -56,7 +56,7 @@ public final class PeerHandler implements MemberService.Answers {
     private Response.Position position(String reader) {
         RatisMember member = replica.member();
         if (!member.isRunning() || !ExchangePolicy.reportsPosition(member.membership(), self.id(), reader)) {
-            throw new StoreUnavailableException("this member and the reader are not in one configuration");
+            throw new StoreUnavailableException("this member and the reader are not in the same configuration");
         }
         notifier.now(reader);
         Position own = member.position();
@@ -68,7 +68,7 @@ public final class PeerHandler implements MemberService.Answers {
         RatisMember server = replica.memberOrNull();
         Response.Here here = monitor.here(from == null ? null : from.self());
         if (from != null && (server == null || server != replica.memberOrNull()) && hasData.getAsBoolean()) {
-            throw new StoreUnavailableException("this member is starting"); // it must not pass for an empty one
+            throw new StoreUnavailableException("this member is starting"); // must not be mistaken for an empty member
         }
         return probe.wantsClients()
                 ? here

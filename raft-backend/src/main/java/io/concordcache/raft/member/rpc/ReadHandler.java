@@ -17,10 +17,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What clients read from the replica of this member. */
+/** Serves client reads from this member's replica. */
 public final class ReadHandler implements MemberService.Answers {
-    /** So many keys are read on the thread that hears of them. */
-    private static final int AT_ONCE = 64;
+    /** The maximum number of keys that are read on the thread that receives the request. */
+    private static final int MAX_INLINE_KEYS = 64;
 
     private final Replica replica;
     private final ReadConsistency consistency;
@@ -73,7 +73,7 @@ public final class ReadHandler implements MemberService.Answers {
                 ? kept.read()
                 : request instanceof Request.Read plain ? plain : null;
         if (read == null
-                || read.keys().size() > AT_ONCE
+                || read.keys().size() > MAX_INLINE_KEYS
                 || read.level() != ReadLevel.LINEARIZABLE
                 || read.minIndex() > 0) {
             return null;
@@ -87,7 +87,7 @@ public final class ReadHandler implements MemberService.Answers {
         return request instanceof Request.ReadToKeep kept ? keep(kept, entries) : entries;
     }
 
-    /** What is found is noted after the read, which looked at all that was applied before. */
+    /** Registers the client's near-cache entries after the read, which saw everything applied before it. */
     private Response.Kept read(Request.ReadToKeep request) {
         return keep(request, read(request.read()));
     }
@@ -134,7 +134,7 @@ public final class ReadHandler implements MemberService.Answers {
     private Response caches() {
         List<Response.SizedCache> all = new ArrayList<>();
         var unused = reads.acknowledgedIndex();
-        for (CacheInfo info : replica.state().definitions()) { // callers of the release before know no other
+        for (CacheInfo info : replica.state().definitions()) { // clients of the previous release understand only these
             all.add(new Response.SizedCache(info, reads.size(info.id())));
         }
         return new Response.CacheList(all, replica.stateMachine().applied().get(), consistency.nowMillis());

@@ -20,8 +20,8 @@ import io.concordcache.raft.wire.Request;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets pass what the callers of a member may ask for: members everything, others what they are granted. Without a file of
- * grants everybody may do everything. Thread-safe.
+ * Authorizes requests: members may do everything, other callers what they are granted. Without an access file, every
+ * request is allowed. Thread-safe.
  */
 public final class RequestAuthorizer {
     private final @Nullable Access access;
@@ -29,7 +29,7 @@ public final class RequestAuthorizer {
     private final Replica replica;
     private final ReadConsistency consistency;
 
-    /** @param access null if nobody is refused */
+    /** @param access null to allow every request */
     public RequestAuthorizer(
             @Nullable Access access, MemberCheck members, Replica replica, ReadConsistency consistency) {
         this.access = access;
@@ -39,11 +39,11 @@ public final class RequestAuthorizer {
     }
 
     /**
-     * Judges a request, and tells the audit if an administrator's is refused. Waits for a cache that is known elsewhere, unless
-     * the request is one that must not wait.
+     * Authorizes a request, and audits the refusal of an administrative one. Waits for a cache that this replica has
+     * not applied yet, unless the request must not block.
      *
      * @throws RequestRejectedException if it is refused
-     * @throws StoreUnavailableException if that cannot be told yet
+     * @throws StoreUnavailableException if that cannot be determined yet
      */
     void pass(Request request, Caller caller) {
         if (access == null) {
@@ -65,10 +65,10 @@ public final class RequestAuthorizer {
     }
 
     /**
-     * Judges a request by the caches that this member knows, without waiting.
+     * Authorizes a request against the caches that this member knows, without blocking.
      *
      * @throws RequestRejectedException if it is refused, or names a cache that is not known here
-     * @throws StoreUnavailableException if that cannot be told yet
+     * @throws StoreUnavailableException if that cannot be determined yet
      */
     void require(Caller caller, Request request) {
         if (access != null && !caller.isMember(members)) {
@@ -85,7 +85,7 @@ public final class RequestAuthorizer {
         }
     }
 
-    /** Whether the caller is a member, or has the role to become one. */
+    /** Returns whether the caller is a member, or has the role to become one. */
     boolean mayJoin(Caller caller, Member as) {
         try {
             require(caller, new Request.AddMember(as));
@@ -95,17 +95,17 @@ public final class RequestAuthorizer {
         }
     }
 
-    /** What logs call the caller. */
+    /** Returns the caller's name for logs. */
     String name(Caller caller) {
         return access == null ? caller.who().peer().toString() : access.grants().name(caller.who());
     }
 
-    /** Tells the audit what came of an action of this caller. */
+    /** Writes the result of a caller's action to the audit log. */
     void tell(Caller caller, String what, String result) {
         AuditLog.tell(name(caller), caller.address(), what, result);
     }
 
-    /** The caches that this member knows. */
+    /** Looks caches up in the local replica. */
     private static class Known implements Grants.Caches {
         private final RatisStateMachine machine;
 
@@ -124,7 +124,7 @@ public final class RequestAuthorizer {
         }
     }
 
-    /** The same, and those that are known elsewhere, for which it waits. */
+    /** Catches up with the cluster if a cache is not in the local replica. */
     private final class Patient extends Known {
         Patient(RatisStateMachine machine) {
             super(machine);

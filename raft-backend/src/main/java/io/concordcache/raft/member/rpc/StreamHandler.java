@@ -16,7 +16,7 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 
-/** What this member answers with many messages: changes, keys, and a copy of everything. */
+/** Handles requests with streamed responses: changes, keys and backups. */
 public final class StreamHandler {
     private static final int KEYS_PER_MESSAGE = 1000;
 
@@ -39,7 +39,7 @@ public final class StreamHandler {
         this.copy = copy;
     }
 
-    /** Begins the stream; returns soon. */
+    /** Starts the stream, and returns without waiting for its end. */
     void answer(Request request, Caller caller, RpcService.Sink sink) {
         if (request instanceof Request.Subscribe subscribe) {
             feeds.open(subscribe.cacheId(), sink, () -> gate.require(caller, subscribe));
@@ -52,11 +52,11 @@ public final class StreamHandler {
             gate.tell(caller, "backup", "begun");
             copy.stream(sink);
         } else {
-            throw new RequestRejectedException(Reason.NOT_UNDERSTOOD, "no stream for " + request);
+            throw new RequestRejectedException(Reason.NOT_UNDERSTOOD, "unsupported streaming request: " + request);
         }
     }
 
-    /** Sends keys as fast as the connection takes them. */
+    /** Sends keys as fast as the connection accepts them. */
     private static final class KeyStream {
         private final Iterator<Bytes> keys;
         private final RpcService.Sink sink;

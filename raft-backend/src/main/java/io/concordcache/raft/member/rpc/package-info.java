@@ -1,4 +1,4 @@
-/** Authorizes and answers the requests of peers and clients. Internal. */
+/** Authorizes and handles the requests of peers and clients. Internal: not part of the public API. */
 @NullMarked
 package io.concordcache.raft.member.rpc;
 
