@@ -359,7 +359,7 @@ class CacheBehaviourTest extends JCacheFixture {
         properties.setProperty("operation-timeout", "7s");
         assertThatThrownBy(() -> new ConcordCachingProvider().getCacheManager(uri(), null, properties))
                 .isInstanceOf(CacheException.class)
-                .hasMessageContaining("is open in this JVM already, with other settings")
+                .hasMessageContaining("is already open in this JVM with other settings")
                 .hasMessageContaining("PT7S")
                 .hasCauseInstanceOf(StartException.class);
     }

@@ -44,9 +44,9 @@ class StandaloneTest extends JCacheFixture {
     @Test
     void thereIsNoClusterToChange() {
         ClusterAdmin admin = manager.unwrap(ClusterAdmin.class);
-        assertThatThrownBy(() -> admin.transferLeadership(null)).hasMessageContaining("stands alone");
-        assertThatThrownBy(() -> admin.removeMember("member")).hasMessageContaining("stands alone");
-        assertThatThrownBy(() -> admin.snapshot(null)).hasMessageContaining("stands alone");
+        assertThatThrownBy(() -> admin.transferLeadership(null)).hasMessageContaining("is a single node");
+        assertThatThrownBy(() -> admin.removeMember("member")).hasMessageContaining("is a single node");
+        assertThatThrownBy(() -> admin.snapshot(null)).hasMessageContaining("is a single node");
         assertThat(manager.isClosed()).isFalse();
     }
 

@@ -89,7 +89,7 @@ class CommandsTest {
         assertThat(run("snapshot")).isZero();
         assertThat(run("leader transfer two")).isEqualTo(3);
         assertThat(run("leader transfer")).isEqualTo(1);
-        assertThat(err.toString()).contains("no other member answers");
+        assertThat(err.toString()).contains("no other voter responds");
         assertThat(run("members remove two --yes")).isEqualTo(3);
         assertThat(run("members remove one --yes")).isEqualTo(1);
         assertThat(run("members add two=127.0.0.1:1")).isEqualTo(1);

@@ -161,7 +161,7 @@ class ServerProcessIT {
         Path file = Files.writeString(temporary.resolve("file"), "x");
         Said inTheWay = run("server --listen 127.0.0.1:" + freePorts(1).get(0) + " --directory " + file);
         assertThat(inTheWay.code()).isEqualTo(1);
-        assertThat(inTheWay.err()).contains("a file stands in its place").hasLineCount(1);
+        assertThat(inTheWay.err()).contains("a file of that name exists").hasLineCount(1);
     }
 
     /** Installs a copy under a path with spaces, and uses it through a symbolic link. */

@@ -147,7 +147,7 @@ class LogLinesIT {
         check(parts.get("two"), 2);
         assertThat(parts.get("alone"))
                 .anyMatch(line -> line.matches(
-                        ".*Concord serves after [0-9.]+ s: cluster 'concord', alone in this JVM; nothing is kept.*"));
+                        ".*Concord serves after [0-9.]+ s: cluster 'concord', single node; data is lost.*"));
     }
 
     @ParameterizedTest

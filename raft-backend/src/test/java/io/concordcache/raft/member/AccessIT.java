@@ -327,7 +327,7 @@ class AccessIT {
                     .anyMatch(text -> text.matches(
                             line.formatted("CN=reader", "clear cache orders-2", "failed: CN=reader has not")))
                     .anyMatch(text -> text.matches(
-                            line.formatted("CN=owner", "transfer lead to any", "failed: CN=owner has not")))
+                            line.formatted("CN=owner", "transfer leadership to any", "failed: CN=owner has not")))
                     .anyMatch(text -> text.matches(line.formatted("CN=owner", "destroy cache orders-2", "done\"")))
                     .anyMatch(
                             text -> text.matches(line.formatted("CN=boss", "remove member m9", "failed: there is no")))

@@ -249,7 +249,7 @@ class BadInputIT extends BadInputFixture {
             for (Member twin : List.of(
                     new Member("m1", "127.0.0.1", 1), new Member("m2", securedMember.host(), securedMember.port()))) {
                 Response.Failed refused = peer.call(new Request.AddMember(twin)).refusal();
-                assertThat(refused.message()).contains("there is a member " + securedMember + " already");
+                assertThat(refused.message()).contains("there is already a member " + securedMember);
             }
         }
     }
@@ -361,7 +361,7 @@ class BadInputIT extends BadInputFixture {
     }
 
     @Test
-    @DisplayName("a large command whose parts are no command")
+    @DisplayName("a large command whose chunks form no valid command")
     void partsOfNothing() throws Exception {
         try (RawPeer peer = RawPeer.greeted(plainMember)) {
             ClientId client = registered(peer);

@@ -55,7 +55,7 @@ class BadStartsIT extends FilesFixture {
             assertThatThrownBy(() -> MemberStore.start(fresh))
                     .isInstanceOf(StartException.class)
                     .hasMessageContaining(disk.toString())
-                    .hasMessageContaining("cannot be made");
+                    .hasMessageContaining("cannot be created");
         } finally {
             Disks.unmount(disk);
         }
@@ -107,8 +107,8 @@ class BadStartsIT extends FilesFixture {
         try {
             assertThatThrownBy(() -> MemberStore.start(starts.get(2)))
                     .isInstanceOf(StartException.class)
-                    .hasMessageContaining("the members do not agree who they are")
-                    .hasMessageContaining("give all the same list");
+                    .hasMessageContaining("the member lists differ")
+                    .hasMessageContaining("give all members the same list");
         } finally {
             for (Thread each : waiting) {
                 each.interrupt(); // else it waits for the third until its time is over
@@ -135,8 +135,8 @@ class BadStartsIT extends FilesFixture {
                 .withThrowableThat()
                 .havingRootCause()
                 .isInstanceOf(StartException.class)
-                .withMessageContaining("the members do not agree who they are")
-                .withMessageContaining("give all the same list");
+                .withMessageContaining("the member lists differ")
+                .withMessageContaining("give all members the same list");
     }
 
     @Test
@@ -190,6 +190,6 @@ class BadStartsIT extends FilesFixture {
         assertThatThrownBy(() -> MemberStore.start(settings))
                 .isInstanceOf(StartException.class)
                 .hasMessageContaining("m4")
-                .hasMessageContaining("the setting members names nobody else");
+                .hasMessageContaining("the setting members names no other member");
     }
 }

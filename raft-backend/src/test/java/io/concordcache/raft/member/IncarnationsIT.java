@@ -179,7 +179,7 @@ class IncarnationsIT {
             await().atMost(PATIENCE).untilAsserted(() -> assertFilled(cluster.store("m3"), 30));
             assertThatThrownBy(() -> cluster.store("m3").admin().recover())
                     .isInstanceOf(RequestRejectedException.class)
-                    .hasMessageContaining("nothing is to be recovered");
+                    .hasMessageContaining("nothing to recover");
             cluster.stop("m1");
             cluster.stop("m2");
             Disks.delete(cluster.directory("m1"));
@@ -223,7 +223,7 @@ class IncarnationsIT {
                             Durability.DISK, temporary.resolve("second"), new ClusterSettings(second, list, false))))
                     .isInstanceOf(StartException.class)
                     .hasMessageContaining("the member " + cluster.members().get(0) + " runs")
-                    .hasMessageContaining("a name of its own");
+                    .hasMessageContaining("a unique name");
             for (MemberStore store : cluster.stores()) {
                 assertServes(store, 20);
             }

@@ -149,7 +149,7 @@ class LinkCompressionIT {
         try {
             assertThat(without.waitFor(60, TimeUnit.SECONDS)).isTrue();
             assertThat(Files.readString(temporary.resolve("m1.log")))
-                    .contains("StartException", "cannot be compressed here", "com.github.luben:zstd-jni");
+                    .contains("StartException", "link compression is not available", "com.github.luben:zstd-jni");
         } finally {
             without.destroyForcibly();
         }

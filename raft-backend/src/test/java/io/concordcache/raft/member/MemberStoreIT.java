@@ -346,7 +346,7 @@ class MemberStoreIT extends FilesFixture {
     }
 
     @Test
-    @DisplayName("Row 32: a directory that cannot be made")
+    @DisplayName("Row 32: a directory that cannot be created")
     void aDirectoryThatCannotBeWrittenIsRefused() {
         // Even root cannot make anything here.
         Path unwritable = Path.of("/proc/concord");

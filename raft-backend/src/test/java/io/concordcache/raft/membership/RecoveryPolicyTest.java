@@ -76,7 +76,7 @@ class RecoveryPolicyTest {
 
     @Test
     void anEmptyMemberHasNothingToRecover() {
-        assertThat(why(decide(answer(A)))).contains("no member that answers has any data");
+        assertThat(why(decide(answer(A)))).contains("no responding member has any data");
         assertThat(decide(answer(A), voter(B, 1, 9))).isEqualTo(new RecoveryPolicy.Forward(B));
     }
 

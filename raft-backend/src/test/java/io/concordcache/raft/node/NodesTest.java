@@ -174,7 +174,7 @@ class NodesTest {
         StoreSettings others = settings("concord:local?cluster.name=nodes&operation-timeout=7s");
         assertThatThrownBy(() -> Nodes.open(LOCAL, others))
                 .isInstanceOf(StartException.class)
-                .hasMessageContaining("the store of " + LOCAL + " is open in this JVM already, with other settings")
+                .hasMessageContaining("the store of " + LOCAL + " is already open in this JVM with other settings")
                 .hasMessageContaining("PT7S");
         node.close();
         try (Nodes.Node anew = Nodes.open(LOCAL, others)) {

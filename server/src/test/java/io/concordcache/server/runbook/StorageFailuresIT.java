@@ -142,14 +142,14 @@ class StorageFailuresIT extends ClusterFixture {
     }
 
     @Test
-    @Covers({"a directory is in use", "a member does not start: \"a file stands in its place\""})
+    @Covers({"a directory is in use", "a member does not start: \"a file of that name exists\""})
     void anUnusableDirectoryIsNamed() throws IOException {
         ServerProcess a = bootstrap("a", DISK, "").get("a");
         assertThat(startIn(a.directory(), "concord")).contains(quoted("in use"), "process " + a.pid());
         a.stop();
         assertThat(startIn(a.directory(), "other")).contains("cluster");
         assertThat(startIn(Files.createFile(temporary.resolve("file")), "concord"))
-                .contains(quoted("a file stands in its place"));
+                .contains(quoted("a file of that name exists"));
         Path readOnly = Files.createDirectory(temporary.resolve("read-only"));
         Commands.run("mount", "-t", "tmpfs", "-o", "ro,size=96m", "tmpfs", readOnly.toString());
         try {
