@@ -35,6 +35,7 @@ import io.concordcache.raft.member.read.ReadConsistency;
 import io.concordcache.raft.member.replica.MemberMeters;
 import io.concordcache.raft.member.replica.MemberSnapshots;
 import io.concordcache.raft.member.replica.Replica;
+import io.concordcache.raft.member.replica.ReplicaSupervisor;
 import io.concordcache.raft.member.replica.StateExport;
 import io.concordcache.raft.member.replica.StoreDirectory;
 import io.concordcache.raft.member.replica.StoreRegistrations;
@@ -127,6 +128,7 @@ final class MemberComponents {
     private final Ticker ticker;
 
     final Replica replica;
+    final ReplicaSupervisor replicaSupervisor;
     final ReadBarrier barrier;
     final ReadConsistency consistency;
     final MemberReads reads;
@@ -187,7 +189,8 @@ final class MemberComponents {
                 this::confirmed,
                 buffers);
         replica = new Replica(
-                settings, users.memory(), directory.path(), clock, clients, snapshotWriter, new Starter(), new News());
+                settings, users.memory(), directory.path(), clock, clients, snapshotWriter, new News());
+        replicaSupervisor = new ReplicaSupervisor(replica, new Starter());
 
         budgets = new MemberBudgets(cluster == null ? null : cluster.self(), users.memory(), forwarding.channels());
         pressure = new MemoryPressure(this::dataLimit, users.memory());
@@ -241,10 +244,10 @@ final class MemberComponents {
         LogPosition retired = new IncarnationFiles(directory.path(), settings.clusterName()).restorable(cluster);
         MemberContext context = new MemberContext(
                 cluster, hasDisk, settings.readLease(), predecessor, retired, new SecureRandom()::nextLong);
-        monitor = new MembershipMonitor(context, identity, replica, standing, forwarding.channels());
+        monitor = new MembershipMonitor(context, identity, replicaSupervisor, standing, forwarding.channels());
         levels = new FeatureLevelUpgrader(replica, upkeep, monitor, settings.operationTimeout());
         admin = new MemberAdmin(
-                settings, replica, seats, monitor, forwarding.channels(), snapshots, clients, levels, budgets);
+                settings, replicaSupervisor, seats, monitor, forwarding.channels(), snapshots, clients, levels, budgets);
         levelReconciler = new FeatureLevelReconciler(settings.featureLevel(), replica::level, admin::raiseLevel);
         departure = new GracefulShutdown(cluster, admin, monitor.prober(), hasDisk);
         RequestAuthorizer gate = new RequestAuthorizer(access, memberCheck, replica, consistency);
@@ -347,7 +350,7 @@ final class MemberComponents {
     }
 
     /** Starts this member's Raft server. */
-    private final class Starter implements Replica.Starter {
+    private final class Starter implements ReplicaSupervisor.Starter {
         @Override
         public RatisMember start(RatisStateMachine machine) {
             machine.retainFilesIn(directory.restoreFiles());

@@ -67,7 +67,7 @@ final class MemberLifecycle {
 
     MemberLifecycle(MemberComponents parts) {
         this.parts = parts;
-        this.watchdog = new ErrorWatchdog(parts.users.errors(), parts.replica, parts.admin);
+        this.watchdog = new ErrorWatchdog(parts.users.errors(), parts.replicaSupervisor, parts.admin);
     }
 
     MemberComponents parts() {
@@ -80,7 +80,7 @@ final class MemberLifecycle {
      * @param bootstrap the bootstrap that the previous incarnation decided, or null
      */
     void start(Decision.@Nullable Bootstrap bootstrap) {
-        parts.replica.start();
+        parts.replicaSupervisor.start();
         try {
             if (parts.monitor != null) {
                 parts.monitor.start(bootstrap);
@@ -103,7 +103,7 @@ final class MemberLifecycle {
     boolean awaitService() {
         ClusterSettings cluster = parts.cluster;
         if (cluster == null) {
-            parts.replica.awaitLead();
+            parts.replicaSupervisor.awaitLead();
         } else if (!awaitCluster(cluster)) {
             return false;
         }
@@ -196,7 +196,7 @@ final class MemberLifecycle {
             if (isToBeAdded(cluster) && member != null && member.hasGroup()) {
                 return true;
             }
-            parts.replica.superviseStart();
+            parts.replicaSupervisor.superviseStart();
             StoreException why = parts.replica.unreadable();
             if (why != null && !parts.replica.hasDiverged()) {
                 throw new StartException(
@@ -270,7 +270,7 @@ final class MemberLifecycle {
             parts.reconnector.look(voters.others());
         }
         parts.directory.checkFiles();
-        parts.replica.supervise();
+        parts.replicaSupervisor.supervise();
         if (parts.seats != null) {
             parts.seats.look();
         }
@@ -296,7 +296,7 @@ final class MemberLifecycle {
                 parts.departure.run(running, served ? LEAVE_TIMEOUT : Duration.ZERO);
             }
         }
-        parts.replica.close();
+        parts.replicaSupervisor.close();
         parts.commit.close();
         parts.upkeep.close();
         parts.barrier.close();
@@ -306,10 +306,10 @@ final class MemberLifecycle {
             if (monitor != null) {
                 monitor.awaitClosed();
             }
-            RatisMember ending = parts.replica.awaitStart();
+            RatisMember ending = parts.replicaSupervisor.awaitStart();
             if (ending != null) {
                 ending.close();
-                parts.replica.awaitEnd(); // or the next store in this directory could find files still being written
+                parts.replicaSupervisor.awaitEnd(); // or the next store in this directory could find files still being written
             }
             if (parts.tls != null) {
                 parts.tls.close();

@@ -120,7 +120,7 @@ final class MemberSupervisor implements AutoCloseable {
         } else {
             announce(decision);
         }
-        ended.parts().replica.retire(new StoreUnavailableException(isFinal ? message : message + ". It is rejoining"));
+        ended.parts().replicaSupervisor.retire(new StoreUnavailableException(isFinal ? message : message + ". It is rejoining"));
         MemberLauncher.Handover handover = handover(ended, decision);
         while (!isFinal && !closed) {
             try {

@@ -222,7 +222,7 @@ class IncarnationsIT {
             assertThatThrownBy(() -> MemberStore.start(MemberSettings.member(
                             Durability.DISK, temporary.resolve("second"), new ClusterSettings(second, list, false))))
                     .isInstanceOf(StartException.class)
-                    .hasMessageContaining("the member " + cluster.members().get(0) + " runs")
+                    .hasMessageContaining("the member " + cluster.members().get(0) + " is running")
                     .hasMessageContaining("a unique name");
             for (MemberStore store : cluster.stores()) {
                 assertServes(store, 20);

@@ -3,7 +3,7 @@ package io.concordcache.raft.member.admin;
 import io.concordcache.raft.commit.FatalErrors;
 import io.concordcache.raft.commit.Threads;
 import io.concordcache.raft.log.Log;
-import io.concordcache.raft.member.replica.Replica;
+import io.concordcache.raft.member.replica.ReplicaSupervisor;
 import io.concordcache.raft.ratis.RatisMember;
 import io.concordcache.raft.store.ClusterStatus.MemberStatus;
 import io.concordcache.raft.store.ClusterStatus.Role;
@@ -27,7 +27,7 @@ public final class ErrorWatchdog implements AutoCloseable {
     private static final int CHECKS_PER_TRANSFER = 4;
 
     private final FatalErrors errors;
-    private final Replica replica;
+    private final ReplicaSupervisor supervisor;
     private final @Nullable MemberAdmin admin;
     private final Thread thread = Threads.daemon("concord-watchdog").newThread(this::run);
     private volatile boolean closed;
@@ -38,9 +38,9 @@ public final class ErrorWatchdog implements AutoCloseable {
     private @Nullable Thread transfer;
 
     /** @param admin null for a single node */
-    public ErrorWatchdog(FatalErrors errors, Replica replica, @Nullable MemberAdmin admin) {
+    public ErrorWatchdog(FatalErrors errors, ReplicaSupervisor supervisor, @Nullable MemberAdmin admin) {
         this.errors = errors;
-        this.replica = replica;
+        this.supervisor = supervisor;
         this.admin = admin;
     }
 
@@ -60,7 +60,7 @@ public final class ErrorWatchdog implements AutoCloseable {
     }
 
     private void check() {
-        RatisMember member = replica.memberOrNull();
+        RatisMember member = supervisor.replica().memberOrNull();
         if (member == null) {
             return;
         }
@@ -76,7 +76,7 @@ public final class ErrorWatchdog implements AutoCloseable {
         }
         long checks = checksAsLeader++;
         if (checks >= CHECKS_BEFORE_RESTART && count > errorsAtRestart) {
-            replica.restartBecause("it is still the leader after a fatal error");
+            supervisor.restartBecause("it is still the leader after a fatal error");
             errorsAtRestart = count;
         } else if (checks % CHECKS_PER_TRANSFER == 0 && (transfer == null || !transfer.isAlive())) {
             // On another thread: a broken Raft server may never return from the call.

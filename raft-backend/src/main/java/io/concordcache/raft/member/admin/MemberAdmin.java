@@ -4,6 +4,7 @@ import io.concordcache.raft.core.FeatureLevel;
 import io.concordcache.raft.member.memory.MemberBudgets;
 import io.concordcache.raft.member.replica.MemberSnapshots;
 import io.concordcache.raft.member.replica.Replica;
+import io.concordcache.raft.member.replica.ReplicaSupervisor;
 import io.concordcache.raft.membership.AdmissionPolicy;
 import io.concordcache.raft.membership.Membership;
 import io.concordcache.raft.ratis.RatisMember;
@@ -68,7 +69,7 @@ public final class MemberAdmin implements ClusterAdmin {
     /** @param settings those of a cluster member */
     public MemberAdmin(
             MemberSettings settings,
-            Replica replica,
+            ReplicaSupervisor supervisor,
             VoterReconciler seats,
             MembershipMonitor monitor,
             Channels channels,
@@ -81,12 +82,12 @@ public final class MemberAdmin implements ClusterAdmin {
         this.settings = settings;
         this.clients = clients;
         this.cluster = Objects.requireNonNull(settings.cluster());
-        this.replica = replica;
+        this.replica = supervisor.replica();
         this.seats = seats;
         this.monitor = monitor;
         this.channels = channels;
         this.snapshots = snapshots;
-        this.recovery = new QuorumRecovery(replica, monitor, channels);
+        this.recovery = new QuorumRecovery(supervisor, monitor, channels);
     }
 
     @Override

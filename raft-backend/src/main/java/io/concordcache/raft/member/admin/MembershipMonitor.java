@@ -7,6 +7,7 @@ import io.concordcache.raft.member.identity.ClusterIdGuard;
 import io.concordcache.raft.member.identity.IdentityFile;
 import io.concordcache.raft.member.identity.PeerProber;
 import io.concordcache.raft.member.replica.Replica;
+import io.concordcache.raft.member.replica.ReplicaSupervisor;
 import io.concordcache.raft.membership.Decision;
 import io.concordcache.raft.membership.ExchangePolicy;
 import io.concordcache.raft.membership.MemberContext;
@@ -58,6 +59,7 @@ public final class MembershipMonitor implements AutoCloseable {
     private final IdentityFile identity;
     private final ClusterIdGuard guard;
     private final Replica replica;
+    private final ReplicaSupervisor supervisor;
     private final MemberStatusReporter statusReporter;
     private final Channels channels;
     private final PeerProber prober;
@@ -78,14 +80,15 @@ public final class MembershipMonitor implements AutoCloseable {
     public MembershipMonitor(
             MemberContext context,
             IdentityFile identity,
-            Replica replica,
+            ReplicaSupervisor supervisor,
             MemberStatusReporter statusReporter,
             Channels channels) {
         PeerSeedLists peerSeeds = new PeerSeedLists(context.cluster().members());
         this.context = context;
         this.identity = identity;
         this.guard = new ClusterIdGuard(context.cluster().self(), identity, peerSeeds);
-        this.replica = replica;
+        this.replica = supervisor.replica();
+        this.supervisor = supervisor;
         this.statusReporter = statusReporter;
         this.channels = channels;
         this.policy = new MemberPolicy(context, peerSeeds, System.nanoTime());
@@ -281,7 +284,7 @@ public final class MembershipMonitor implements AutoCloseable {
         } else if (decision instanceof Decision.Recover recover) {
             if (replica.problem() == null) {
                 LOG.warn("{} is the only voter and has a new address; updating the configuration", self);
-                replica.recover(recover.membership());
+                supervisor.recover(recover.membership());
             }
         } else {
             ended.complete(decision);

@@ -2,6 +2,7 @@ package io.concordcache.raft.member.admin;
 
 import io.concordcache.raft.log.Log;
 import io.concordcache.raft.member.replica.Replica;
+import io.concordcache.raft.member.replica.ReplicaSupervisor;
 import io.concordcache.raft.membership.MemberPolicy;
 import io.concordcache.raft.membership.Peers;
 import io.concordcache.raft.membership.RecoveryPolicy;
@@ -34,11 +35,13 @@ public final class QuorumRecovery {
     private static final long POLL_MILLIS = 20;
 
     private final Replica replica;
+    private final ReplicaSupervisor supervisor;
     private final MembershipMonitor monitor;
     private final Channels channels;
 
-    QuorumRecovery(Replica replica, MembershipMonitor monitor, Channels channels) {
-        this.replica = replica;
+    QuorumRecovery(ReplicaSupervisor supervisor, MembershipMonitor monitor, Channels channels) {
+        this.replica = supervisor.replica();
+        this.supervisor = supervisor;
         this.monitor = monitor;
         this.channels = channels;
     }
@@ -60,7 +63,7 @@ public final class QuorumRecovery {
                     proceed.membership().voters(),
                     proceed.membership().replicas(),
                     lost);
-            replica.recover(proceed.membership());
+            supervisor.recover(proceed.membership());
             await(() -> {
                 RatisMember member = replica.memberOrNull();
                 return replica.problem() == null && member != null && member.leader() != null;

@@ -1,7 +1,6 @@
 package io.concordcache.raft.member.replica;
 
 import io.concordcache.raft.commit.LeaderClock;
-import io.concordcache.raft.commit.Threads;
 import io.concordcache.raft.core.Applied;
 import io.concordcache.raft.core.CacheState;
 import io.concordcache.raft.core.Change;
@@ -11,61 +10,30 @@ import io.concordcache.raft.log.Log;
 import io.concordcache.raft.membership.Membership;
 import io.concordcache.raft.ratis.RatisMember;
 import io.concordcache.raft.ratis.statemachine.RatisStateMachine;
-import io.concordcache.raft.ratis.storage.StartupChecks;
 import io.concordcache.raft.settings.MemberSettings;
 import io.concordcache.raft.store.Answers;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.MemoryBudget;
 import io.concordcache.raft.store.RequestRejectedException;
 import io.concordcache.raft.store.RequestRejectedException.Reason;
-import io.concordcache.raft.store.StartException;
 import io.concordcache.raft.store.StoreException;
 import io.concordcache.raft.store.StoreUnavailableException;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * This member's current state machine and the Raft server that feeds it. Both are replaced when the log cannot be
- * written or Ratis stops the server.
+ * This member's current state machine and the Raft server that feeds it. The {@code ReplicaSupervisor} replaces both when the log
+ * cannot be written or Ratis stops the server.
  *
  * <p>A new pair starts from the state on disk. Reads do not go back behind what was read before ({@link #hasSeen}), and
  * no change is reported twice ({@link Listener#changed}).
  */
 public final class Replica {
     private static final Logger LOG = Log.of(Replica.class);
-    private static final long POLL_MILLIS = 10;
-    private static final long END_TIMEOUT_SECONDS = 30;
-
-    /** Starts Raft servers. Called on one thread at a time; may block. */
-    public interface Starter {
-        /**
-         * Starts a server that feeds this state machine.
-         *
-         * @throws StartException if the start fails; the message says why and what to do
-         */
-        RatisMember start(RatisStateMachine machine);
-
-        /** Repairs the cause of a failed start; returns false if there is nothing to repair. */
-        boolean mend();
-
-        /**
-         * Records that the next start writes a recovery configuration after the one at this index.
-         *
-         * @throws StartException if that cannot be recorded
-         */
-        void recovering(long configurationIndex);
-    }
 
     /** Receives the events of the current Raft server, but none from a stopped one. Must not block. */
     public interface Listener {
@@ -107,26 +75,15 @@ public final class Replica {
     private final LeaderClock clock;
     private final RatisStateMachine.LogWatch watch;
     private final Executor snapshotWriter;
-    private final Starter starter;
     private final Listener listener;
     private final CompletableFuture<Void> led = new CompletableFuture<>();
-    private final AtomicBoolean restarting = new AtomicBoolean();
     private final LoadBackoff backoff = new LoadBackoff();
 
-    private volatile CompletableFuture<?> starting = CompletableFuture.completedFuture(null);
     private volatile RatisStateMachine stateMachine;
     private volatile @Nullable RatisMember member;
     private volatile boolean leading;
     private volatile boolean closed;
     private volatile boolean hasDiverged;
-    /** The configuration that the next start writes; null unless a recovery is pending. */
-    private volatile @Nullable Membership recovery;
-
-    /** Index of the configuration that the pending recovery replaces. */
-    private volatile long recoveryAfter;
-
-    /** A recovery that cannot start must not happen much later, when the lost members may be back. */
-    private volatile long recoveryDeadline;
     /** Whether this incarnation has ended. */
     private volatile boolean retired;
     /** Why reads fail now; null if they do not. */
@@ -145,9 +102,6 @@ public final class Replica {
     /** Receives the events of {@link #stateMachine}. Set by the starting thread. */
     private volatile Events events;
 
-    /** Why the last restart failed; null if it did not. Written only by the starting thread. */
-    private volatile @Nullable String loggedFailure;
-
     public Replica(
             MemberSettings settings,
             MemoryBudget memory,
@@ -155,7 +109,6 @@ public final class Replica {
             LeaderClock clock,
             RatisStateMachine.LogWatch watch,
             Executor snapshotWriter,
-            Starter starter,
             Listener listener) {
         this.settings = settings;
         this.memory = memory;
@@ -163,7 +116,6 @@ public final class Replica {
         this.clock = clock;
         this.watch = watch;
         this.snapshotWriter = snapshotWriter;
-        this.starter = starter;
         this.listener = listener;
         events = new Events();
         stateMachine = stateMachine(events);
@@ -171,12 +123,6 @@ public final class Replica {
 
     private RatisStateMachine stateMachine(Events events) {
         return new RatisStateMachine(settings, memory, clock, watch, events, snapshotWriter, this::snapshotTaken);
-    }
-
-    private RatisStateMachine newStateMachine() {
-        stateMachine.release(); // the heap may not hold two states
-        events = new Events();
-        return stateMachine(events);
     }
 
     private void snapshotTaken() {
@@ -285,259 +231,103 @@ public final class Replica {
         return from.applied().get() >= seenIndex;
     }
 
-    // Start and end
+    // Transitions, driven by the supervisor
 
-    /**
-     * Starts the Raft server; blocks.
-     *
-     * @throws StartException if the start fails; the message says why and what to do
-     */
-    public void start() {
-        inDaemon("concord-start", this::startServer);
+    Path directory() {
+        return directory;
     }
 
-    /** Waits until this member, a single node, is the leader. */
-    public void awaitLead() {
-        await(led);
+    LoadBackoff backoff() {
+        return backoff;
     }
 
-    /**
-     * Runs the task on a daemon thread and waits for it. Ratis' threads inherit the daemon status of the thread that
-     * starts them.
-     */
-    private void inDaemon(String name, Runnable task) {
-        CompletableFuture<Void> done = new CompletableFuture<>();
-        starting = done;
-        Threads.daemon(name)
-                .newThread(() -> {
-                    try {
-                        task.run();
-                        done.complete(null);
-                    } catch (RuntimeException | Error e) {
-                        done.completeExceptionally(e);
-                    }
-                })
-                .start();
-        await(done);
+    /** Completes when this member first becomes the leader; fails if applying the log fails permanently before that. */
+    CompletableFuture<Void> firstLeadership() {
+        return led;
     }
 
-    /** Waits up to a second. */
-    private static boolean isDone(CompletableFuture<?> phase) throws ExecutionException, InterruptedException {
-        try {
-            phase.get(1, TimeUnit.SECONDS);
-            return true;
-        } catch (TimeoutException e) {
-            return false;
-        }
+    boolean isClosed() {
+        return closed;
     }
 
-    private void await(CompletableFuture<?> phase) {
-        StartDeadline deadline = StartDeadline.of(directory);
-        try {
-            while (!isDone(phase)) {
-                if (deadline.hasPassed(true)) {
-                    throw new StartException(
-                            "the store in " + directory + " did not serve within " + deadline.seconds() + " s");
-                }
-            }
-        } catch (ExecutionException e) {
-            Throwable cause = Objects.requireNonNull(e.getCause());
-            throw cause instanceof StartException start
-                    ? start
-                    : new StartException("the store in " + directory + " cannot serve: " + cause, cause);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new StartException("interrupted while the store was starting", e);
-        }
+    boolean isRetired() {
+        return retired;
     }
 
-    /** Returns whether the server has started with the configuration of a recovery. */
-    private boolean startServer() {
-        boolean recovers = prepareRecovery();
-        RatisMember started;
-        try {
-            started = starter.start(stateMachine);
-        } catch (StartException e) {
-            if (!starter.mend()) {
-                throw e;
-            }
-            stateMachine = newStateMachine();
-            recovers = prepareRecovery(); // the repair may have outlasted the deadline
-            started = starter.start(stateMachine);
-        }
-        member = started;
-        return recovers;
-    }
-
-    /** Gives the state machine the pending recovery, unless that has expired. Returns whether there is one. */
-    private boolean prepareRecovery() {
-        if (recovery != null && System.nanoTime() - recoveryDeadline > 0) {
-            LOG.warn("The recovery of the member in {} could not start within the timeout and was abandoned", directory);
-            recovery = null;
-        }
-        Membership pending = recovery;
-        if (pending != null) {
-            starter.recovering(recoveryAfter);
-        }
-        stateMachine.recover(pending);
-        return pending != null;
-    }
-
-    /**
-     * Restarts the server if its log could not be written or Ratis stopped it, unless a backoff applies. Does not wait.
-     */
-    public void supervise() {
-        if (isToStartAgain() && restarting.compareAndSet(false, true)) {
-            Threads.daemon("concord-restart").newThread(this::restart).start();
-        }
-    }
-
-    /** Restarts the Raft server, which gives it new threads. Does not wait. */
-    public void restartBecause(String why) {
+    /** Marks the Raft server as needing a restart. */
+    void setProblem(String why) {
         problem = why;
-        supervise();
     }
 
-    /** As {@link #supervise}, for use during startup; blocks during the restart. */
-    public void superviseStart() {
-        if (isToStartAgain()) {
-            inDaemon("concord-restart", this::restart);
-        }
-    }
-
-    /** Stops this incarnation permanently. Waits for a restart in progress. */
-    public void retire(StoreUnavailableException why) {
-        while (!closed && !restarting.compareAndSet(false, true)) {
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(POLL_MILLIS));
-        }
-        if (closed) {
-            return;
-        }
+    /** Stops the Raft server, if one is running, and records what readers and the listener have seen of its log. */
+    void stopServer(String why) {
         RatisMember ended = member;
-        try {
-            retired = true;
-            problem = why.getMessage();
-            unreadable = why;
-            leading = false;
+        if (ended != null) {
+            problem = why;
             member = null;
-            stateMachine.fallSilent();
-            listener.ended();
-            listener.failed(why);
-            if (ended != null) {
-                ended.close();
-            }
-            stateMachine.end();
-            stateMachine.release();
-        } finally {
-            restarting.set(false);
+            unreadable = new StoreUnavailableException("this member cannot serve: " + why);
+            leading = false;
         }
+        stateMachine.fallSilent();
+        reportedIndex = newestIndex();
+        if (ended != null) {
+            ended.close();
+        }
+        stateMachine.end();
+        seenIndex = newestIndex();
+        levelBeforeRestart = level();
+        listener.ended();
     }
 
-    /** Schedules a restart of the server with this configuration. Does not wait. */
-    public void recover(Membership membership) {
-        recoveryDeadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(END_TIMEOUT_SECONDS);
-        recoveryAfter = member().position().configurationIndex();
-        recovery = membership;
-        problem = "a recovery is in progress";
+    /** Replaces the state machine with an empty one for the next server. */
+    void resetStateMachine() {
+        stateMachine.release(); // the heap may not hold two states
+        events = new Events();
+        stateMachine = stateMachine(events);
     }
 
-    private boolean isToStartAgain() {
-        if (retired || backoff.isWaiting(System.nanoTime())) {
-            return false;
-        }
-        RatisMember started = member;
-        if (started != null && started.votesByOldConfiguration()) {
-            problem = "it votes with an outdated configuration";
-        }
-        return problem != null || recovery != null || (started != null && !started.isRunning() && unreadable == null);
+    void serverStarted(RatisMember started) {
+        member = started;
     }
 
-    private void restart() {
-        String why = problem == null ? "the Raft server of this member stopped" : problem;
+    /** Serves again after a restart, unless something failed meanwhile. */
+    void resume() {
+        events.serve();
+    }
+
+    void reportMissedChanges() {
+        listener.missed();
+    }
+
+    /** Records that a restart failed because the heap cannot hold the snapshot. */
+    void loadFailed(String why, Exception cause) {
+        problem = why;
+        unreadable = new StoreUnavailableException("this member cannot serve: " + why, cause);
+    }
+
+    /** Stops the Raft server permanently and releases the state. */
+    void retire(StoreUnavailableException why) {
         RatisMember ended = member;
-        try {
-            if (ended != null) {
-                problem = why;
-                member = null;
-                unreadable = new StoreUnavailableException("this member cannot serve: " + why);
-                leading = false;
-            }
-            stateMachine.fallSilent();
-            reportedIndex = newestIndex();
-            if (ended != null) {
-                ended.close();
-            }
-            stateMachine.end();
-            seenIndex = newestIndex();
-            levelBeforeRestart = level();
-            listener.ended();
-            if (closed || !StartupChecks.hasRoom(directory)) {
-                return;
-            }
-            if (!stateMachine.hasServerEnded()) { // or it could write to files that the next server has already read
-                throw new IOException("the previous Raft server has not stopped yet");
-            }
-            if (loggedFailure == null) {
-                LOG.warn("restarting the member in {}: {}", directory, why);
-            }
-            stateMachine = newStateMachine();
-            if (startServer()) {
-                recovery = null;
-            }
-            backoff.succeeded();
-            events.serve();
-            loggedFailure = null;
-            listener.missed();
-        } catch (IOException | RuntimeException e) {
-            String failure = String.valueOf(e.getMessage());
-            if (backoff.failed(e, System.nanoTime())) {
-                problem = failure;
-                unreadable = new StoreUnavailableException("this member cannot serve: " + failure, e);
-            }
-            if (!failure.equals(loggedFailure)) { // retried twice a second
-                LOG.warn("the member in {} cannot be started yet: {}", directory, failure);
-                loggedFailure = failure;
-            }
-        } finally {
-            restarting.set(false);
-            RatisMember now = member;
-            if (closed && now != null) {
-                now.close();
-            }
+        retired = true;
+        problem = why.getMessage();
+        unreadable = why;
+        leading = false;
+        member = null;
+        stateMachine.fallSilent();
+        listener.ended();
+        listener.failed(why);
+        if (ended != null) {
+            ended.close();
         }
+        stateMachine.end();
+        stateMachine.release();
     }
 
-    /** Fails all further reads and prevents restarts. */
-    public void close() {
+    /** Fails all further reads. */
+    void close() {
         closed = true;
         if (!retired) { // otherwise keep the reason for the retirement
             unreadable = closedException();
-        }
-    }
-
-    /** Returns the server to close, or null. Waits for a start in progress, whose caller may have been interrupted. */
-    public @Nullable RatisMember awaitStart() {
-        try {
-            var unused = starting.handle((done, failure) -> done).get(END_TIMEOUT_SECONDS, TimeUnit.SECONDS);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        } catch (ExecutionException | TimeoutException e) {
-            LOG.warn("the server in {} is still starting", directory);
-        }
-        return member;
-    }
-
-    /** Waits until a closed server has stopped writing to its files; gives up if the disk hangs. */
-    public void awaitEnd() {
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(END_TIMEOUT_SECONDS);
-        while (!stateMachine.hasServerEnded()) {
-            if (System.nanoTime() - deadline > 0) {
-                LOG.warn(
-                        "The log in {} is still being written; do not open a store there until this process has exited",
-                        directory);
-                return;
-            }
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(POLL_MILLIS));
         }
     }
 

@@ -49,7 +49,7 @@ class ReplicaTest {
     private final AtomicBoolean isDamaged = new AtomicBoolean();
     private final AtomicBoolean isRecorded = new AtomicBoolean();
 
-    private final class Starter implements Replica.Starter {
+    private final class Starter implements ReplicaSupervisor.Starter {
         private final MemberSettings settings;
 
         Starter(MemberSettings settings) {
@@ -76,7 +76,7 @@ class ReplicaTest {
         }
     }
 
-    /** Holds up the thread that applies the log, and with it a server that closes. */
+    /** Blocks the apply thread, and with it a closing server. */
     private final class Slow implements Replica.Listener {
         @Override
         public void changed(List<Change> changes) {}
@@ -121,45 +121,46 @@ class ReplicaTest {
                 new LeaderClock(System::currentTimeMillis, System::nanoTime),
                 new RatisStateMachine.LogWatch() {},
                 Runnable::run,
-                new Starter(settings),
                 new Slow());
     }
 
     /** Starts a replica, asks it to recover, and returns the term in which it serves after the restart. */
-    private long termAfterRecovery(ThrowingConsumer<Replica> beforeRestart) {
+    private long termAfterRecovery(ThrowingConsumer<ReplicaSupervisor> beforeRestart) {
         applied.countDown();
-        Replica replica = replica(MemberSettings.durable(Durability.DISK, directory));
-        replica.start();
+        MemberSettings settings = MemberSettings.durable(Durability.DISK, directory);
+        Replica replica = replica(settings);
+        ReplicaSupervisor supervisor = new ReplicaSupervisor(replica, new Starter(settings));
+        supervisor.start();
         try {
-            replica.awaitLead();
-            replica.recover(
+            supervisor.awaitLead();
+            supervisor.recover(
                     new Membership(List.of(new Member(MemberNames.ALONE.toString(), "127.0.0.1", 1)), List.of()));
-            beforeRestart.accept(replica);
+            beforeRestart.accept(supervisor);
             await().until(() -> {
-                replica.superviseStart();
+                supervisor.superviseStart();
                 return replica.problem() == null;
             });
             return replica.member().term();
         } finally {
-            replica.close();
-            replica.awaitStart().close();
-            replica.awaitEnd();
+            supervisor.close();
+            supervisor.awaitStart().close();
+            supervisor.awaitEnd();
         }
     }
 
     @Test
     void aRecoveryWritesItsConfigurationAndIsCounted() {
-        assertThat(termAfterRecovery(replica -> {})).isGreaterThan(RECOVERY_TERMS);
+        assertThat(termAfterRecovery(supervisor -> {})).isGreaterThan(RECOVERY_TERMS);
         assertThat(isRecorded).isTrue();
     }
 
     /** The operator has been told that there is no leader, and may have started the lost members since. */
     @Test
     void aRecoveryThatCannotStartInTimeIsAbandoned() {
-        long term = termAfterRecovery(replica -> {
-            Field deadline = Replica.class.getDeclaredField("recoveryDeadline");
+        long term = termAfterRecovery(supervisor -> {
+            Field deadline = ReplicaSupervisor.class.getDeclaredField("recoveryDeadline");
             deadline.setAccessible(true);
-            deadline.setLong(replica, deadline.getLong(replica) - QuorumRecovery.TIMEOUT.toNanos());
+            deadline.setLong(supervisor, deadline.getLong(supervisor) - QuorumRecovery.TIMEOUT.toNanos());
         });
         assertThat(term).isLessThan(RECOVERY_TERMS);
         assertThat(isRecorded).isFalse();
@@ -167,7 +168,7 @@ class ReplicaTest {
 
     @Test
     void aRecoveryContinuesAfterASnapshotRepair() {
-        assertThat(termAfterRecovery(replica -> isDamaged.set(true))).isGreaterThan(RECOVERY_TERMS);
+        assertThat(termAfterRecovery(supervisor -> isDamaged.set(true))).isGreaterThan(RECOVERY_TERMS);
         assertThat(isRecorded).isTrue();
     }
 
@@ -183,17 +184,18 @@ class ReplicaTest {
                 .hasMessageContaining("diverged");
     }
 
-    /** Ratis closes servers by itself too; who closes one that is closing does not wait for it. */
+    /** Ratis also closes servers by itself, and a second close does not wait for the first. */
     @Test
     void nothingIsStartedWhileTheServerBeforeMayStillWrite() throws Exception {
         MemberSettings settings = MemberSettings.durable(Durability.DISK, directory);
         Replica replica = replica(settings);
-        replica.start();
-        replica.awaitLead();
+        ReplicaSupervisor supervisor = new ReplicaSupervisor(replica, new Starter(settings));
+        supervisor.start();
+        supervisor.awaitLead();
         RaftServer.Division server =
                 replica.stateMachine().getServer().get().getDivision(RatisMember.groupId(settings.clusterName()));
         Thread appending = new Thread(() -> {
-            var unused = replica.member().append(LogEntry.registration(0)); // who appends applies
+            var unused = replica.member().append(LogEntry.registration(0)); // the appending thread also applies
         });
         appending.start();
         applying.await();
@@ -201,17 +203,17 @@ class ReplicaTest {
         closing.start();
         await().until(() -> server.getInfo().getLifeCycleState() == LifeCycle.State.CLOSING);
 
-        replica.superviseStart();
+        supervisor.superviseStart();
         assertThat(started).hasSize(1);
 
         applied.countDown();
         closing.join();
         await().until(() -> {
-            replica.superviseStart();
+            supervisor.superviseStart();
             return replica.problem() == null;
         });
         assertThat(started).hasSize(2);
-        replica.close();
-        replica.awaitStart().close();
+        supervisor.close();
+        supervisor.awaitStart().close();
     }
 }
