@@ -23,7 +23,7 @@ import javax.management.ObjectName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** What whoever looks by JMX sees of the stores of this JVM. */
+/** Tests the JMX view of the stores in this JVM. */
 @Timeout(60)
 class StoreBeanTest {
     private static final MBeanServer BEANS = ManagementFactory.getPlatformMBeanServer();

@@ -60,7 +60,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Clients of three members with an access file: what they may do, may not, and what is told of it. */
+/** Authorization and auditing of the clients of three members with an access file. */
 @Timeout(180)
 @Tag("system")
 class AccessIT {
@@ -101,7 +101,7 @@ class AccessIT {
         }
     }
 
-    /** Beside what all tests need. */
+    /** Adds grants to those that all tests need. */
     private static void grant(String... lines) throws Exception {
         List<String> all = new ArrayList<>(List.of(
                 "certificate boss read,write,admin *",
@@ -246,7 +246,7 @@ class AccessIT {
     @Test
     void whatComesInPartsIsJudgedToo() throws Exception {
         ClientSettings usual = client("both");
-        // Small parts: without C2, TLS takes seconds for megabytes.
+        // Small chunks: without C2, TLS takes seconds for megabytes.
         SizeLimits limits = new SizeLimits(1 << 10, 1 << 20, 64 << 10);
         ClientSettings settings = new ClientSettings(
                 usual.clusterName(),
@@ -340,7 +340,7 @@ class AccessIT {
     @Test
     void whatIsTakenBackCountsForOpenConnections() throws Exception {
         grant("certificate late read orders");
-        for (Member member : members) { // each reads the file when it does
+        for (Member member : members) { // members reload the file independently
             ClientSettings asked = client("late", List.of(member));
             await().atMost(20, TimeUnit.SECONDS).ignoreExceptions().until(() -> {
                 ClientStore.connect(asked).close();

@@ -37,7 +37,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Backups of running clusters, and what becomes of them. */
+/** Backs up running clusters and restores the backups. */
 @Timeout(120)
 class BackupIT {
     private static final int ACCOUNTS = 200;
@@ -84,7 +84,7 @@ class BackupIT {
         return cache;
     }
 
-    /** Moves amounts between accounts, two at a time, until it is told to end. One thread, so the sum stays. */
+    /** Transfers amounts between pairs of accounts until stopped. Single-threaded, so the sum is constant. */
     private static Thread transfers(CacheStore store, long cache, AtomicBoolean end) {
         Thread thread = new Thread(() -> {
             Random random = new Random(1);
@@ -262,7 +262,7 @@ class BackupIT {
         assertThat(directory(temporary)).containsExactlyInAnyOrder(others, file());
     }
 
-    /** A few bits mean nothing to gzip, such as those that fill its last byte before the checksum. */
+    /** gzip ignores a few bits, such as the padding of its last byte before the checksum. */
     private static boolean holdsTheSame(byte[] zipped, byte[] others) {
         try {
             return Arrays.equals(unzipped(zipped), unzipped(others));

@@ -44,11 +44,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Certificates that are wrong, missing, broken or replaced: whoever has them is refused, and the member goes on. */
+/** Wrong, missing, corrupt or replaced certificates: the peer is refused, and the member keeps serving. */
 @Timeout(120)
 @Tag("slow")
 class BadCertificatesIT extends BadInputFixture {
-    /** Certificates that a member would refuse to use itself; trusts everybody. */
+    /** Presents certificates that a member would refuse to use, and trusts every peer. */
     private static SSLContext context(Authority.Issued issued) throws Exception {
         KeyStore store = KeyStore.getInstance("PKCS12");
         store.load(null, new char[0]);
@@ -64,7 +64,7 @@ class BadCertificatesIT extends BadInputFixture {
         return context;
     }
 
-    @SuppressWarnings("CustomX509TrustManager") // whom it meets does not matter
+    @SuppressWarnings("CustomX509TrustManager") // the peer does not matter
     private static final class Gullible implements X509TrustManager {
         @Override
         public void checkClientTrusted(X509Certificate[] chain, String kind) {}
@@ -78,7 +78,7 @@ class BadCertificatesIT extends BadInputFixture {
         }
     }
 
-    /** As a link, and as HTTP/2 would. */
+    /** Tries the handshake both as a link and as HTTP/2. */
     private static void assertHandshakeFails(Authority.Issued issued, String... protocols) throws Exception {
         for (boolean link : new boolean[] {true, false}) {
             try (RawPeer peer = RawPeer.silent(securedMember)) {
@@ -89,7 +89,7 @@ class BadCertificatesIT extends BadInputFixture {
                         .getSocketFactory()
                         .createSocket(peer.socket(), securedMember.host(), securedMember.port(), true);
                 socket.setEnabledProtocols(protocols);
-                // With TLS 1.3 who connects is done before the other side has looked.
+                // With TLS 1.3 the client finishes the handshake before the server has checked its certificate.
                 assertThatThrownBy(() -> {
                             socket.startHandshake();
                             int first = socket.getInputStream().read();
@@ -147,7 +147,7 @@ class BadCertificatesIT extends BadInputFixture {
     private static final ScheduledThreadPoolExecutor TIMER =
             new ScheduledThreadPoolExecutor(1, Threads.daemon("test-timer"));
 
-    /** A member of its own, whose files may be spoilt. */
+    /** Starts a separate member, whose files the test may corrupt. */
     private MemberStore spoilt(Member member) throws Exception {
         return MemberStore.start(MemberSettings.member(
                         Durability.DISK, own.resolve("data"), new ClusterSettings(member, List.of(member), false))

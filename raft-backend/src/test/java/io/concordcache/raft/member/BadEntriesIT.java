@@ -29,7 +29,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Entries for the log that no client of this release would send: none gets in, and the leader goes on leading. */
+/** Log entries that no client of this release would send: none is appended, and the leader keeps its leadership. */
 @Timeout(120)
 class BadEntriesIT {
     private static final int KIB = 1 << 10;
@@ -38,7 +38,7 @@ class BadEntriesIT {
         return Changed.with(s, Map.of("limits.keyBytes", 8 * KIB, "limits.logEntryBytes", 64 * KIB));
     }
 
-    /** It would make the leader step down, and the next one, as often as it is sent again. */
+    /** It would make each leader step down, as often as it is resent. */
     @Test
     @DisplayName("Row 14: an entry larger than the members take, from a client with another limit")
     void anEntryBeyondTheLimitIsRefused() throws Exception {
@@ -63,7 +63,7 @@ class BadEntriesIT {
         }
     }
 
-    /** One who speaks the protocol itself. */
+    /** A client that uses the wire protocol directly. */
     private static final class Speaker implements AutoCloseable {
         private final Channels channels = new Channels("concord", LinkCompression.OFF, null, null, Traces.none());
         private final Member leader;
@@ -104,7 +104,7 @@ class BadEntriesIT {
         });
     }
 
-    /** Applied, it would stop every replica, and again at each start. */
+    /** If applied, it would stop every replica, and again after each restart. */
     @Test
     @DisplayName("Row 5: parts that make no command, or make parts again")
     void partsThatMakeNoCommandAreRefused() throws Exception {

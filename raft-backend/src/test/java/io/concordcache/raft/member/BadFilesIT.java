@@ -20,8 +20,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Damage to the files of a member that has stopped: it is noticed at the start, nothing wrong is ever served, and what a
- * member alone cannot mend is mended with the help of the others or refused in one line.
+ * Corrupt files of a stopped member are detected at startup, and wrong data is never served. Corruption that the member
+ * cannot repair by itself is repaired from its peers, or refused with a one-line message.
  */
 @Timeout(180)
 class BadFilesIT extends FilesFixture {
@@ -45,7 +45,7 @@ class BadFilesIT extends FilesFixture {
         }
     }
 
-    /** A store alone with closed files in its log and no snapshot. */
+    /** Creates a single node with closed log segments and no snapshot. */
     private Path closedSegment() {
         try (MemberStore store = MemberStore.start(alone(1_000_000))) {
             long cache = Texts.create(store);
@@ -102,7 +102,7 @@ class BadFilesIT extends FilesFixture {
         int refused = 0;
         for (int at = good.length - 150; at < good.length; at++) {
             byte[] damaged = good.clone();
-            damaged[at] ^= (byte) 0x80; // what was one byte of a length becomes the first of two
+            damaged[at] ^= (byte) 0x80; // a one-byte length becomes the first byte of a two-byte one
             Files.write(file, damaged);
             refuses(alone(1_000_000), "is corrupted at byte");
             refused++;
@@ -128,7 +128,7 @@ class BadFilesIT extends FilesFixture {
         }
     }
 
-    // The vote, the members
+    // The vote and members files
 
     @Test
     @DisplayName("Row 30: raft-meta lost or damaged, alone")
@@ -164,7 +164,7 @@ class BadFilesIT extends FilesFixture {
         refuses(alone(50), "raft-meta is missing");
     }
 
-    /** The directory of the third member, which has a snapshot and was stopped. */
+    /** Returns the directory of the third member, which has a snapshot and was stopped. */
     private static Path stoppedThird(LocalCluster cluster) throws Exception {
         fill(cluster.store("m1"), ENTRIES);
         Path directory = cluster.directory("m3");
@@ -192,7 +192,7 @@ class BadFilesIT extends FilesFixture {
                 refuses(cluster.settings(member, false), name, "Remove the directory and start the member again");
                 Files.write(file, good);
             }
-            // The others did not need it.
+            // The others never needed it for a quorum.
             long cache = Objects.requireNonNull(cluster.store("m1").cache("c")).id();
             Texts.put(cluster.store("m1"), cache, "k" + ENTRIES, "v" + ENTRIES);
             assertFilled(cluster.startMember(member), ENTRIES + 1);
@@ -219,7 +219,7 @@ class BadFilesIT extends FilesFixture {
         }
     }
 
-    /** As it is when the disk fails while Ratis writes it. */
+    /** As after a disk failure while Ratis writes the file. */
     @Test
     @DisplayName("Row 30: the list of members damaged, its copy not")
     void aDamagedListOfMembersIsTakenFromItsCopy() throws Exception {

@@ -35,7 +35,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A member without TLS and one with TLS and roles; after each test both serve, with what they had. */
+/** One member without TLS and one with TLS and roles; after each test both must still serve their data. */
 abstract class BadInputFixture {
     static final Authority AUTHORITY = new Authority("authority");
     static final Bytes KEY = bytes("key");
@@ -98,7 +98,7 @@ abstract class BadInputFixture {
         });
     }
 
-    /** By a connection that was open, and by a new one. */
+    /** Checks both an existing connection and a new one. */
     @AfterEach
     void bothServeWhatTheyHad() throws Exception {
         List<ClientStore> clients = List.of(plainClient, securedClient);

@@ -40,8 +40,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * What nobody should send, sent to members that run: each is answered, or cut off, within five seconds; afterwards both
- * members serve, with what they had.
+ * Sends invalid input to running members. Each gets a response or a disconnect within five seconds, and afterwards both
+ * members still serve their data.
  */
 @Timeout(120)
 @Tag("slow")
@@ -272,7 +272,7 @@ class BadInputIT extends BadInputFixture {
             Response shown = stranger.call(new Request.Token("a token that nobody knows"))
                     .read()
                     .response();
-            assertThat(shown).isEqualTo(new Response.Done()); // who may what is said when it is asked for
+            assertThat(shown).isEqualTo(new Response.Done()); // authorization is checked per request
             Response.Failed unknown =
                     stranger.call(new Request.RemoveMember("m1")).refusal();
             assertThat(unknown.reason()).isEqualTo("UNAUTHENTICATED");
@@ -328,7 +328,7 @@ class BadInputIT extends BadInputFixture {
             }
             long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(20);
             int served = 1;
-            while (served < 50 && System.nanoTime() - deadline < 0) { // the ends of the slow ones are noticed by and by
+            while (served < 50 && System.nanoTime() - deadline < 0) { // closed slow connections are noticed gradually
                 served += isServed(member, peers) ? 1 : 0;
             }
             assertThat(served).isEqualTo(50);
@@ -344,7 +344,7 @@ class BadInputIT extends BadInputFixture {
         }
     }
 
-    /** Whether one more connection is let in; if so, it stays. */
+    /** Returns whether one more connection is accepted; if so, it stays open. */
     private static boolean isServed(Member member, List<RawPeer> peers) throws IOException {
         RawPeer peer = null;
         try {

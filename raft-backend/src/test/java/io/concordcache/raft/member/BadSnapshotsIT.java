@@ -27,13 +27,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Damage to the snapshots of a member that has stopped: a member alone does not start from them, and one of several takes the
- * snapshot of another.
+ * Corrupt snapshots of a stopped member: a single node refuses to start, and a cluster member fetches a peer's
+ * snapshot.
  */
 @Timeout(180)
 @Tag("slow")
 class BadSnapshotsIT extends FilesFixture {
-    /** What may stand where a snapshot should. */
+    /** The ways to corrupt a snapshot. */
     enum Damage {
         GARBAGE {
             @Override
@@ -120,7 +120,7 @@ class BadSnapshotsIT extends FilesFixture {
                     .orElseThrow();
             MemberStore mended = cluster.startMember(member);
             assertFilled(mended, ENTRIES + 1);
-            // And again, from what is on its disk now.
+            // Restart once more, from the repaired directory.
             cluster.stop(victim);
             assertFilled(cluster.startMember(member), ENTRIES + 1);
         }
@@ -186,7 +186,10 @@ class BadSnapshotsIT extends FilesFixture {
         }
     }
 
-    /** It is written after the snapshot, so the disk may fail between them; the snapshot has a sum of its own. */
+    /**
+     * The checksum file is written after the snapshot, so the disk may fail in between; the snapshot has its own
+     * checksum.
+     */
     @Test
     @DisplayName("the checksum beside the newest snapshot half written, or lost")
     void aDamagedChecksumOfASnapshotIsNoHindrance() throws IOException {

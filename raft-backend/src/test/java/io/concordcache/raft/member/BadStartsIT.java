@@ -31,7 +31,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Members that are started where they cannot run: on a full disk, at a taken port, among others, with the files of another. */
+/**
+ * Starts members where they cannot run: on a full disk, on a port in use, in the wrong cluster, or with another
+ * member's files.
+ */
 @Timeout(180)
 class BadStartsIT extends FilesFixture {
     @Test
@@ -111,14 +114,14 @@ class BadStartsIT extends FilesFixture {
                     .hasMessageContaining("give all members the same list");
         } finally {
             for (Thread each : waiting) {
-                each.interrupt(); // else it waits for the third until its time is over
+                each.interrupt(); // otherwise it waits for the third until the timeout
                 each.join(PATIENCE.toMillis());
                 assertThat(each.isAlive()).isFalse();
             }
         }
     }
 
-    /** The first to see it ends, and then answers nobody. */
+    /** The first member to see the difference exits, and no longer responds. */
     @Test
     void aListThatDiffersFromOneOfAMemberThatHasEndedIsRefused() throws Exception {
         List<Member> members = LocalCluster.freeMembers("m1", "m2", "m3");
@@ -181,7 +184,7 @@ class BadStartsIT extends FilesFixture {
         }
     }
 
-    /** It would have nobody to ask whether it may, and wait in vain. */
+    /** It would have no member to request admission from, and would wait in vain. */
     @Test
     void aNewcomerThatKnowsNobodyIsRefused() throws Exception {
         Member member = LocalCluster.freeMembers("m4").get(0);

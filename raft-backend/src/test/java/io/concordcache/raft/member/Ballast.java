@@ -15,9 +15,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntFunction;
 
-/** Unlimited caches that fill a store with a small {@code memory.max}. Closing makes room again. */
+/** Unbounded caches that fill a store with a small {@code memory.max}. Closing frees the space. */
 public final class Ballast implements AutoCloseable {
-    /** More than a few removed entries make room for. */
+    /** More than the space that a few removed entries free. */
     public static final String LARGE = "large".repeat(4_000);
 
     private static final int MAX_COMMANDS = 2_000;

@@ -38,7 +38,7 @@ import org.junit.jupiter.api.Timeout;
 
 @Timeout(120)
 class ClusterIT {
-    /** As it ends itself when it votes by a list of members that it is not in yet. */
+    /** As a server stops itself when it votes with a configuration that does not include it yet. */
     @Test
     void aMemberWhoseRaftServerEndsWhileItStartsIsStartedAgain() throws Exception {
         try (LocalCluster cluster = LocalCluster.start(3)) {
@@ -67,7 +67,7 @@ class ClusterIT {
                         && store.parts().replica.problem() == null);
     }
 
-    /** Its threads may end long after the member was started again. */
+    /** Its threads may stop long after the member has restarted. */
     @Test
     void aRaftServerThatEndedIsNotHeardAnyMore() throws Exception {
         try (LocalCluster cluster = LocalCluster.start(3)) {
@@ -81,7 +81,7 @@ class ClusterIT {
         }
     }
 
-    /** Or it would go on to take what its followers had then for what they have. */
+    /** Otherwise it would rely on outdated match indexes of its followers. */
     @Test
     void aLeaderThatStartsAgainForgetsItsFollowers() throws Exception {
         try (LocalCluster cluster = LocalCluster.start(3)) {
@@ -103,7 +103,7 @@ class ClusterIT {
             CompletableFuture<Long> more = first.applied().await(Long.MAX_VALUE);
             first.notifyLogFailed(new IOException("disk"), null);
             RatisStateMachine second = next(follower, first);
-            assertThat(more).isCompletedExceptionally(); // or writes that wait here would, until their time is up
+            assertThat(more).isCompletedExceptionally(); // or writes pending here would wait until they time out
             second.notifyLogFailed(new IOException("early"), null);
             next(follower, second);
             awaitServing(follower);
@@ -155,7 +155,7 @@ class ClusterIT {
         }
     }
 
-    /** Its replica is older then, until another member tells it what is committed. */
+    /** Its replica is stale until another member reports the commit index. */
     @Test
     @Tag("slow")
     void neitherASessionNorAListenerGoesBackWhenTheMemberStartsAgain() throws Exception {
@@ -233,7 +233,9 @@ class ClusterIT {
         }
     }
 
-    /** A follower that has heard of a new leader and not from it yet asks the log whether what may have ended has. */
+    /**
+     * A follower that knows of a new leader but has no entry from it yet must check possible expiries through the log.
+     */
     @Test
     void theTimeWithoutALeaderCountsBeforeTheNewOneSaysSo() throws Exception {
         try (LocalCluster cluster =
@@ -270,7 +272,7 @@ class ClusterIT {
         }
     }
 
-    /** While a member starts it answers that it has nothing; then it must not be sent the same snapshot for ever. */
+    /** A starting member reports an empty log; it must not be sent the same snapshot forever. */
     @Test
     @Tag("slow")
     void aMemberThatHasMoreThanTheSnapshotIsSentWhatFollowsIt() throws Exception {

@@ -55,7 +55,7 @@ class DiscoveryIT {
         }
     }
 
-    /** A member believes what its contacts answer, such as that it was removed. */
+    /** A member trusts the responses of its contacts, such as that it was removed. */
     @Test
     void onlyACallerThatMayAddMembersBecomesAContact() throws Exception {
         Member self = LocalCluster.freeMember("m1", HOST);
@@ -79,7 +79,7 @@ class DiscoveryIT {
         }
     }
 
-    /** The seed hears of the leader only from the leader's probes, and must accept its log. */
+    /** The seed learns of the leader only from the leader's probes, and must accept its log. */
     @Test
     @Tag("slow")
     void aSeedRejoinsAClusterThatItsListDoesNotName() throws Exception {

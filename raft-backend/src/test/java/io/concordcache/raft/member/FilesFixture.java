@@ -26,7 +26,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A directory for a member alone, and the files in directories of members. */
+/** Provides a directory for a single node, and helpers for the files in member directories. */
 abstract class FilesFixture {
     static final Duration PATIENCE = Duration.ofSeconds(60);
     static final int ENTRIES = 120;
@@ -55,7 +55,7 @@ abstract class FilesFixture {
         return snapshotsEach(MemberSettings.durable(Durability.DISK, directory()), snapshotEntries);
     }
 
-    /** A member may be at work there: a file that goes while this looks is none. */
+    /** A member may be running there, so files that vanish meanwhile are skipped. */
     static List<Path> files(Path root, String start) {
         List<Path> found = new ArrayList<>();
         try {
@@ -95,7 +95,7 @@ abstract class FilesFixture {
         return found.get(0);
     }
 
-    /** Content of all files, but for the locks. */
+    /** Returns the content of all files except lock files. */
     static Map<Path, String> content(Path root) {
         Map<Path, String> content = new TreeMap<>();
         for (Path path : files(root, "")) {
@@ -110,7 +110,7 @@ abstract class FilesFixture {
         return content;
     }
 
-    /** A stopped store alone, whose log goes on after its newest snapshot. */
+    /** Creates a stopped single node whose log continues after its newest snapshot. */
     void stopped(MemberSettings settings) {
         try (MemberStore store = MemberStore.start(settings)) {
             Texts.fill(store, ENTRIES);
@@ -121,7 +121,7 @@ abstract class FilesFixture {
         }
     }
 
-    /** In one line, with what must be known; nothing on disk is touched. */
+    /** Asserts that the start fails with a one-line message that has these details, and that no file changes. */
     static void refuses(MemberSettings settings, String... words) {
         Path directory = Objects.requireNonNull(settings.directory());
         Map<Path, String> before = content(directory);

@@ -28,13 +28,13 @@ class FollowerLogIT {
         return found.get(object);
     }
 
-    /** From now on each write to the file of the log of this member fails, as on a broken disk. */
+    /** Makes all further writes to this member's log file fail, as on a broken disk. */
     private static void breakFile(MemberStore member) throws ReflectiveOperationException, IOException {
         RaftLog log = ((RaftServer.Division) in(member.current(), "division")).getRaftLog();
         ((Closeable) in(in(log, "files"), "file")).close();
     }
 
-    /** Whether the files of the log in this directory have these bytes now. */
+    /** Returns whether the log files in this directory contain these bytes. */
     private static boolean isInLog(Path directory, String text) throws IOException {
         while (true) {
             try (Stream<Path> all = Files.walk(directory)) {
@@ -48,7 +48,7 @@ class FollowerLogIT {
                 }
                 return false;
             } catch (NoSuchFileException e) {
-                // renamed meanwhile: look again
+                // renamed meanwhile: retry
             } catch (UncheckedIOException e) {
                 if (!(e.getCause() instanceof NoSuchFileException)) { // the same, as Files.walk reports it
                     throw e;
@@ -57,7 +57,9 @@ class FollowerLogIT {
         }
     }
 
-    /** A follower has an entry in memory that it could not write; asked again, it must not say that it has it. */
+    /**
+     * A follower has an entry in memory that it could not write; it must not acknowledge the entry when it is resent.
+     */
     @Test
     void whatIsAcknowledgedIsInTheFilesOfAMajority() throws Exception {
         try (LocalCluster cluster =

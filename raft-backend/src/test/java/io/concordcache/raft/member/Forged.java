@@ -17,7 +17,10 @@ import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.apache.ratis.thirdparty.io.grpc.StatusRuntimeException;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyChannelBuilder;
 
-/** What members alone may ask each other, by whoever says that it is one. Term 0 is behind any, so that nothing changes. */
+/**
+ * Member-only requests from a caller that claims to be a member. Term 0 is older than any real term, so nothing
+ * changes.
+ */
 final class Forged {
     private Forged() {}
 
@@ -39,7 +42,7 @@ final class Forged {
                 .toByteArray();
     }
 
-    /** Asks for a vote; returns what became of the call. */
+    /** Requests a vote; returns the outcome of the call. */
     static Status vote(TlsSettings as, String requestor, Member to, long term) {
         try (Tls tls = Tls.open(as)) {
             ManagedChannel channel = NettyChannelBuilder.forAddress(to.host(), to.port())

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Members that are busy with the log hold no election. */
+/** Members that are busy replicating do not start an election. */
 @Timeout(120)
 @Tag("slow")
 class HeartbeatIT {

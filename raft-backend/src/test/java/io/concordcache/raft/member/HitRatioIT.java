@@ -41,7 +41,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.tukaani.xz.XZInputStream;
 
-/** A bounded cache of a cluster hits as often as Caffeine, on whichever members it is read. */
+/** A bounded cache in a cluster has Caffeine's hit ratio, whichever members it is read on. */
 @Timeout(120)
 @Tag("slow")
 class HitRatioIT {
@@ -60,7 +60,7 @@ class HitRatioIT {
                 .afterVersion();
     }
 
-    /** Reads through: the requests in turn at these stores. */
+    /** Replays the requests as read-through, round-robin over these stores. */
     private static double hitRatio(long cache, List<CacheStore> stores) {
         ExecutorService pool = Executors.newFixedThreadPool(THREADS);
         try {
@@ -99,7 +99,7 @@ class HitRatioIT {
         return false;
     }
 
-    /** One request after the other, at these stores in turn: in the order in which Caffeine is asked. */
+    /** Replays the requests sequentially, round-robin over these stores, in the order that Caffeine sees them. */
     private static double inTurn(int[] requests, int bound, List<? extends CacheStore> stores) {
         long cache = create(stores.get(0), "bound " + bound, bound);
         int hits = 0;
@@ -109,7 +109,7 @@ class HitRatioIT {
         return 100.0 * hits / requests.length;
     }
 
-    /** One request after the other, through a near cache that can hold all entries. */
+    /** Replays the requests sequentially, through a near cache that can hold all entries. */
     private static double throughNearCache(int[] requests, int bound, ClientStore client) {
         long cache = create(client, "near " + bound, bound);
         try (EntryReader reader = client.reader(cache, new NearBounds(10L * bound, Duration.ofSeconds(1)))) {

@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Members that come back without their directories. */
+/** Members that restart without their directories. */
 @Timeout(180)
 @Tag("slow")
 class IncarnationsIT {
@@ -58,7 +58,7 @@ class IncarnationsIT {
         put(store, cache, "k0", "v0");
     }
 
-    /** Each in turn, so that in the end nobody has what was written at first but by way of the others. */
+    /** One after the other, so that in the end every member has the original data only through replication. */
     @Test
     void eachMemberComesBackWithAnEmptyDirectory() throws Exception {
         try (LocalCluster cluster = LocalCluster.start(3)) {
@@ -79,7 +79,7 @@ class IncarnationsIT {
         }
     }
 
-    /** Nothing lies on a disk of theirs, but the cluster keeps all as long as more than half run. */
+    /** Nothing is on disk, but the cluster keeps its data as long as a quorum is running. */
     @Test
     void aClusterInMemoryOutlivesEachOfItsMembers() throws Exception {
         try (LocalCluster cluster = LocalCluster.start(
@@ -93,7 +93,7 @@ class IncarnationsIT {
         }
     }
 
-    /** The same directory goes on with the life that began in it. */
+    /** A directory resumes the incarnation that began in it. */
     @Test
     void aLaterLifeGoesOnAfterARestart() throws Exception {
         try (LocalCluster cluster = LocalCluster.start(3)) {
@@ -111,7 +111,7 @@ class IncarnationsIT {
         }
     }
 
-    /** With another address, as in a container that was made anew; the directory of the old one is found again later. */
+    /** The replacement has another address, as in a recreated container; the old directory reappears later. */
     @Test
     void whosePlaceWasTakenIsTold() throws Exception {
         try (LocalCluster cluster = LocalCluster.start(3)) {
@@ -170,7 +170,10 @@ class IncarnationsIT {
         }
     }
 
-    /** Two lost their directories at once: the third goes on when it is told to, and takes them in again, whenever they come. */
+    /**
+     * Two members lose their directories at once. The third continues after a recovery, and readmits them whenever they
+     * return.
+     */
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void whatIsLeftGoesOnWhenItIsTold(boolean waited) throws Exception {

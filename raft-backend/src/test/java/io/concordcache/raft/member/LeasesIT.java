@@ -16,7 +16,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Writes wait for members with a read lease, so only those have one that are read. */
+/** Writes wait for members with a read lease, so only members that serve reads hold one. */
 @Timeout(120)
 class LeasesIT {
     private static LocalCluster start(Duration lease) throws IOException {
@@ -31,7 +31,7 @@ class LeasesIT {
         await().atMost(20, TimeUnit.SECONDS).until(() -> isHeld(store) == held);
     }
 
-    /** The members look a third as often as the lease is long, so none would come in time that waits for the next look. */
+    /** Members check three times per lease period, so a request that waited for the next check would be too late. */
     @Test
     void theFirstReadAsksForALeaseAtOnceAndForItsMemberAlone() throws Exception {
         try (LocalCluster cluster = start(Duration.ofHours(1))) {
@@ -50,7 +50,7 @@ class LeasesIT {
         }
     }
 
-    /** Else writes would wait for it for an hour. */
+    /** Otherwise writes would wait for it for an hour. */
     @Test
     void aMemberThatClosesGivesItsLeaseBack() throws Exception {
         try (LocalCluster cluster = start(Duration.ofHours(1))) {

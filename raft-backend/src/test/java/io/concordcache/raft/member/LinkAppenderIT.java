@@ -15,12 +15,12 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(120)
 @Tag("slow")
 class LinkAppenderIT {
-    /** Where a thread is that sends a body which is larger than the buffer of a link, the last call first. */
+    /** The stack frames, innermost first, of a thread that sends a body larger than a link's buffer. */
     private static final List<String> SENDS_LARGE = List.of("write", "put", "send");
 
     /**
-     * Ratis notifies appenders under the lock of the server, which all that a leader does waits for. So there only what the
-     * socket takes at once may be sent; a follower that reads nothing would hold up the leader.
+     * Ratis notifies appenders under the server's lock, which every leader operation needs. So only as much as the
+     * socket accepts at once may be sent there; otherwise a follower that does not read would block the leader.
      */
     @Test
     void whoNotifiesAppendersSendsNothingLarge() throws Exception {

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Members that compress what they send each other. */
+/** Compression of the links between members. */
 @Timeout(120)
 @Tag("slow")
 class LinkCompressionIT {
@@ -56,14 +56,14 @@ class LinkCompressionIT {
                 assertThat(Texts.get(all.get((i + 1) % 3), cache, "k" + i, ReadLevel.LINEARIZABLE))
                         .isEqualTo(value(i));
             }
-            // The leader to two followers, these what they were given to write: on each some of 120 kB.
+            // The leader replicates to two followers, and they forward their writes: each link carries part of 120 kB.
             for (MemberStore store : all) {
                 assertThat(store.parts().linkCompression.savedBytes()).isGreaterThan(20_000);
             }
         }
     }
 
-    /** A member in a process of its own, without one of the libraries; writes and reads what it is told. */
+    /** A member in its own process, without one of the libraries; writes and reads on command. */
     static final class Without {
         public static void main(String[] args) throws IOException {
             List<Member> members =

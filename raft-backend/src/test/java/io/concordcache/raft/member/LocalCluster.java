@@ -24,7 +24,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Members of one cluster in this JVM, on ports of the loopback address, with directories of their own. */
+/** A cluster in this JVM, on loopback ports, with a directory for each member. */
 public final class LocalCluster implements AutoCloseable {
     private final Path parent;
     private final UnaryOperator<MemberSettings> adapt;
@@ -66,7 +66,7 @@ public final class LocalCluster implements AutoCloseable {
                 .join();
     }
 
-    /** Three members with TLS, each on an address of its own, which its certificate names. */
+    /** Starts three members with TLS, each on its own address, which its certificate names. */
     static LocalCluster secured(Authority authority, UnaryOperator<Security> adapt) throws IOException {
         List<Member> members =
                 List.of(freeMember("m1", "127.0.0.1"), freeMember("m2", "127.0.0.2"), freeMember("m3", "127.0.0.3"));
@@ -84,7 +84,7 @@ public final class LocalCluster implements AutoCloseable {
         }
     }
 
-    /** With ports that are free now. */
+    /** Returns members with free ports. */
     public static List<Member> freeMembers(String... ids) throws IOException {
         List<Member> found = new ArrayList<>();
         for (String id : ids) {
@@ -93,7 +93,7 @@ public final class LocalCluster implements AutoCloseable {
         return found;
     }
 
-    /** One with a port that is free on this host now. */
+    /** Returns a member with a free port on this host. */
     static Member freeMember(String id, String host) throws IOException {
         return new Member(id, host, FreePorts.next(InetAddress.getByName(host)));
     }
@@ -122,7 +122,7 @@ public final class LocalCluster implements AutoCloseable {
         return store;
     }
 
-    /** Gives the probe of a store a moment to find a quorum that is back; a test may keep the store from it on purpose. */
+    /** Gives a store's probe a moment to detect that the quorum is back; a test may prevent that on purpose. */
     public static void awaitEndOfOutage(CacheStore store) {
         CompletableFuture<Void> ended = new CompletableFuture<>();
         try (CacheStore.Subscription changes = store.onOutageChange(() -> ended.complete(null))) {

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** More than half of the members have lost their data. */
+/** A majority of the members have lost their data. */
 @Timeout(180)
 @Tag("slow")
 class LostMajorityIT {
@@ -72,7 +72,7 @@ class LostMajorityIT {
             assertThat(second).succeedsWithin(PATIENCE);
             assertThat(cluster.store("m1").caches()).isEmpty();
             fill(cluster.store("m2"), 30);
-            assertThat(begin(cluster, 3)).succeedsWithin(PATIENCE); // with what it had, if it had a disk
+            assertThat(begin(cluster, 3)).succeedsWithin(PATIENCE); // with its data, if it had a disk
             assertWhole(cluster, 30);
             assertThatThrownBy(() -> cluster.store("m1").admin().removeMember("m3"))
                     .isInstanceOf(RequestRejectedException.class)
@@ -80,7 +80,7 @@ class LostMajorityIT {
         }
     }
 
-    /** The third runs on, and what uses it goes on with the new cluster. */
+    /** The third member keeps running, and its users continue with the new cluster. */
     @Test
     void whoeverStillHasDataDropsItAndJoins() throws Exception {
         try (LocalCluster cluster = LocalCluster.start(3, LostMajorityIT::startingEmpty)) {
@@ -102,7 +102,7 @@ class LostMajorityIT {
         }
     }
 
-    /** One that has come back waits for the others, who then lose their directories as well. */
+    /** A member that has returned waits for the others, which then lose their directories too. */
     @Test
     void aClusterThatIsLostOneByOneBeginsAnew() throws Exception {
         try (LocalCluster cluster = LocalCluster.start(3)) {

@@ -42,7 +42,7 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** The embedded member on a real log: restart, snapshots, limits, and what is broken on disk. */
+/** The embedded member on a real log: restarts, snapshots, limits and corrupt files. */
 class MemberStoreIT extends FilesFixture {
     private MemberSettings disk() {
         return MemberSettings.durable(Durability.DISK, directory());
@@ -93,7 +93,7 @@ class MemberStoreIT extends FilesFixture {
         }
     }
 
-    /** Writes at each depth from which the caller returns, first where there is next to no room left. */
+    /** Writes at every stack depth while unwinding, starting where the stack is almost exhausted. */
     @SuppressWarnings("InfiniteRecursion") // overflows the stack on purpose
     private static int writeDeep(MemberStore store, long cache) {
         int refused = 0;
@@ -106,14 +106,14 @@ class MemberStoreIT extends FilesFixture {
             try {
                 Texts.put(store, cache, "k" + refused % 100, "v");
             } catch (StackOverflowError e) {
-                // as it should be, if there is no room
+                // expected if the stack is exhausted
             }
             return refused + 1;
         }
         return refused;
     }
 
-    /** A write goes all its way on the thread of its caller, whose stack may end anywhere. */
+    /** A write runs entirely on its caller's thread, whose stack may overflow at any point. */
     @Test
     void aCallerWithoutRoomOnItsStackLeavesTheStoreWhole() throws Exception {
         try (MemberStore store = MemberStore.start(MemberSettings.memory())) {
@@ -152,7 +152,7 @@ class MemberStoreIT extends FilesFixture {
         }
     }
 
-    /** Mostly a snapshot is there before the next entry comes. */
+    /** Usually a snapshot is complete before the next entry arrives. */
     @Test
     void theLogIsDroppedHoweverSlowlyItGrows() {
         MemberSettings settings = snapshotsEach(disk(), 1);
@@ -211,7 +211,7 @@ class MemberStoreIT extends FilesFixture {
         }
     }
 
-    /** And so does a member whose limit is still the lower one, when others send it their entries. */
+    /** The same applies to a member that still has the lower limit when others replicate to it. */
     @Test
     void aMemberReadsEntriesAboveItsOwnLimit() {
         Bytes large = Bytes.wrap(new byte[2 << 20]);
@@ -302,7 +302,7 @@ class MemberStoreIT extends FilesFixture {
         }
     }
 
-    /** They have a way of their own to the log, so that the next write need not wait for them. */
+    /** Evictions are committed separately, so that the next write need not wait for them. */
     @Test
     void evictionsAreNotAmongTheWritesOfCallers() {
         CacheDefinition bounded = new CacheDefinition(
@@ -348,7 +348,7 @@ class MemberStoreIT extends FilesFixture {
     @Test
     @DisplayName("Row 32: a directory that cannot be created")
     void aDirectoryThatCannotBeWrittenIsRefused() {
-        // Even root cannot make anything here.
+        // Even root cannot create anything here.
         Path unwritable = Path.of("/proc/concord");
         assertThatThrownBy(() -> MemberStore.start(MemberSettings.durable(Durability.DISK, unwritable)))
                 .isInstanceOf(StartException.class)

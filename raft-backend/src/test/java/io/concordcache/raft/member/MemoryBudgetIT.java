@@ -43,7 +43,7 @@ import org.junit.jupiter.api.io.TempDir;
 class MemoryBudgetIT {
     private static final long BUDGET = 4 << 20;
     private static final long DATA_LIMIT = BUDGET * 85 / 100;
-    /** What sessions remember is not charged. */
+    /** Outcomes that sessions retain are not charged. */
     private static final long OUTCOMES = 50_000;
 
     private static final int VALUE = 10_000;

@@ -29,10 +29,12 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** What happens to a member whose process ends, with real processes. */
+/** Tests with real processes what happens to a member when its process exits or is killed. */
 @Tag("slow")
 class ProcessIT {
-    /** Writes 0, 1, 2 … each under its own key and says each number once it is acknowledged; never ends by itself. */
+    /**
+     * Writes 0, 1, 2 … each under its own key, and prints each number once it is acknowledged; never exits by itself.
+     */
     static final class Writer {
         public static void main(String[] args) {
             MemberStore store =
@@ -47,7 +49,7 @@ class ProcessIT {
         }
     }
 
-    /** Starts a store in memory, writes, and lets main end without a close. */
+    /** Starts a memory store, writes, and returns from main without closing it. */
     static final class Forgetful {
         public static void main(String[] args) {
             MemberStore store = MemberStore.start(MemberSettings.memory());
@@ -56,7 +58,7 @@ class ProcessIT {
         }
     }
 
-    /** Starts a store in memory, says where, and waits to be killed. */
+    /** Starts a memory store, prints its directory, and waits to be killed. */
     static final class Waiter {
         public static void main(String[] args) throws IOException {
             System.out.println(
@@ -81,7 +83,7 @@ class ProcessIT {
     }
 
     private static void end(Process process) throws InterruptedException {
-        var unused = process.toHandle().destroyForcibly(); // leaves what it wrote readable
+        var unused = process.toHandle().destroyForcibly(); // leaves its output readable
         assertThat(process.waitFor(30, TimeUnit.SECONDS)).isTrue();
     }
 
@@ -130,7 +132,7 @@ class ProcessIT {
         }
     }
 
-    /** Whoever opens and closes a lock file gives up the lock that its process has on it (POSIX). */
+    /** Opening and closing a lock file releases the process's lock on it (POSIX). */
     @Test
     void aDirectoryStaysInUseWhenItsProcessTriesItAgain() throws Exception {
         Path directory = temporary.resolve("data");

@@ -4,7 +4,7 @@ import io.concordcache.raft.settings.MemberSettings;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.CacheStoreContract;
 
-/** The embedded member keeps the contract of every store. */
+/** Runs the store contract against the embedded member. */
 class RatisStoreContractIT extends CacheStoreContract {
     @Override
     protected CacheStore open() {

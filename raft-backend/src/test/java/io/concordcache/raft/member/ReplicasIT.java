@@ -43,15 +43,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Members that come and go without a command. */
+/** Dynamic membership: members join and leave without a command. */
 @Timeout(240)
 @Tag("slow")
 class ReplicasIT {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
     private static final Duration AWAY = Duration.ofSeconds(3);
-    /** Within this time each client has asked who the members are. */
+    /** Each client refreshes its member list within this time. */
     private static final Duration CLIENTS_ASK = Duration.ofSeconds(3);
-    /** So long one that has ended may pass for one that answers. */
+    /** How long a stopped member may still appear responsive. */
     private static final Duration SEEMS_THERE = Duration.ofMillis(1500);
 
     private static MemberSettings inMemory(Member self, List<Member> members, boolean joining) {
@@ -97,7 +97,7 @@ class ReplicasIT {
         });
     }
 
-    /** From three to six members and down to one: nothing is lost, and each reads and writes as the others do. */
+    /** Scales from three members to six and down to one: no data is lost, and every member reads and writes alike. */
     @Test
     void membersComeAndGoWithoutACommand() throws Exception {
         List<MemberStore> came = new ArrayList<>();
@@ -125,13 +125,13 @@ class ReplicasIT {
                 return came.get(1).metrics().member().leased();
             });
             put(came.get(0), cache, "k0", "v0");
-            awaitEnd(CLIENTS_ASK); // who the members are
+            awaitEnd(CLIENTS_ASK); // the member list
             for (String name : List.of("m1", "m2", "m3")) {
                 cluster.stop(name);
                 assertFilled(came.get(2), 50);
             }
             assertVotersAndReplicas(came.get(0), 3, 0);
-            assertThat(get(client, cache, "k7", ReadLevel.LINEARIZABLE)) // all servers that it was told of have gone
+            assertThat(get(client, cache, "k7", ReadLevel.LINEARIZABLE)) // all of its initial servers are gone
                     .isEqualTo("v7");
             came.remove(2).close();
             assertFilled(came.get(0), 50);
@@ -144,7 +144,7 @@ class ReplicasIT {
         }
     }
 
-    /** The addresses of instances come one by one, so each may have found others before they begin. */
+    /** Addresses appear in DNS one by one, so each member may start with a different seed list. */
     @Test
     void whoHasNotFoundAllBeginsWithTheOthers() throws Exception {
         List<Member> all = LocalCluster.freeMembers("m1", "m2", "m3", "m4");
@@ -210,7 +210,7 @@ class ReplicasIT {
         }
     }
 
-    /** The only one that votes ends, and a replica goes on; again and again. */
+    /** Repeatedly, the only voter shuts down and a learner takes over. */
     @Test
     void theLastThatVotesHandsOverToAReplica() throws Exception {
         List<Member> first = LocalCluster.freeMembers("m1");
@@ -234,7 +234,9 @@ class ReplicasIT {
         }
     }
 
-    /** With disks: whoever stays away is replaced, and begins anew when it comes back; one that is back soon keeps its place. */
+    /**
+     * With disks, a member that stays unreachable is replaced and rejoins empty; one that returns soon keeps its place.
+     */
     @Test
     void whoStaysAwayIsReplacedAndComesBackAsAReplica() throws Exception {
         try (LocalCluster cluster = LocalCluster.start(
@@ -286,7 +288,7 @@ class ReplicasIT {
         }
     }
 
-    /** Whoever uses it goes on with the same store, its listeners and its readers. */
+    /** Its users keep the same store, listeners and readers. */
     @Test
     void aMemberWhosePlaceWasTakenWhileItRanComesBack() throws Exception {
         try (LocalCluster cluster = threeInMemory();
@@ -325,7 +327,7 @@ class ReplicasIT {
         }
     }
 
-    /** Each shows a certificate that the others accept, and nobody had named the fourth. */
+    /** Each presents a certificate that the others accept, and no list names the fourth member. */
     @Test
     @Tag("system")
     void newcomersOfAClusterWithTlsAreTakenIn(@TempDir Path files) throws Exception {

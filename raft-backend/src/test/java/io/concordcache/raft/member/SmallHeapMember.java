@@ -26,7 +26,7 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 
-/** The child JVM of {@link SnapshotInstallIT}: member m3, which reads all the time and prints what is wrong. */
+/** The child JVM of {@link SnapshotInstallIT}: member m3, which reads continuously and prints any errors. */
 final class SmallHeapMember {
     static final int ENTRIES = 18_000;
 
@@ -106,7 +106,7 @@ final class SmallHeapMember {
         }
     }
 
-    /** Ends the Raft server as Ratis does when it gives up. */
+    /** Stops the Raft server as Ratis does after a failure. */
     private static void restart(MemberStore store) throws Exception {
         RatisStateMachine before = store.stateMachine();
         before.getServer().get().getDivision(RatisMember.groupId("concord")).close();

@@ -13,7 +13,7 @@ import java.util.stream.Collectors;
 
 /** A store with a budget that a {@link Ballast} fills quickly. */
 public final class SmallStores implements AutoCloseable {
-    /** What {@link #store} is: a server alone, a member of three, or a client of three. */
+    /** The role of {@link #store}: a single server, a member of three, or a client of three. */
     public enum Role {
         SINGLE,
         MEMBER,
@@ -49,7 +49,7 @@ public final class SmallStores implements AutoCloseable {
         return stores.get(0);
     }
 
-    /** The addresses of the members, with commas. */
+    /** Returns the comma-separated addresses of the members. */
     public String servers() {
         return servers;
     }

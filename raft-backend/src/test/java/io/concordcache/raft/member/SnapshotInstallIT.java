@@ -59,7 +59,7 @@ class SnapshotInstallIT {
         cluster.close();
     }
 
-    /** Writes so many entries, and drops most of their log. */
+    /** Writes this many entries, and purges most of their log. */
     private void write(int entries, String letter) {
         MemberStore leader = cluster.store(cluster.leader());
         Mutation put = new Mutation.Put(Texts.bytes(letter.repeat(VALUE_BYTES)), Expiry.BY_RULE);

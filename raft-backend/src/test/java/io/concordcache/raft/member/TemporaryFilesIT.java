@@ -97,7 +97,7 @@ class TemporaryFilesIT extends FilesFixture {
                 awaitRestored(store, ENTRIES);
             }
 
-            // A cleaner that goes by age takes the files that are not being written.
+            // An age-based cleaner deletes the files that are not being written.
             MemberStore follower = cluster.follower();
             for (String name : List.of("snapshot.", "raft-meta")) {
                 for (Path file : files(directoryOf(follower), name)) {
@@ -106,7 +106,7 @@ class TemporaryFilesIT extends FilesFixture {
             }
             awaitRestored(follower, ENTRIES);
 
-            // All directories at once, while writes go on and snapshots fall due.
+            // All directories at once, while writes continue and snapshots become due.
             for (MemberStore store : cluster.stores()) {
                 Directories.delete(directoryOf(store));
             }

@@ -14,7 +14,7 @@ import io.concordcache.raft.store.ReadLevel;
 import java.nio.charset.StandardCharsets;
 import java.util.Objects;
 
-/** Texts as keys and values of a store, in a cache named c. */
+/** Helpers for string keys and values in a cache named c. */
 public final class Texts {
     private Texts() {}
 
@@ -22,7 +22,7 @@ public final class Texts {
         return Bytes.wrap(text.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** Makes the cache, and returns its id. */
+    /** Creates the cache, and returns its id. */
     public static long create(CacheStore store) {
         return store.execute(new Command.CreateCache(CacheDefinition.named("c")))
                 .afterVersion();
@@ -36,13 +36,13 @@ public final class Texts {
         return new Command.Write(cache, bytes(key), Condition.ANY, new Mutation.Put(bytes(value), Expiry.BY_RULE));
     }
 
-    /** What is there, {@code none} if nothing is. */
+    /** Returns the value, or {@code none} if there is no entry. */
     public static String get(CacheStore store, long cache, String key, ReadLevel level) {
         Entry entry = store.get(cache, bytes(key), level);
         return entry == null ? "none" : new String(entry.value().unwrap(), StandardCharsets.UTF_8);
     }
 
-    /** Makes the cache, with so many entries. */
+    /** Creates the cache with this many entries. */
     static void fill(CacheStore store, int count) {
         fill(store, create(store), count);
     }
@@ -53,7 +53,7 @@ public final class Texts {
         }
     }
 
-    /** That the cache has what {@link #fill} wrote, and no more. */
+    /** Asserts that the cache has exactly the entries that {@link #fill} wrote. */
     static void assertFilled(CacheStore store, int count) {
         long cache = Objects.requireNonNull(store.cache("c")).id();
         for (int i = 0; i < count; i++) {

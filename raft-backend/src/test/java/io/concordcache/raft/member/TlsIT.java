@@ -47,7 +47,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Three members, each on a loopback address of its own, which its certificate names; clients, and who is neither. */
+/** Three members, each on its own loopback address, which its certificate names; with trusted and untrusted clients. */
 @Timeout(120)
 @Tag("system")
 class TlsIT {
@@ -202,7 +202,7 @@ class TlsIT {
         assertThat(vote(issuedTo("m3", "127.0.0.3"), "m2").toString()).contains("FORBIDDEN");
     }
 
-    /** The member that had the address before may be known to others for a while, and would vote twice. */
+    /** Others may still know the previous member at that address for a while, so it could vote twice. */
     @Test
     void whatIsMeantForAnotherMemberIsNotAnswered() throws Exception {
         Member here = members.get(0);
@@ -291,7 +291,7 @@ class TlsIT {
                 }
             }
             refused(client, "TLS with 127.0.0.6");
-            serves(open); // connections that were open go on
+            serves(open); // existing connections keep working
         }
     }
 

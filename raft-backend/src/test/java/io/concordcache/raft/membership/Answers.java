@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 
-/** Builds a member's answer to a probe. */
+/** Builds a member's response to a probe. */
 final class Answers {
     static final Member A = new Member("a", "a", 1);
     static final Member B = new Member("b", "b", 1);

@@ -18,7 +18,7 @@ import io.concordcache.raft.wire.Envelope;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** How a cluster of release 0.2.0 gets its id, and what the id guards. */
+/** Tests how a cluster of release 0.2.0 gets its id, and which messages the id rejects. */
 class ClusterIdPolicyTest {
     private static final ClusterId OTHER = new ClusterId(8, 0);
 

@@ -18,11 +18,12 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * An operator who treats a cluster as operators do, in an order that a seed gives: stop, kill, pause, lost disk, new or reused
- * address, stale or partial seed list, partition, scale up, down and to zero, recover. The members decide by the product's code.
+ * Simulates an operator's actions on a cluster in a seeded order: stop, kill, pause, lost disk, new or reused address,
+ * stale or partial seed list, partition, scale up, down and to zero, recover. The members decide with the product's
+ * code.
  *
- * <p>Routine procedures on a healthy cluster must succeed without a command. At the end the operator starts the members and does
- * only what they advise; then all must be ready.
+ * <p>Routine procedures on a healthy cluster must succeed without a command. At the end the operator starts the members
+ * and does only what they advise; then all must be ready.
  */
 final class MembershipSimulation {
     private static final Duration AWAY = Duration.ofSeconds(3);
@@ -31,7 +32,7 @@ final class MembershipSimulation {
     /** In ticks of {@link MemberPolicy#INTERVAL}. */
     private static final int PATIENCE = 44;
 
-    /** What {@code lost-majority: start-empty} relies on. */
+    /** The assumptions that {@code lost-majority: start-empty} relies on. */
     enum BrokenPromise {
         NONE,
         TWO_INSTANCES_OF_A_NAME,
@@ -376,7 +377,7 @@ final class MembershipSimulation {
         }
     }
 
-    /** Keeps the promise of the command: whoever the member cannot reach does not run. */
+    /** Keeps the command's precondition: members that this one cannot reach are not running. */
     private String recover(SimulatedHost advised) {
         String problem = advised.problem();
         int port = Integer.parseInt(problem.substring(problem.lastIndexOf(':') + 1));
@@ -411,7 +412,7 @@ final class MembershipSimulation {
         return refusal;
     }
 
-    // The end
+    // Final repair
 
     private void repair() {
         network.note(() -> "repair");

@@ -23,13 +23,13 @@ class SeedListTest {
         return new Member("m" + number, "10.0.0." + number, 7800);
     }
 
-    /** One that starts. */
+    /** A starting member. */
     private static final class Newcomer {
         private final Member self;
         private final SeedList seeds;
-        /** With whom it has begun a cluster. */
+        /** The members with which it bootstrapped a cluster. */
         private List<Member> begun = List.of();
-        /** Who has begun the cluster that it is in. */
+        /** The member that bootstrapped its cluster. */
         private String cluster;
 
         Newcomer(Member self, List<Member> found) {
@@ -37,7 +37,7 @@ class SeedListTest {
             this.seeds = new SeedList(found);
         }
 
-        /** Asks all whom it knows; follows one that has begun a cluster with it, or begins one if it may. */
+        /** Probes all known members; follows one that has included it in a bootstrap, or bootstraps if it may. */
         void ask(Map<String, Newcomer> all) {
             List<Member> known = seeds.members();
             List<List<Member>> lists = new ArrayList<>();
@@ -76,7 +76,9 @@ class SeedListTest {
                         .toList());
     }
 
-    /** Members find some of the others, and some start again before there is a cluster, and find others then. */
+    /**
+     * Each member finds only some of the others; some restart before there is a cluster, and then find different ones.
+     */
     @Test
     @Tag("sampled")
     void oneMemberIsNotOfTwoClustersThatServe() {

@@ -5,7 +5,7 @@ import io.concordcache.raft.wire.ClusterId;
 import java.util.HashMap;
 import java.util.Map;
 
-/** What one incarnation of a member stores. */
+/** The stored data of one incarnation of a member. */
 final class SimulatedDirectory {
     final long number;
     final Map<String, Long> initialDirectories = new HashMap<>();

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** Judges what the simulated clusters acknowledge and return. */
+/** Checks the writes that the simulated clusters acknowledge and the reads that they return. */
 final class SimulatedHistory {
     private final Set<Object> superseded = new HashSet<>();
     private final Set<Object> recoveries = new HashSet<>();

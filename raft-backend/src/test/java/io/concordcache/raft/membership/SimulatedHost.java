@@ -14,7 +14,7 @@ final class SimulatedHost {
     /** Null while no process runs. */
     SimulatedMember running;
 
-    /** Why the last process ended by itself. */
+    /** Why the last process exited by itself. */
     String exitMessage;
 
     /** False after it was scaled away. */

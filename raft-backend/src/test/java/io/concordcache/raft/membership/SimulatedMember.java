@@ -16,7 +16,7 @@ final class SimulatedMember {
     final MemberPolicy policy;
     final PeerSeedLists introductions;
 
-    /** On the leader: when each member last answered. */
+    /** On the leader: when each member last responded. */
     final Map<String, Long> answeredAt = new HashMap<>();
 
     boolean isPaused;
@@ -28,7 +28,7 @@ final class SimulatedMember {
     SimulatedEntry applied;
     String problem;
 
-    /** An earlier answer to a probe, which may still be in flight. */
+    /** An earlier response to a probe, which may still be in flight. */
     Here earlier;
 
     SimulatedMember(SimulatedHost host, SimulatedDirectory directory, MemberContext context, long now) {

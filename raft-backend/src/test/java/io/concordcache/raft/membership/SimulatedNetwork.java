@@ -12,7 +12,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.function.Supplier;
 
-/** The running members, who reaches whom, and the time. */
+/** The running members, their connectivity, and the clock. */
 final class SimulatedNetwork {
     final Random random;
     final Rules rules;
@@ -36,7 +36,7 @@ final class SimulatedNetwork {
         }
     }
 
-    /** Whoever answers the caller at this member's address; null for nobody. */
+    /** Returns the member that the caller reaches at this member's address, or null. */
     SimulatedMember at(Member address, SimulatedMember caller) {
         for (SimulatedMember member : members) {
             if (member.self().port() == address.port()

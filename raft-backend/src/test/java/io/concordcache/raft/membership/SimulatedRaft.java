@@ -27,7 +27,7 @@ final class SimulatedRaft {
         this.history = history;
     }
 
-    /** The member itself, if it takes a Raft message from the sender. */
+    /** Returns the member itself, if it accepts a Raft message from the sender. */
     private SimulatedMember reach(Member member, SimulatedMember sender) {
         SimulatedMember peer = member.id().equals(sender.self().id()) ? sender : network.at(member, sender);
         return peer != null
@@ -190,7 +190,7 @@ final class SimulatedRaft {
         }
         own.log = own.log.next(own.term, next, own.log.lineage());
         network.note(() -> "change to " + next);
-        // A removed voter learns of it with the joint configuration; a removed replica may not.
+        // A removed voter learns of it with the joint configuration; a removed learner may not.
         replicate(
                 leader,
                 Stream.concat(next.all().stream(), now.voters().stream().filter(answers))

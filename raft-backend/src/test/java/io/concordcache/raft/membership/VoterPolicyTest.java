@@ -105,7 +105,7 @@ class VoterPolicyTest {
         assertThat(without("a", seats("a", ""))).isEqualTo(seats("a", ""));
     }
 
-    /** Two of three have ended with what they have on disk; the second leaves so that the first can go on alone. */
+    /** Two of three have stopped with their data on disk; the second leaves so that the first can continue alone. */
     @Test
     void whoeverIsLeftCanGoOn() {
         silent("c", 5_000);
@@ -113,7 +113,7 @@ class VoterPolicyTest {
         assertThat(without("b", seats("a b c d e", ""))).isEqualTo(seats("a c d e", ""));
     }
 
-    /** Else the one that is away might be needed for a majority without the one that leaves. */
+    /** Otherwise the unreachable voter might be needed for a quorum once this one has left. */
     @Test
     void nobodyLeavesBeforeItIsKnownWhoAnswers() {
         seen.put(member("c"), new VoterPolicy.Seen(700, -1));
@@ -122,7 +122,7 @@ class VoterPolicyTest {
         assertThat(without("b", seats("a b c", ""))).isEqualTo(seats("a", ""));
     }
 
-    /** Whatever comes, goes and is silent: nobody is lost or in two places, and the changes come to an end. */
+    /** Whichever members join, leave or fall silent, none is lost or listed twice, and the changes terminate. */
     @Test
     void eachSeriesOfChangesEnds() {
         for (long seed = 1; seed <= 5_000; seed++) {

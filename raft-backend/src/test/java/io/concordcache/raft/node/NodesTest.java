@@ -91,7 +91,7 @@ class NodesTest {
         }
     }
 
-    /** Each application finds another file by the same URI. */
+    /** The same URI resolves to a different file for each application. */
     @Test
     void otherSettingsOfAResourceHaveAStoreOfTheirOwn() {
         URI resource = URI.create("concord:classpath:concord.yaml");
@@ -145,7 +145,7 @@ class NodesTest {
         return sockets.stream().map(each -> "127.0.0.1:" + each.getLocalPort()).toList();
     }
 
-    /** The directory can be held by one store only, so an open must share the store or wait for its end. */
+    /** Only one store can hold the directory, so an open must share the store or wait for it to close. */
     @Test
     void usersComeAndGoConcurrently(@TempDir Path directory) throws Exception {
         URI uri = URI.create("concord:local?durability=disk&directory=" + directory);

@@ -34,7 +34,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What the policy has chosen leaves the cache, whatever happens to the log meanwhile, and in few rounds. */
+/** Entries that the policy has chosen are evicted in few rounds, whatever happens to the log meanwhile. */
 class EvictorTest {
     private static final int BOUND = 100;
 
@@ -121,12 +121,12 @@ class EvictorTest {
 
     private void awaitQuiet() {
         Awaitility.await().until(() -> {
-            var unused = scheduler.submit(() -> {}).get(); // what ran before has ended
+            var unused = scheduler.submit(() -> {}).get(); // earlier tasks have finished
             return scheduler.getQueue().isEmpty();
         });
     }
 
-    /** And then nothing runs, for a process that nobody uses is to sleep. */
+    /** Afterwards nothing is scheduled, so that an idle process stays idle. */
     @Test
     void readsAreToldOfAfterAWhile() throws Exception {
         var written = commit.submit(putAll(0, 2 * BOUND), 5_000).get(10, TimeUnit.SECONDS);
@@ -138,7 +138,7 @@ class EvictorTest {
         awaitQuiet();
     }
 
-    /** Evictions that do not reach the log within the timeout would leave their entries there for good. */
+    /** Evictions that do not reach the log within the timeout would otherwise leave their entries forever. */
     @Test
     void anEvictionThatFailsIsTriedAgain() throws Exception {
         LogEntry registration = LogEntry.registration(0);

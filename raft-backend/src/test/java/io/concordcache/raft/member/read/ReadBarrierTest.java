@@ -20,7 +20,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** The barrier with members whose answers the test gives. */
+/** Tests the barrier with scripted responses from its peers. */
 @Timeout(30)
 class ReadBarrierTest {
     private record Asked(Member member, CompletableFuture<Position> answer) {}
@@ -66,7 +66,7 @@ class ReadBarrierTest {
             return applied.await(index);
         }
     };
-    /** No round of it ends by time. */
+    /** Its rounds never time out. */
     private ReadBarrier barrier = new ReadBarrier(group, scheduler, TimeUnit.DAYS.toMillis(1));
 
     @AfterEach
@@ -75,7 +75,7 @@ class ReadBarrierTest {
         scheduler.shutdownNow();
     }
 
-    /** Answers the newest question to a member, once there have been so many to it. */
+    /** Responds to the newest request to a member, once it has received this many. */
     private void answer(Member member, int times, Position position) {
         List<Asked> to = new ArrayList<>();
         await().until(() -> {

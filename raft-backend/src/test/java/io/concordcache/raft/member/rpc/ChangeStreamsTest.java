@@ -47,7 +47,7 @@ class ChangeStreamsTest {
         return stalled;
     }
 
-    /** Takes messages when it is told to. */
+    /** Accepts messages only when the test allows it. */
     private static final class Connection extends ServerCallStreamObserver<ByteBuffer> {
         private final List<Response.Changes> messages = new ArrayList<>();
         private boolean ready = true;
@@ -101,7 +101,7 @@ class ChangeStreamsTest {
         public void onCompleted() {}
     }
 
-    /** Each with a value before and one after, of a megabyte. */
+    /** Each change has an old and a new value of a megabyte. */
     private void change(int count, long index) {
         change(1, count, MB, index);
     }
@@ -230,7 +230,7 @@ class ChangeStreamsTest {
         assertThat(last().index()).isEqualTo(1_000);
     }
 
-    /** As when many entries end at once. */
+    /** As when many entries expire at once. */
     @Test
     void oneEntryOfTheLogThatChangesTooMuchIsMissed() {
         feed.begin(0, 0);
@@ -242,7 +242,7 @@ class ChangeStreamsTest {
         assertThat(last().changes()).hasSize(1);
     }
 
-    /** The thread that applies the log would end with it, and the replica. */
+    /** Otherwise the failure would stop the apply thread, and with it the replica. */
     @Test
     void whatCannotBeSentIsMissedAndStopsNobody() {
         feed.begin(0, 0);
