@@ -105,7 +105,7 @@ final class MemberComponents {
     final ScheduledExecutorService scheduler;
     final ExecutorService snapshotWriter;
 
-    final StoreRegistrations users;
+    final StoreRegistrations registrations;
     private final Observers observers;
     private final Traces traces;
     private final Subscriptions subscriptions;
@@ -122,7 +122,7 @@ final class MemberComponents {
     /** Commits the writes of callers. */
     final GroupCommit commit;
     /** Commits evictions, ticks and read leases separately, so that callers do not wait for them. */
-    final GroupCommit upkeep;
+    final GroupCommit backgroundCommit;
 
     final Writes writes;
     private final Ticker ticker;
@@ -137,19 +137,19 @@ final class MemberComponents {
     private final MemberBudgets budgets;
     private final MemoryPressure pressure;
     final Evictor evictor;
-    final MemberStatusReporter standing;
+    final MemberStatusReporter statusReporter;
     final PeerReconnector reconnector;
     final MemberSnapshots snapshots;
     final StateExport copy;
-    final ChangeStreams feeds;
+    final ChangeStreams changeStreams;
     final BufferPool buffers;
 
     final FeatureLevelUpgrader levels;
     final FeatureLevelReconciler levelReconciler;
     final @Nullable MemberAdmin admin;
     final @Nullable MembershipMonitor monitor;
-    final @Nullable VoterReconciler seats;
-    final @Nullable GracefulShutdown departure;
+    final @Nullable VoterReconciler voterReconciler;
+    final @Nullable GracefulShutdown gracefulShutdown;
     private final @Nullable IdentityFile identity;
     private final @Nullable MemberService service;
 
@@ -162,13 +162,13 @@ final class MemberComponents {
     MemberComponents(
             MemberSettings settings,
             StoreDirectory directory,
-            StoreRegistrations users,
+            StoreRegistrations registrations,
             @Nullable Predecessor predecessor) {
-        this.users = users;
-        this.observers = users.observers();
-        this.traces = users.traces();
-        this.subscriptions = users.subscriptions();
-        this.meters = new MemberMeters(users.uses());
+        this.registrations = registrations;
+        this.observers = registrations.observers();
+        this.traces = registrations.traces();
+        this.subscriptions = registrations.subscriptions();
+        this.meters = new MemberMeters(registrations.uses());
         this.settings = settings;
         this.cluster = settings.cluster();
         this.directory = directory;
@@ -180,7 +180,7 @@ final class MemberComponents {
         snapshotWriter = Executors.newSingleThreadExecutor(Threads.daemon("concord-snapshot"));
         linkCompression = new LinkCompression(settings.linkCompression());
         forwarding = new PeerClient(settings.clusterName(), linkCompression, tls, traces);
-        buffers = new BufferPool(users.memory());
+        buffers = new BufferPool(registrations.memory());
         clients = new ClientLeaseManager(
                 cluster == null ? Duration.ZERO : settings.readLease(),
                 this::ownLease,
@@ -189,49 +189,49 @@ final class MemberComponents {
                 this::confirmed,
                 buffers);
         replica = new Replica(
-                settings, users.memory(), directory.path(), clock, clients, snapshotWriter, new News());
+                settings, registrations.memory(), directory.path(), clock, clients, snapshotWriter, new News());
         replicaSupervisor = new ReplicaSupervisor(replica, new Starter());
 
-        budgets = new MemberBudgets(cluster == null ? null : cluster.self(), users.memory(), forwarding.channels());
-        pressure = new MemoryPressure(this::dataLimit, users.memory());
+        budgets = new MemberBudgets(cluster == null ? null : cluster.self(), registrations.memory(), forwarding.channels());
+        pressure = new MemoryPressure(this::dataLimit, registrations.memory());
         WriteAdmission admission = new WriteAdmission(
-                () -> replica.isLeading() ? replica.state() : null, this::dataLimit, this::growing, users.memory());
+                () -> replica.isLeading() ? replica.state() : null, this::dataLimit, this::growing, registrations.memory());
         writer = new LogWriter(
                 cluster, replica::stateMachine, replica::memberOrNull, forwarding, observers, traces, admission);
-        commit = groupCommit(users.breaker());
-        upkeep = groupCommit(CircuitBreaker.disabled());
+        commit = groupCommit(registrations.breaker());
+        backgroundCommit = groupCommit(CircuitBreaker.disabled());
         writes = new Writes(commit, settings.limits(), settings.operationTimeout(), observers);
-        ticker = new Ticker(clock, scheduler, upkeep);
+        ticker = new Ticker(clock, scheduler, backgroundCommit);
 
         PeerConnections others = new PeerConnections(cluster, replica, forwarding);
         barrier = new ReadBarrier(others, scheduler);
         reconnector = new PeerReconnector(others);
-        evictor = new Evictor(upkeep, forwarding.channels(), scheduler, replica::state, new Lead(), pressure);
-        standing = new MemberStatusReporter(settings, directory, replica, barrier, meters, clients, users);
+        evictor = new Evictor(backgroundCommit, forwarding.channels(), scheduler, replica::state, new Lead(), pressure);
+        statusReporter = new MemberStatusReporter(settings, directory, replica, barrier, meters, clients, registrations);
         leases = new ReadLeaseManager(
                 cluster == null ? "" : cluster.self().id(),
                 cluster == null ? Duration.ZERO : settings.readLease(),
                 replica::stateMachine,
                 replica::memberOrNull,
                 scheduler,
-                upkeep,
+                backgroundCommit,
                 clients);
-        consistency = new ReadConsistency(settings, replica, leases::wanted, barrier, clock, writes, users);
+        consistency = new ReadConsistency(settings, replica, leases::wanted, barrier, clock, writes, registrations);
         reads = new MemberReads(consistency, replica, evictor, cluster == null);
-        feeds = new ChangeStreams(subscriptions, replica, consistency, buffers, settings.limits());
-        snapshots = new MemberSnapshots(replica, upkeep, group());
+        changeStreams = new ChangeStreams(subscriptions, replica, consistency, buffers, settings.limits());
+        snapshots = new MemberSnapshots(replica, backgroundCommit, group());
         copy = new StateExport(writes, replica, directory);
 
-        users.memory().trackData(this::dataSize);
+        registrations.memory().trackData(this::dataSize);
         if (cluster == null) {
             memberCheck = MemberCheck.none();
             identity = null;
             admin = null;
             monitor = null;
-            seats = null;
-            departure = null;
+            voterReconciler = null;
+            gracefulShutdown = null;
             service = null;
-            levels = new FeatureLevelUpgrader(replica, upkeep, null, settings.operationTimeout());
+            levels = new FeatureLevelUpgrader(replica, backgroundCommit, null, settings.operationTimeout());
             levelReconciler = new FeatureLevelReconciler(settings.featureLevel(), replica::level, levels::raise);
             return;
         }
@@ -239,24 +239,24 @@ final class MemberComponents {
                 ? MemberCheck.none()
                 : MemberCheck.of(new KnownMembers(cluster, this::currentMembers, forwarding.channels()));
         identity = IdentityFile.of(directory.path(), cluster.self());
-        seats = new VoterReconciler(cluster, replica);
+        voterReconciler = new VoterReconciler(cluster, replica);
         boolean hasDisk = settings.durability() != Durability.MEMORY;
         LogPosition retired = new IncarnationFiles(directory.path(), settings.clusterName()).restorable(cluster);
         MemberContext context = new MemberContext(
                 cluster, hasDisk, settings.readLease(), predecessor, retired, new SecureRandom()::nextLong);
-        monitor = new MembershipMonitor(context, identity, replicaSupervisor, standing, forwarding.channels());
-        levels = new FeatureLevelUpgrader(replica, upkeep, monitor, settings.operationTimeout());
+        monitor = new MembershipMonitor(context, identity, replicaSupervisor, statusReporter, forwarding.channels());
+        levels = new FeatureLevelUpgrader(replica, backgroundCommit, monitor, settings.operationTimeout());
         admin = new MemberAdmin(
-                settings, replicaSupervisor, seats, monitor, forwarding.channels(), snapshots, clients, levels, budgets);
+                settings, replicaSupervisor, voterReconciler, monitor, forwarding.channels(), snapshots, clients, levels, budgets);
         levelReconciler = new FeatureLevelReconciler(settings.featureLevel(), replica::level, admin::raiseLevel);
-        departure = new GracefulShutdown(cluster, admin, monitor.prober(), hasDisk);
-        RequestAuthorizer gate = new RequestAuthorizer(access, memberCheck, replica, consistency);
+        gracefulShutdown = new GracefulShutdown(cluster, admin, monitor.prober(), hasDisk);
+        RequestAuthorizer authorizer = new RequestAuthorizer(access, memberCheck, replica, consistency);
         service = new MemberService(
                 traces,
                 monitor.guard(),
-                gate,
-                new AppendHandler(settings, replica, writer, leases.notifier(), gate, forwarding),
-                new StreamHandler(gate, feeds, consistency, reads, copy),
+                authorizer,
+                new AppendHandler(settings, replica, writer, leases.notifier(), authorizer, forwarding),
+                new StreamHandler(authorizer, changeStreams, consistency, reads, copy),
                 List.of(
                         new PeerHandler(
                                 cluster.self(),
@@ -273,10 +273,10 @@ final class MemberComponents {
 
     private @Nullable Response answerFromSettings(Request request) {
         if (request instanceof Request.ServerDefinition asked && !asked.cache().isEmpty()) {
-            return new Response.ServerDefinition(users.serverDefinitions().apply(asked.cache()));
+            return new Response.ServerDefinition(registrations.serverDefinitions().apply(asked.cache()));
         }
         return request instanceof Request.Memory
-                ? new Response.Memory(users.memory().use(), users.memory().dataBounds())
+                ? new Response.Memory(registrations.memory().use(), registrations.memory().dataBounds())
                 : null;
     }
 
@@ -297,7 +297,7 @@ final class MemberComponents {
      * leader.
      */
     private List<Member> currentMembers() {
-        return standing.leader() != null || monitor == null
+        return statusReporter.leader() != null || monitor == null
                 ? replica.members()
                 : Stream.concat(replica.members().stream(), monitor.discovered().stream())
                         .toList();
@@ -411,8 +411,8 @@ final class MemberComponents {
 
         @Override
         public void applied(Applied applied, CacheState state, long index) {
-            users.memory().trimNearCaches();
-            feeds.applied(index, clock);
+            registrations.memory().trimNearCaches();
+            changeStreams.applied(index, clock);
             if (replica.isLeading()) {
                 evictor.applied(applied.changes(), state);
                 ticker.due(state.nextDeadline());
@@ -421,7 +421,7 @@ final class MemberComponents {
 
         @Override
         public void advanced(long index) {
-            feeds.applied(index, clock);
+            changeStreams.applied(index, clock);
             if (cluster != null) {
                 leases.stabilize();
             }
@@ -460,13 +460,13 @@ final class MemberComponents {
 
         @Override
         public void fatal(Error error) {
-            users.errors().record(Thread.currentThread(), error);
+            registrations.errors().record(Thread.currentThread(), error);
         }
 
         @Override
         public void failed(StoreUnavailableException why) {
             commit.closeBecause(why);
-            upkeep.closeBecause(why);
+            backgroundCommit.closeBecause(why);
         }
     }
 
@@ -479,7 +479,7 @@ final class MemberComponents {
 
         @Override
         public @Nullable Member member() {
-            return standing.leader();
+            return statusReporter.leader();
         }
     }
 }

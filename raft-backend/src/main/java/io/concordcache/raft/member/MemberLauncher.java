@@ -39,30 +39,30 @@ final class MemberLauncher {
      *
      * @throws StartException if the start fails; the message says why and what to do
      */
-    static MemberLifecycle open(MemberSettings settings, StoreRegistrations users, Handover handover) {
+    static MemberLifecycle open(MemberSettings settings, StoreRegistrations registrations, Handover handover) {
         RatisVersion.require();
         EngineLog.quiet();
         requireLibrary(settings.linkCompression());
         StoreDirectory directory = settings.durability() == Durability.MEMORY
                 ? StoreDirectory.temporary(
-                        settings.cluster() != null, users.memory().dataLimit())
+                        settings.cluster() != null, registrations.memory().dataLimit())
                 : StoreDirectory.open(Objects.requireNonNull(settings.directory()));
-        MemberLifecycle life;
+        MemberLifecycle lifecycle;
         try {
             ClusterSettings cluster = settings.cluster();
-            life = new MemberLifecycle(
+            lifecycle = new MemberLifecycle(
                     cluster == null
-                            ? new MemberComponents(settings, directory, users, null)
-                            : incarnate(settings, cluster, directory, users, handover));
+                            ? new MemberComponents(settings, directory, registrations, null)
+                            : incarnate(settings, cluster, directory, registrations, handover));
         } catch (RuntimeException | Error e) {
             directory.close();
             throw e;
         }
         try {
-            life.start(handover.decision() instanceof Decision.Bootstrap bootstrap ? bootstrap : null);
-            return life;
+            lifecycle.start(handover.decision() instanceof Decision.Bootstrap bootstrap ? bootstrap : null);
+            return lifecycle;
         } catch (RuntimeException | Error e) {
-            life.close();
+            lifecycle.close();
             throw e;
         }
     }
@@ -71,7 +71,7 @@ final class MemberLauncher {
             MemberSettings settings,
             ClusterSettings cluster,
             StoreDirectory directory,
-            StoreRegistrations users,
+            StoreRegistrations registrations,
             Handover handover) {
         IncarnationFiles files = new IncarnationFiles(directory.path(), settings.clusterName());
         Decision decision = handover.decision();
@@ -99,7 +99,7 @@ final class MemberLauncher {
         } catch (IOException e) {
             throw new StartException("the directory " + directory.path() + " cannot be read or written: " + e, e);
         }
-        return new MemberComponents(settings.with(cluster.withSelf(self)), directory, users, predecessor);
+        return new MemberComponents(settings.with(cluster.withSelf(self)), directory, registrations, predecessor);
     }
 
     /** Fails at startup rather than at the first large entry. */

@@ -56,7 +56,7 @@ final class MemberLifecycle {
     /** Container platforms allow a process 10 to 30 seconds to shut down. */
     private static final Duration LEAVE_TIMEOUT = Duration.ofSeconds(10);
 
-    private final MemberComponents parts;
+    private final MemberComponents components;
     private final ErrorWatchdog watchdog;
 
     /** The read barrier that startup is waiting for, or null. Confined to the starting thread. */
@@ -65,13 +65,13 @@ final class MemberLifecycle {
     /** Whether this member has served, and so has to leave its cluster on shutdown. */
     private volatile boolean served;
 
-    MemberLifecycle(MemberComponents parts) {
-        this.parts = parts;
-        this.watchdog = new ErrorWatchdog(parts.users.errors(), parts.replicaSupervisor, parts.admin);
+    MemberLifecycle(MemberComponents components) {
+        this.components = components;
+        this.watchdog = new ErrorWatchdog(components.registrations.errors(), components.replicaSupervisor, components.admin);
     }
 
     MemberComponents parts() {
-        return parts;
+        return components;
     }
 
     /**
@@ -80,19 +80,19 @@ final class MemberLifecycle {
      * @param bootstrap the bootstrap that the previous incarnation decided, or null
      */
     void start(Decision.@Nullable Bootstrap bootstrap) {
-        parts.replicaSupervisor.start();
+        components.replicaSupervisor.start();
         try {
-            if (parts.monitor != null) {
-                parts.monitor.start(bootstrap);
+            if (components.monitor != null) {
+                components.monitor.start(bootstrap);
             }
         } catch (IOException e) {
-            throw StartupChecks.startException(parts.settings, parts.directory.path(), e);
+            throw StartupChecks.startException(components.settings, components.directory.path(), e);
         }
     }
 
     /** Completes with the decision that ends this incarnation; never for a single node. */
     CompletableFuture<Decision> ended() {
-        return parts.monitor == null ? new CompletableFuture<>() : parts.monitor.ended();
+        return components.monitor == null ? new CompletableFuture<>() : components.monitor.ended();
     }
 
     /**
@@ -101,29 +101,29 @@ final class MemberLifecycle {
      * @return false if this incarnation has {@link #ended} instead
      */
     boolean awaitService() {
-        ClusterSettings cluster = parts.cluster;
+        ClusterSettings cluster = components.cluster;
         if (cluster == null) {
-            parts.replicaSupervisor.awaitLead();
+            components.replicaSupervisor.awaitLead();
         } else if (!awaitCluster(cluster)) {
             return false;
         }
-        boolean isNew = parts.monitor == null
-                ? parts.replica.state().lastStamp() == Stamp.ZERO
-                : parts.monitor.hasBootstrapped();
-        parts.commit.start();
-        parts.upkeep.start();
+        boolean isNew = components.monitor == null
+                ? components.replica.state().lastStamp() == Stamp.ZERO
+                : components.monitor.hasBootstrapped();
+        components.commit.start();
+        components.backgroundCommit.start();
         if (cluster == null || !isToBeAdded(cluster)) {
-            parts.levelReconciler.start(isNew);
-            repeat(parts.levelReconciler::reconcile, FeatureLevelReconciler.INTERVAL_MILLIS);
+            components.levelReconciler.start(isNew);
+            repeat(components.levelReconciler::reconcile, FeatureLevelReconciler.INTERVAL_MILLIS);
         }
         repeat(
-                parts.snapshots::shortenIdleLog,
-                parts.settings.snapshots().interval().toMillis());
-        repeat(parts::pollBudgets, MemberBudgets.POLL_MILLIS);
-        if (parts.cluster != null) {
+                components.snapshots::shortenIdleLog,
+                components.settings.snapshots().interval().toMillis());
+        repeat(components::pollBudgets, MemberBudgets.POLL_MILLIS);
+        if (components.cluster != null) {
             repeat(this::supervise, SUPERVISE_MILLIS);
         }
-        Access access = parts.access;
+        Access access = components.access;
         if (access != null) {
             repeat(() -> lookAt(access), FileWatch.LOOK_MILLIS);
         }
@@ -139,25 +139,25 @@ final class MemberLifecycle {
     }
 
     private void tellTheLog() {
-        String data = parts.settings.durability() == Durability.MEMORY
-                ? "data is lost when " + (parts.cluster == null ? "it stops" : "a majority of the members stops")
+        String data = components.settings.durability() == Durability.MEMORY
+                ? "data is lost when " + (components.cluster == null ? "it stops" : "a majority of the members stops")
                         + " (durability memory)" + temporaryFiles()
-                : "data in " + parts.directory.path() + " (durability "
-                        + parts.settings.durability().name().toLowerCase(Locale.ROOT) + ")";
-        if (parts.cluster == null) {
-            parts.log.serves("cluster '" + parts.settings.clusterName() + "', single node", null, data);
+                : "data in " + components.directory.path() + " (durability "
+                        + components.settings.durability().name().toLowerCase(Locale.ROOT) + ")";
+        if (components.cluster == null) {
+            components.log.serves("cluster '" + components.settings.clusterName() + "', single node", null, data);
             return;
         }
-        String who = "member " + parts.cluster.self() + " of cluster '" + parts.settings.clusterName() + "'";
-        if (isToBeAdded(parts.cluster)) {
-            parts.log.waits(who, "to be added");
+        String who = "member " + components.cluster.self() + " of cluster '" + components.settings.clusterName() + "'";
+        if (isToBeAdded(components.cluster)) {
+            components.log.waits(who, "to be added");
             return;
         }
-        Member leads = parts.standing.leader();
-        parts.log.serves(
+        Member leads = components.statusReporter.leader();
+        components.log.serves(
                 who,
                 leads,
-                "members " + parts.replica.members() + ", " + (leads == null ? "nobody" : leads.id()) + " leads; "
+                "members " + components.replica.members() + ", " + (leads == null ? "nobody" : leads.id()) + " leads; "
                         + data);
     }
 
@@ -166,51 +166,51 @@ final class MemberLifecycle {
      * entries.
      */
     private String temporaryFiles() {
-        return parts.cluster == null
+        return components.cluster == null
                 ? ""
                 : "; until this member stops, its entries are also in unencrypted temporary files in "
-                        + parts.directory.path() + ": up to 2 snapshots of all entries, and a log of about "
-                        + Math.max(1, parts.settings.snapshots().bytes() >> 20)
+                        + components.directory.path() + ": up to 2 snapshots of all entries, and a log of about "
+                        + Math.max(1, components.settings.snapshots().bytes() >> 20)
                         + " MB plus up to twice the size of a snapshot";
     }
 
     private void lookAt(Access access) {
         if (access.look()) {
-            parts.feeds.checkAll();
+            components.changeStreams.checkAll();
         }
     }
 
     private void repeat(Runnable task, long millis) {
-        var unused = parts.scheduler.scheduleWithFixedDelay(task, millis, millis, TimeUnit.MILLISECONDS);
+        var unused = components.scheduler.scheduleWithFixedDelay(task, millis, millis, TimeUnit.MILLISECONDS);
     }
 
     /** Waits until there is a leader and this replica is up to date; false if the incarnation ends first. */
     private boolean awaitCluster(ClusterSettings cluster) {
-        StartDeadline deadline = StartDeadline.of(parts.directory.path());
+        StartDeadline deadline = StartDeadline.of(components.directory.path());
         boolean hasSeenLeader = false;
-        while (parts.standing.leader() == null || !isUpToDate()) {
-            RatisMember member = parts.replica.memberOrNull();
+        while (components.statusReporter.leader() == null || !isUpToDate()) {
+            RatisMember member = components.replica.memberOrNull();
             if (ended().isDone()) {
                 return false;
             }
             if (isToBeAdded(cluster) && member != null && member.hasGroup()) {
                 return true;
             }
-            parts.replicaSupervisor.superviseStart();
-            StoreException why = parts.replica.unreadable();
-            if (why != null && !parts.replica.hasDiverged()) {
+            components.replicaSupervisor.superviseStart();
+            StoreException why = components.replica.unreadable();
+            if (why != null && !components.replica.hasDiverged()) {
                 throw new StartException(
-                        "the store in " + parts.directory.path() + " cannot serve: " + why.getMessage(), why);
+                        "the store in " + components.directory.path() + " cannot serve: " + why.getMessage(), why);
             }
-            hasSeenLeader |= parts.standing.leader() != null;
-            if (parts.monitor != null && parts.monitor.wasQueued()) {
+            hasSeenLeader |= components.statusReporter.leader() != null;
+            if (components.monitor != null && components.monitor.wasQueued()) {
                 deadline.deferred();
             }
             if (deadline.hasPassed(hasSeenLeader)) {
-                String usual = parts.standing.leader() == null ? "no leader was elected" : "it did not catch up";
-                throw new StartException("the member in " + parts.directory.path() + " did not serve within "
+                String usual = components.statusReporter.leader() == null ? "no leader was elected" : "it did not catch up";
+                throw new StartException("the member in " + components.directory.path() + " did not serve within "
                         + deadline.seconds() + " s: "
-                        + Objects.requireNonNullElse(parts.standing.problem(), usual + "; see concord status"));
+                        + Objects.requireNonNullElse(components.statusReporter.problem(), usual + "; see concord status"));
             }
             if (Thread.currentThread().isInterrupted()) {
                 throw new StartException("interrupted while the store was starting");
@@ -221,9 +221,9 @@ final class MemberLifecycle {
             awaitConnections();
         }
         try {
-            new IncarnationFiles(parts.directory.path(), parts.settings.clusterName()).deleteRetired();
+            new IncarnationFiles(components.directory.path(), components.settings.clusterName()).deleteRetired();
         } catch (IOException e) {
-            LOG.warn("The retired data in {} cannot be deleted: {}", parts.directory.path(), e.toString());
+            LOG.warn("The retired data in {} cannot be deleted: {}", components.directory.path(), e.toString());
         }
         return true;
     }
@@ -235,11 +235,11 @@ final class MemberLifecycle {
     private void awaitConnections() {
         long began = System.nanoTime();
         while (System.nanoTime() - began < CONNECT_NANOS) {
-            Voters voters = parts.replica.member().voters();
-            if (voters == null || parts.reconnector.areOpen(voters.others())) {
+            Voters voters = components.replica.member().voters();
+            if (voters == null || components.reconnector.areOpen(voters.others())) {
                 return;
             }
-            parts.reconnector.look(voters.others());
+            components.reconnector.look(voters.others());
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(CONNECT_PAUSE_MILLIS));
         }
     }
@@ -247,7 +247,7 @@ final class MemberLifecycle {
     /** Waits briefly for the read barrier. If it takes longer, it stays pending for the next call. */
     private boolean isUpToDate() {
         CompletableFuture<Void> pass =
-                catchUp == null || catchUp.isCompletedExceptionally() ? parts.barrier.await() : catchUp;
+                catchUp == null || catchUp.isCompletedExceptionally() ? components.barrier.await() : catchUp;
         catchUp = pass;
         try {
             pass.get(CATCH_UP_POLL_MILLIS, TimeUnit.MILLISECONDS);
@@ -261,69 +261,69 @@ final class MemberLifecycle {
     }
 
     private void supervise() {
-        if (parts.closed.get()) {
+        if (components.closed.get()) {
             return; // a member that is shutting down must not restart its server
         }
-        RatisMember started = parts.replica.memberOrNull();
+        RatisMember started = components.replica.memberOrNull();
         Voters voters = started == null ? null : started.voters();
         if (voters != null) {
-            parts.reconnector.look(voters.others());
+            components.reconnector.look(voters.others());
         }
-        parts.directory.checkFiles();
-        parts.replicaSupervisor.supervise();
-        if (parts.seats != null) {
-            parts.seats.look();
+        components.directory.checkFiles();
+        components.replicaSupervisor.supervise();
+        if (components.voterReconciler != null) {
+            components.voterReconciler.look();
         }
         if (voters != null) {
-            parts.log.leads(parts.standing.leader());
+            components.log.leads(components.statusReporter.leader());
         }
     }
 
     /** Shuts the member down, waiting up to 45 s, or 3 s if interrupted. Idempotent. */
     void close() {
-        if (!parts.closed.compareAndSet(false, true)) {
+        if (!components.closed.compareAndSet(false, true)) {
             return;
         }
         watchdog.close();
-        MembershipMonitor monitor = parts.monitor;
+        MembershipMonitor monitor = components.monitor;
         if (monitor != null) {
             monitor.close();
         }
-        RatisMember running = parts.replica.memberOrNull();
-        if (running != null && parts.cluster != null) {
-            parts.leases.giveBack();
-            if (parts.departure != null) {
-                parts.departure.run(running, served ? LEAVE_TIMEOUT : Duration.ZERO);
+        RatisMember running = components.replica.memberOrNull();
+        if (running != null && components.cluster != null) {
+            components.leases.giveBack();
+            if (components.gracefulShutdown != null) {
+                components.gracefulShutdown.run(running, served ? LEAVE_TIMEOUT : Duration.ZERO);
             }
         }
-        parts.replicaSupervisor.close();
-        parts.commit.close();
-        parts.upkeep.close();
-        parts.barrier.close();
-        parts.scheduler.shutdownNow();
+        components.replicaSupervisor.close();
+        components.commit.close();
+        components.backgroundCommit.close();
+        components.barrier.close();
+        components.scheduler.shutdownNow();
         Thread closer = Threads.daemon("concord-close").newThread(() -> {
-            parts.forwarding.close();
+            components.forwarding.close();
             if (monitor != null) {
                 monitor.awaitClosed();
             }
-            RatisMember ending = parts.replicaSupervisor.awaitStart();
+            RatisMember ending = components.replicaSupervisor.awaitStart();
             if (ending != null) {
                 ending.close();
-                parts.replicaSupervisor.awaitEnd(); // or the next store in this directory could find files still being written
+                components.replicaSupervisor.awaitEnd(); // or the next store in this directory could find files still being written
             }
-            if (parts.tls != null) {
-                parts.tls.close();
+            if (components.tls != null) {
+                components.tls.close();
             }
-            parts.buffers.close();
+            components.buffers.close();
             finishSnapshot();
-            parts.replica.stateMachine().release();
-            parts.directory.close();
+            components.replica.stateMachine().release();
+            components.directory.close();
         });
         closer.start();
         if (hasEnded(closer)) {
-            parts.log.ended();
+            components.log.ended();
         } else {
-            LOG.warn("the store in {} is still closing", parts.directory.path());
+            LOG.warn("the store in {} is still closing", components.directory.path());
         }
     }
 
@@ -346,14 +346,14 @@ final class MemberLifecycle {
     }
 
     private void finishSnapshot() {
-        parts.snapshotWriter.shutdown();
+        components.snapshotWriter.shutdown();
         try {
-            if (parts.snapshotWriter.awaitTermination(SNAPSHOT_GRACE_SECONDS, TimeUnit.SECONDS)) {
+            if (components.snapshotWriter.awaitTermination(SNAPSHOT_GRACE_SECONDS, TimeUnit.SECONDS)) {
                 return;
             }
-            parts.replica.stateMachine().release(); // cancels the snapshot; the log has all of its content
-            if (!parts.snapshotWriter.awaitTermination(SNAPSHOT_CANCEL_SECONDS, TimeUnit.SECONDS)) {
-                LOG.warn("a snapshot is still being written to {}", parts.directory.path());
+            components.replica.stateMachine().release(); // cancels the snapshot; the log has all of its content
+            if (!components.snapshotWriter.awaitTermination(SNAPSHOT_CANCEL_SECONDS, TimeUnit.SECONDS)) {
+                LOG.warn("a snapshot is still being written to {}", components.directory.path());
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -55,7 +55,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class MemberStore implements CacheStore {
     private final MemberSettings settings;
-    private final StoreRegistrations users;
+    private final StoreRegistrations registrations;
     private final MemberSupervisor supervisor;
     private final CompletableFuture<MemberSupervisor> constructed = new CompletableFuture<>();
 
@@ -63,7 +63,7 @@ public final class MemberStore implements CacheStore {
             MemberSettings settings, Function<String, CacheDefinition> serverDefinitions, FatalErrors errors) {
         this.settings = settings;
         MemoryBudget memory = MemoryBudget.ofMember(settings.limits().memory());
-        this.users = new StoreRegistrations(
+        this.registrations = new StoreRegistrations(
                 settings.cluster() == null
                         ? CircuitBreaker.disabled()
                         : new CircuitBreaker(settings.operationTimeout(), this::probe),
@@ -71,9 +71,9 @@ public final class MemberStore implements CacheStore {
                 errors,
                 serverDefinitions);
         try {
-            this.supervisor = new MemberSupervisor(settings, users);
+            this.supervisor = new MemberSupervisor(settings, registrations);
         } catch (RuntimeException | Error e) {
-            users.breaker().close();
+            registrations.breaker().close();
             memory.close();
             constructed.completeExceptionally(e);
             throw e;
@@ -135,7 +135,7 @@ public final class MemberStore implements CacheStore {
     }
 
     void awaitService() {
-        var unused = Threads.ownedBy(users.errors(), () -> {
+        var unused = Threads.ownedBy(registrations.errors(), () -> {
             supervisor.awaitService();
             return this;
         });
@@ -143,9 +143,9 @@ public final class MemberStore implements CacheStore {
 
     @Override
     public void close() {
-        users.breaker().close();
+        registrations.breaker().close();
         supervisor.close();
-        users.memory().close();
+        registrations.memory().close();
     }
 
     // Internals, also used by tests
@@ -198,9 +198,9 @@ public final class MemberStore implements CacheStore {
     }
 
     private Writes writesFor(Command command) {
-        MemberComponents parts = parts();
-        LogEntryValidator.requireLevel(command, parts.replica.level());
-        return parts.writes;
+        MemberComponents components = parts();
+        LogEntryValidator.requireLevel(command, components.replica.level());
+        return components.writes;
     }
 
     @Override
@@ -243,7 +243,7 @@ public final class MemberStore implements CacheStore {
 
     @Override
     public CacheDefinition serverDefinition(String name) {
-        return users.serverDefinitions().apply(name);
+        return registrations.serverDefinitions().apply(name);
     }
 
     @Override
@@ -258,23 +258,23 @@ public final class MemberStore implements CacheStore {
 
     @Override
     public @Nullable String outage() {
-        return users.breaker().outage();
+        return registrations.breaker().outage();
     }
 
     @Override
     public @Nullable String fatalError() {
-        return users.errors().problem();
+        return registrations.errors().problem();
     }
 
     @Override
     public Subscription onOutageChange(Runnable listener) {
-        return users.breaker().onChange(listener);
+        return registrations.breaker().onChange(listener);
     }
 
     @Override
     public Subscription subscribe(long cacheId, ChangeListener listener) {
         parts().consistency.ready(ReadLevel.EVENTUAL);
-        return users.subscriptions().add(cacheId, listener);
+        return registrations.subscriptions().add(cacheId, listener);
     }
 
     @Override
@@ -313,13 +313,13 @@ public final class MemberStore implements CacheStore {
 
     @Override
     public MemoryBudget memory() {
-        return users.memory();
+        return registrations.memory();
     }
 
     /** Sums user and background commit metrics. */
     private StoreMetrics.CommitMetrics commitMetrics() {
         StoreMetrics.CommitMetrics callers = latest().commit.metrics();
-        StoreMetrics.CommitMetrics own = latest().upkeep.metrics();
+        StoreMetrics.CommitMetrics own = latest().backgroundCommit.metrics();
         return new StoreMetrics.CommitMetrics(
                 callers.commands() + own.commands(),
                 callers.entries() + own.entries(),
@@ -335,39 +335,39 @@ public final class MemberStore implements CacheStore {
     private StoreMetrics.MemberMetrics memberMetrics() {
         if (!latest().closed.get()) {
             try {
-                return latest().standing.metrics(latest().replica.memberOrNull());
+                return latest().statusReporter.metrics(latest().replica.memberOrNull());
             } catch (IllegalStateException e) { // the log may have been closed concurrently
                 if (!latest().closed.get()) {
                     throw e;
                 }
             }
         }
-        return latest().standing.metrics(null);
+        return latest().statusReporter.metrics(null);
     }
 
     @Override
     public Subscription observe(StoreObserver observer) {
-        return users.observers().add(observer);
+        return registrations.observers().add(observer);
     }
 
     @Override
     public Subscription countUse(String cache, Supplier<CacheUse> counts) {
-        return users.uses().add(cache, counts);
+        return registrations.uses().add(cache, counts);
     }
 
     @Override
     public void used(String cache, StoreObserver.Use use, long nanos) {
-        users.observers().used(cache, use, nanos);
+        registrations.observers().used(cache, use, nanos);
     }
 
     @Override
     public void trace(@Nullable Tracing tracing) {
-        users.traces().set(tracing);
+        registrations.traces().set(tracing);
     }
 
     @Override
     public @Nullable Tracing tracing() {
-        return users.traces().get();
+        return registrations.traces().get();
     }
 
     @Override

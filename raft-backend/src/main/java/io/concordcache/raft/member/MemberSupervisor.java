@@ -26,7 +26,7 @@ final class MemberSupervisor implements AutoCloseable {
     private static final long RESTARTS_NANOS = TimeUnit.MINUTES.toNanos(2);
 
     private final MemberSettings settings;
-    private final StoreRegistrations users;
+    private final StoreRegistrations registrations;
 
     private volatile MemberLifecycle latest;
 
@@ -43,10 +43,10 @@ final class MemberSupervisor implements AutoCloseable {
      *
      * @throws StartException if the start fails; the message says why and what to do
      */
-    MemberSupervisor(MemberSettings settings, StoreRegistrations users) {
+    MemberSupervisor(MemberSettings settings, StoreRegistrations registrations) {
         this.settings = settings;
-        this.users = users;
-        this.latest = MemberLauncher.open(settings, users, MemberLauncher.Handover.NONE);
+        this.registrations = registrations;
+        this.latest = MemberLauncher.open(settings, registrations, MemberLauncher.Handover.NONE);
     }
 
     MemberLifecycle latest() {
@@ -55,13 +55,13 @@ final class MemberSupervisor implements AutoCloseable {
 
     /** @throws StoreUnavailableException if the member has never served */
     MemberComponents serving() {
-        MemberComponents parts = serving;
-        if (parts == null) {
-            String problem = latest.parts().standing.problem();
+        MemberComponents components = serving;
+        if (components == null) {
+            String problem = latest.parts().statusReporter.problem();
             throw new StoreUnavailableException(
                     "this member is still starting" + (problem == null ? "" : ": " + problem));
         }
-        return parts;
+        return components;
     }
 
     /**
@@ -99,7 +99,7 @@ final class MemberSupervisor implements AutoCloseable {
 
     private void open(MemberLauncher.Handover handover) {
         if (!closed) {
-            latest = MemberLauncher.open(settings, users, handover);
+            latest = MemberLauncher.open(settings, registrations, handover);
         }
         if (closed) {
             latest.close();
@@ -128,7 +128,7 @@ final class MemberSupervisor implements AutoCloseable {
                 open(handover);
                 handover = afterFailure(latest);
                 awaitService();
-                users.subscriptions().publishMissed();
+                registrations.subscriptions().publishMissed();
                 return;
             } catch (RuntimeException e) { // only this loop retries
                 if (!closed) {
@@ -163,8 +163,8 @@ final class MemberSupervisor implements AutoCloseable {
         }
     }
 
-    private static String cannotServe(MemberLifecycle life, Decision decision) {
-        return "the member in " + life.parts().directory.path() + " cannot serve: " + why(decision);
+    private static String cannotServe(MemberLifecycle lifecycle, Decision decision) {
+        return "the member in " + lifecycle.parts().directory.path() + " cannot serve: " + why(decision);
     }
 
     private static String why(Decision decision) {

@@ -39,7 +39,7 @@ final class QuorumProbe implements CircuitBreaker.Probe {
 
     @Override
     public String failure() {
-        String problem = latest.get().standing.problem();
+        String problem = latest.get().statusReporter.problem();
         return "this member cannot reach a majority of the members, or cannot catch up with them"
                 + (problem == null ? "" : "; " + problem);
     }

@@ -24,8 +24,8 @@ public record Membership(List<Member> voters, List<Member> replicas) {
 
     /** Makes up to {@code voters} members at the start of the list voters, and the rest learners. */
     public static Membership of(List<Member> members, int voters) {
-        int most = Math.min(voters, members.size());
-        return new Membership(members.subList(0, most), members.subList(most, members.size()));
+        int count = Math.min(voters, members.size());
+        return new Membership(members.subList(0, count), members.subList(count, members.size()));
     }
 
     /** Returns the configuration that a member reports. */

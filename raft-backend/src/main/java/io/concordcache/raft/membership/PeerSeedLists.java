@@ -20,7 +20,7 @@ public final class PeerSeedLists {
     /** More than a cluster has members. */
     private static final int MAX_CONTACTS = 128;
 
-    private record Contact(Member member, long heardAt) {}
+    private record Contact(Member member, long seenAt) {}
 
     private final List<Member> seeds;
     private final Map<String, List<Member>> lists = new HashMap<>();
@@ -57,7 +57,7 @@ public final class PeerSeedLists {
     }
 
     synchronized List<Member> contacts(long nowNanos) {
-        contacts.values().removeIf(contact -> nowNanos - contact.heardAt > CONTACT_NANOS);
+        contacts.values().removeIf(contact -> nowNanos - contact.seenAt > CONTACT_NANOS);
         return contacts.values().stream().map(Contact::member).toList();
     }
 

@@ -34,15 +34,15 @@ public final class VoterPolicy {
         }
     }
 
-    private final int most;
+    private final int maxVoters;
     private final long unreachableMillis;
 
     /**
-     * @param most the maximum number of voters
+     * @param maxVoters the maximum number of voters
      * @param away how long a member may be unreachable before it is replaced
      */
-    public VoterPolicy(int most, Duration away) {
-        this.most = most;
+    public VoterPolicy(int maxVoters, Duration away) {
+        this.maxVoters = maxVoters;
         this.unreachableMillis = away.toMillis();
     }
 
@@ -52,19 +52,19 @@ public final class VoterPolicy {
      * @param seen the status of each member except the leader
      */
     public @Nullable Membership next(Membership now, Member leader, Function<Member, Seen> seen) {
-        Member heir = heir(now, leader, seen);
+        Member successor = heir(now, leader, seen);
         Member gone = now.voters().stream()
                 .filter(voter -> isAway(voter, leader, seen))
                 .findFirst()
                 .orElse(null);
         int voters = now.voters().size();
-        if (heir != null && voters < most) {
-            return now.withVoter(heir);
+        if (successor != null && voters < maxVoters) {
+            return now.withVoter(successor);
         }
-        if (gone != null && (heir != null || voters > most)) {
-            return voters > most || heir == null
+        if (gone != null && (successor != null || voters > maxVoters)) {
+            return voters > maxVoters || successor == null
                     ? now.without(gone)
-                    : now.without(gone).withVoter(heir);
+                    : now.without(gone).withVoter(successor);
         }
         return now.replicas().stream()
                 .filter(replica -> isAway(replica, leader, seen))
@@ -100,13 +100,13 @@ public final class VoterPolicy {
                         && !seen.apply(voter).isKnown())) {
             return null;
         }
-        Member heir = heir(now, leaving, seen);
+        Member successor = heir(now, leaving, seen);
         if (now.voters().size() == 1) {
-            return heir == null ? now : now.withVoter(heir);
+            return successor == null ? now : now.withVoter(successor);
         }
         Membership left = now.without(leaving);
-        if (heir != null && left.voters().size() > 1) { // Raft servers refuse to change half of the voters at once
-            return left.withVoter(heir);
+        if (successor != null && left.voters().size() > 1) { // Raft servers refuse to change half of the voters at once
+            return left.withVoter(successor);
         }
         List<Member> silent = left.voters().stream()
                 .filter(voter -> !voter.equals(leader) && !seen.apply(voter).answers())

@@ -309,14 +309,14 @@ class MemberStoreIT extends FilesFixture {
                 "bounded", CacheDefinition.named("x").expiry(), 100, CacheDefinition.UNBOUNDED, new TreeMap<>());
         try (MemberStore store = MemberStore.start(disk())) {
             long cacheId = store.execute(new Command.CreateCache(bounded)).afterVersion();
-            assertThat(store.parts().upkeep.metrics().commands())
+            assertThat(store.parts().backgroundCommit.metrics().commands())
                     .as("the feature level")
                     .isOne();
             fill(store, cacheId, 1000);
             Awaitility.await().until(() -> store.size(cacheId) <= 100);
             assertThat(store.parts().commit.metrics().commands()).isEqualTo(1 + 1000);
             assertThat(store.metrics().commit().commands())
-                    .isEqualTo(1 + 1000 + store.parts().upkeep.metrics().commands());
+                    .isEqualTo(1 + 1000 + store.parts().backgroundCommit.metrics().commands());
         }
     }
 

@@ -89,22 +89,22 @@ public final class GracefulShutdown {
     }
 
     private void handOver(RatisMember ending) {
-        String heir = admin.heir(ending);
-        if (!ending.isLeader() || heir == null) {
+        String successor = admin.heir(ending);
+        if (!ending.isLeader() || successor == null) {
             return;
         }
         long millis = (long) (ending.electionTimeoutMillis() * TRANSFER_TIMEOUT_FRACTION);
-        CompletableFuture<Void> handed = new CompletableFuture<>();
+        CompletableFuture<Void> transferred = new CompletableFuture<>();
         // On another thread: a Raft server that is stopping never returns from the call.
         Threads.daemon("concord-hand-over")
                 .newThread(() -> {
-                    var unused = ending.transferLeadership(heir, millis)
+                    var unused = ending.transferLeadership(successor, millis)
                             .handle((done, failure) ->
-                                    failure == null ? handed.complete(null) : handed.completeExceptionally(failure));
+                                    failure == null ? transferred.complete(null) : transferred.completeExceptionally(failure));
                 })
                 .start();
         try {
-            var unused = handed.get(millis, TimeUnit.MILLISECONDS);
+            var unused = transferred.get(millis, TimeUnit.MILLISECONDS);
         } catch (ExecutionException | TimeoutException | RuntimeException e) {
             LOG.info("Leadership was not transferred; the other members will elect a leader: {}", e.toString());
         } catch (InterruptedException e) {

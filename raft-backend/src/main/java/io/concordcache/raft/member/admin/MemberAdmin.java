@@ -53,7 +53,7 @@ public final class MemberAdmin implements ClusterAdmin {
     private final MemberSettings settings;
     private final ClusterSettings cluster;
     private final Replica replica;
-    private final VoterReconciler seats;
+    private final VoterReconciler voterReconciler;
     private final MembershipMonitor monitor;
     private final Channels channels;
     private final ClientLeaseManager clients;
@@ -70,7 +70,7 @@ public final class MemberAdmin implements ClusterAdmin {
     public MemberAdmin(
             MemberSettings settings,
             ReplicaSupervisor supervisor,
-            VoterReconciler seats,
+            VoterReconciler voterReconciler,
             MembershipMonitor monitor,
             Channels channels,
             MemberSnapshots snapshots,
@@ -83,7 +83,7 @@ public final class MemberAdmin implements ClusterAdmin {
         this.clients = clients;
         this.cluster = Objects.requireNonNull(settings.cluster());
         this.replica = supervisor.replica();
-        this.seats = seats;
+        this.voterReconciler = voterReconciler;
         this.monitor = monitor;
         this.channels = channels;
         this.snapshots = snapshots;
@@ -322,7 +322,7 @@ public final class MemberAdmin implements ClusterAdmin {
                 member,
                 removed,
                 now,
-                cluster.takesIn() ? seats.without(removed, now, answering(now, removed)) : now.without(removed));
+                cluster.takesIn() ? voterReconciler.without(removed, now, answering(now, removed)) : now.without(removed));
     }
 
     private void replace(String id) {
@@ -334,7 +334,7 @@ public final class MemberAdmin implements ClusterAdmin {
         Membership now = member.membership();
         Member voter = now.find(id);
         if (voter != null && now.isVoter(id)) {
-            remove(member, voter, now, seats.replacing(voter, now, answering(now, voter)));
+            remove(member, voter, now, voterReconciler.replacing(voter, now, answering(now, voter)));
         }
     }
 
@@ -367,14 +367,14 @@ public final class MemberAdmin implements ClusterAdmin {
      */
     @Nullable
     String heir(RatisMember leading) {
-        List<String> heirs = leading.heirs();
+        List<String> successors = leading.heirs();
         Set<String> answering = monitor.prober()
                 .answering(new Membership(
                         leading.membership().voters().stream()
-                                .filter(voter -> heirs.contains(voter.id()))
+                                .filter(voter -> successors.contains(voter.id()))
                                 .toList(),
                         List.of()));
-        return heirs.stream().filter(answering::contains).findFirst().orElse(null);
+        return successors.stream().filter(answering::contains).findFirst().orElse(null);
     }
 
     private void transfer(String id) {
@@ -383,14 +383,14 @@ public final class MemberAdmin implements ClusterAdmin {
             forward(new Request.Transfer(id), settings.operationTimeout());
             return;
         }
-        String heir = id.isEmpty() ? heir(member) : id;
+        String successor = id.isEmpty() ? heir(member) : id;
         List<Member> members = member.members();
-        if (heir == null) {
+        if (successor == null) {
             throw new StoreUnavailableException("not transferred: no other voter responds");
         }
         change(
                 member.transferLeadership(
-                        withName(heir, members).id(),
+                        withName(successor, members).id(),
                         settings.operationTimeout().toMillis()),
                 "transferred");
     }

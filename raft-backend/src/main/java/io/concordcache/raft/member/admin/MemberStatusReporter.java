@@ -33,7 +33,7 @@ public final class MemberStatusReporter {
     private final ReadBarrier barrier;
     private final MemberMeters meters;
     private final ClientLeaseManager clients;
-    private final StoreRegistrations users;
+    private final StoreRegistrations registrations;
 
     /** Why this member is not part of a working cluster, and what to do; null if no problem is known. */
     private volatile @Nullable String advice;
@@ -45,8 +45,8 @@ public final class MemberStatusReporter {
             ReadBarrier barrier,
             MemberMeters meters,
             ClientLeaseManager clients,
-            StoreRegistrations users) {
-        this.users = users;
+            StoreRegistrations registrations) {
+        this.registrations = registrations;
         this.clients = clients;
         this.settings = settings;
         this.cluster = settings.cluster();
@@ -69,7 +69,7 @@ public final class MemberStatusReporter {
 
     /** A fatal error takes precedence, since the member may recover from other problems by itself. */
     private @Nullable String ownProblem() {
-        String fatal = users.errors().problem();
+        String fatal = registrations.errors().problem();
         return fatal != null ? fatal : replica.problem();
     }
 
@@ -138,8 +138,8 @@ public final class MemberStatusReporter {
         ClusterStatus.Role role = role(now);
         boolean leads = role == ClusterStatus.Role.LEADER;
         Member known = leader();
-        String alone = cluster == null && leads ? SINGLE_NODE_ID : null;
-        String leader = known == null ? alone : known.name();
+        String singleNodeId = cluster == null && leads ? SINGLE_NODE_ID : null;
+        String leader = known == null ? singleNodeId : known.name();
         long applied = machine.applied().get();
         long commit = Math.max(applied, now == null ? -1 : now.commitIndex());
         long lag = meters.lagMillis(commit == applied, now == null || leads ? 0 : now.leaderSilentMillis());

@@ -79,7 +79,7 @@ public final class Evictor {
     private final AtomicBoolean woken = new AtomicBoolean();
     private final AtomicBoolean collecting = new AtomicBoolean();
     /** The last report. Confined to the timer thread. */
-    private CompletableFuture<?> told = CompletableFuture.completedFuture(null);
+    private CompletableFuture<?> lastReport = CompletableFuture.completedFuture(null);
 
     /** Evictions not yet sent, by cache and key; the newest version of a key replaces an older one. */
     private final Map<Long, Map<Bytes, Command.Write>> due = new LinkedHashMap<>();
@@ -156,14 +156,14 @@ public final class Evictor {
             send(); // retries failed evictions
             return false;
         }
-        if (leader == null || !told.isDone()) {
+        if (leader == null || !lastReport.isDone()) {
             return true;
         }
         Map<Long, List<Bytes>> keys = evictions.takeReads(REPORT_BYTES, now);
         if (keys.isEmpty()) {
             return false;
         }
-        told = channels.call(leader, new Request.Used(keys), REPORT_TIMEOUT);
+        lastReport = channels.call(leader, new Request.Used(keys), REPORT_TIMEOUT);
         return true;
     }
 

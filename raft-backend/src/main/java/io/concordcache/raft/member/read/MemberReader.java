@@ -20,7 +20,7 @@ public final class MemberReader implements EntryReader {
     private final ReadConsistency consistency;
     private final Replica replica;
     private final long cacheId;
-    private final boolean alone;
+    private final boolean singleNode;
     private final Evictor evictor;
     private volatile @Nullable Source source;
     private long lastBase;
@@ -30,11 +30,11 @@ public final class MemberReader implements EntryReader {
 
     private static final long NEXT_BASE = 1L << 40;
 
-    MemberReader(ReadConsistency consistency, Replica replica, long cacheId, boolean alone, Evictor evictor) {
+    MemberReader(ReadConsistency consistency, Replica replica, long cacheId, boolean singleNode, Evictor evictor) {
         this.consistency = consistency;
         this.replica = replica;
         this.cacheId = cacheId;
-        this.alone = alone;
+        this.singleNode = singleNode;
         this.evictor = evictor;
     }
 
@@ -43,7 +43,7 @@ public final class MemberReader implements EntryReader {
         RatisStateMachine from = replica.stateMachine();
         replica.checkReadable();
         Entry entry;
-        if (level == ReadLevel.LINEARIZABLE && !alone) {
+        if (level == ReadLevel.LINEARIZABLE && !singleNode) {
             // Order matters: check the lease, read the entry, then check that it is settled
             // (docs/adr/0009-read-leases.md).
             ReadLeases leases = from.leases();
@@ -76,7 +76,7 @@ public final class MemberReader implements EntryReader {
     public boolean isAt(Bytes key, long revision, long expiresAtMillis, ReadLevel level) {
         RatisStateMachine from = replica.stateMachine();
         replica.checkReadable();
-        boolean leased = level == ReadLevel.LINEARIZABLE && !alone;
+        boolean leased = level == ReadLevel.LINEARIZABLE && !singleNode;
         // Same order as in get: lease, state, settled.
         if (leased && !from.leases().mayRead(cacheId, key, System.nanoTime())) {
             return false;

@@ -18,18 +18,18 @@ public final class MemberReads {
     private final ReadConsistency consistency;
     private final Replica replica;
     private final Evictor evictor;
-    private final boolean alone;
+    private final boolean singleNode;
 
-    /** @param alone whether this member is a single node */
-    public MemberReads(ReadConsistency consistency, Replica replica, Evictor evictor, boolean alone) {
+    /** @param singleNode whether this member is a single node */
+    public MemberReads(ReadConsistency consistency, Replica replica, Evictor evictor, boolean singleNode) {
         this.consistency = consistency;
         this.replica = replica;
         this.evictor = evictor;
-        this.alone = alone;
+        this.singleNode = singleNode;
     }
 
     public MemberReader reader(long cacheId) {
-        return new MemberReader(consistency, replica, cacheId, alone, evictor);
+        return new MemberReader(consistency, replica, cacheId, singleNode, evictor);
     }
 
     public List<@Nullable Entry> getAll(long cacheId, List<Bytes> keys, ReadLevel level) {

@@ -56,7 +56,7 @@ public final class PeerConnections implements ReadBarrier.Group, PeerReconnector
     }
 
     @Override
-    public CompletableFuture<?> connect(Member other, boolean anew) {
+    public CompletableFuture<?> connect(Member other, boolean reconnect) {
         RatisMember started = replica.memberOrNull();
         if (started == null) {
             return CompletableFuture.failedFuture(new IllegalStateException("this member is starting"));
@@ -72,7 +72,7 @@ public final class PeerConnections implements ReadBarrier.Group, PeerReconnector
             }
         };
         Thread opens = Threads.daemon("concord-connect").newThread(open);
-        if (anew) { // on a separate thread, because the disconnect leaves it interrupted
+        if (reconnect) { // on a separate thread, because the disconnect leaves it interrupted
             Threads.daemon("concord-disconnect")
                     .newThread(() -> {
                         connections.drop(other);

@@ -23,10 +23,10 @@ public final class PeerReconnector {
         /**
          * Opens a connection. Does not wait.
          *
-         * @param anew whether to close the previous connection first
+         * @param reconnect whether to close the previous connection first
          * @return a future that completes when the connection is open
          */
-        CompletableFuture<?> connect(Member other, boolean anew);
+        CompletableFuture<?> connect(Member other, boolean reconnect);
     }
 
     private enum Connection {

@@ -55,7 +55,7 @@ public final class ReadBarrier implements AutoCloseable {
     private final ScheduledExecutorService scheduler;
     private final long roundMillis;
     /** The number of waiting callers; without any, a round is not retried. */
-    private final AtomicLong interested = new AtomicLong();
+    private final AtomicLong waiters = new AtomicLong();
     /** The number of successful rounds. */
     private final AtomicLong rounds = new AtomicLong();
 
@@ -95,9 +95,9 @@ public final class ReadBarrier implements AutoCloseable {
                 mine = next;
             }
         }
-        interested.incrementAndGet();
+        waiters.incrementAndGet();
         CompletableFuture<Void> answer = mine.copy();
-        var unused = answer.whenComplete((done, failure) -> interested.decrementAndGet());
+        var unused = answer.whenComplete((done, failure) -> waiters.decrementAndGet());
         if (first) {
             new Round(mine).start();
         }
@@ -110,7 +110,7 @@ public final class ReadBarrier implements AutoCloseable {
 
     /** Returns the number of waiting callers. */
     public long waiting() {
-        return Math.max(0, interested.get());
+        return Math.max(0, waiters.get());
     }
 
     private void finished() {
@@ -154,7 +154,7 @@ public final class ReadBarrier implements AutoCloseable {
             if (!attempt.end() || done.isDone()) {
                 return;
             }
-            if (interested.get() <= 0) {
+            if (waiters.get() <= 0) {
                 done.cancel(false);
                 finished();
                 return;

@@ -43,7 +43,7 @@ public final class ReadConsistency {
     private final Traces traces;
     private final CircuitBreaker breaker;
     private final Duration operationTimeout;
-    private final boolean alone;
+    private final boolean singleNode;
 
     /** @param leaseWanted called for a read that a lease could have served; must not block */
     public ReadConsistency(
@@ -53,16 +53,16 @@ public final class ReadConsistency {
             ReadBarrier barrier,
             LeaderClock clock,
             Writes writes,
-            StoreRegistrations users) {
+            StoreRegistrations registrations) {
         this.replica = replica;
         this.leaseWanted = leaseWanted;
         this.barrier = barrier;
         this.clock = clock;
         this.writes = writes;
-        this.traces = users.traces();
-        this.breaker = users.breaker();
+        this.traces = registrations.traces();
+        this.breaker = registrations.breaker();
         this.operationTimeout = settings.operationTimeout();
-        this.alone = settings.cluster() == null;
+        this.singleNode = settings.cluster() == null;
     }
 
     // Before a read
@@ -73,7 +73,7 @@ public final class ReadConsistency {
         replica.checkReadable();
         if (level == ReadLevel.SESSION) {
             var unused = seen(from);
-        } else if (level == ReadLevel.LINEARIZABLE && !alone) {
+        } else if (level == ReadLevel.LINEARIZABLE && !singleNode) {
             var unused = passBarrier(from);
         }
     }
@@ -85,7 +85,7 @@ public final class ReadConsistency {
         if (level == ReadLevel.SESSION) {
             return seen(from);
         }
-        return level != ReadLevel.LINEARIZABLE || alone || byLease.test(from.leases()) ? from : passWithoutLease(from);
+        return level != ReadLevel.LINEARIZABLE || singleNode || byLease.test(from.leases()) ? from : passWithoutLease(from);
     }
 
     /** As {@link #passBarrier}, and requests a lease for later reads. */
@@ -110,7 +110,7 @@ public final class ReadConsistency {
     /** Passes the barrier as a linearizable read would, without requesting a lease. */
     public void checkLinearizableRead(Duration timeout) {
         replica.checkReadable();
-        if (!alone) {
+        if (!singleNode) {
             awaitBarrier(timeout);
         }
     }
@@ -251,7 +251,7 @@ public final class ReadConsistency {
 
     /** Returns this member's estimate of the cluster time. */
     public long nowMillis() {
-        return alone || replica.isLeading() ? clock.millis() : clock.estimate();
+        return singleNode || replica.isLeading() ? clock.millis() : clock.estimate();
     }
 
     /** Returns whether this expiry time has passed, by this member's estimate. */
@@ -265,7 +265,7 @@ public final class ReadConsistency {
      */
     public boolean mayBeLate(long expiresAtMillis) {
         return expiresAtMillis != Expiry.NEVER
-                && expiresAtMillis <= (alone || replica.isLeading() ? clock.millis() : clock.latest());
+                && expiresAtMillis <= (singleNode || replica.isLeading() ? clock.millis() : clock.latest());
     }
 
     /** Appends a tick, which advances the cluster time and expires due entries; blocks until it is applied locally. */

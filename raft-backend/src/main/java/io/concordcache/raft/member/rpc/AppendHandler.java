@@ -32,7 +32,7 @@ public final class AppendHandler {
     private final Replica replica;
     private final LogWriter log;
     private final CommitNotifier notifier;
-    private final RequestAuthorizer gate;
+    private final RequestAuthorizer authorizer;
     private final PeerClient forwarding;
 
     public AppendHandler(
@@ -40,13 +40,13 @@ public final class AppendHandler {
             Replica replica,
             LogWriter log,
             CommitNotifier notifier,
-            RequestAuthorizer gate,
+            RequestAuthorizer authorizer,
             PeerClient forwarding) {
         this.settings = settings;
         this.replica = replica;
         this.log = log;
         this.notifier = notifier;
-        this.gate = gate;
+        this.authorizer = authorizer;
         this.forwarding = forwarding;
     }
 
@@ -65,11 +65,11 @@ public final class AppendHandler {
                 AuditFormatter.actions(request.entry().commands(), replica.state());
         CompletableFuture<Logged> relayed;
         try {
-            gate.pass(request, caller);
+            authorizer.pass(request, caller);
             Member self = Objects.requireNonNull(settings.cluster()).self();
             relayed = forwarding.relay(member.leader(), self, request);
         } catch (StoreException e) {
-            actions.forEach(action -> gate.tell(caller, action.what(), AuditFormatter.failed(e)));
+            actions.forEach(action -> authorizer.tell(caller, action.what(), AuditFormatter.failed(e)));
             return CompletableFuture.completedFuture(Replies.response(e));
         }
         // Not on the thread that reads the leader's responses, which a slow client would block.
@@ -96,7 +96,7 @@ public final class AppendHandler {
         List<AuditFormatter.Action> actions =
                 AuditFormatter.actions(append.entry().commands(), replica.state());
         try {
-            gate.require(caller, append);
+            authorizer.require(caller, append);
             LogEntryValidator.check(append.entry(), replica.stateMachine(), settings);
             requireRoom(append.entry().commands());
         } catch (RequestRejectedException e) {
@@ -105,7 +105,7 @@ public final class AppendHandler {
                     (e.reason() == Reason.NO_SUCH_CACHE || e.reason() == Reason.NOT_UNDERSTOOD) && !member.isReady()
                             ? new StoreUnavailableException("this member has just become leader")
                             : e;
-            actions.forEach(action -> gate.tell(caller, action.what(), AuditFormatter.failed(reported)));
+            actions.forEach(action -> authorizer.tell(caller, action.what(), AuditFormatter.failed(reported)));
             return CompletableFuture.completedFuture(Replies.response(reported));
         } catch (StoreException e) {
             return CompletableFuture.completedFuture(Replies.response(e));
@@ -127,7 +127,7 @@ public final class AppendHandler {
             @Nullable Throwable failure) {
         if (logged != null) {
             actions.forEach(
-                    action -> gate.tell(caller, action.what(), AuditFormatter.result(logged.applied(), action)));
+                    action -> authorizer.tell(caller, action.what(), AuditFormatter.result(logged.applied(), action)));
             return new Response.Appended(logged.applied(), logged.index(), append.wantsTerm() ? logged.term() : 0);
         }
         Throwable cause = Causes.of(Objects.requireNonNull(failure));
@@ -136,7 +136,7 @@ public final class AppendHandler {
                 : cause instanceof GroupCommit.NotAppendedException
                         ? new StoreUnavailableException(String.valueOf(cause.getMessage()))
                         : new OutcomeUnknownException(String.valueOf(cause.getMessage()));
-        actions.forEach(action -> gate.tell(caller, action.what(), AuditFormatter.failed(reported)));
+        actions.forEach(action -> authorizer.tell(caller, action.what(), AuditFormatter.failed(reported)));
         return Replies.response(reported);
     }
 

@@ -62,9 +62,9 @@ final class ChangeStream implements ChangeListener {
     private volatile Runnable closing = () -> {};
 
     /** Changes of the entry that is being applied. */
-    private List<Change> coming = new ArrayList<>();
+    private List<Change> entryChanges = new ArrayList<>();
 
-    private long comingBytes;
+    private long entryBytes;
     private int inFlightBytes;
     private boolean begun;
     private boolean ended;
@@ -151,8 +151,8 @@ final class ChangeStream implements ChangeListener {
         Change sent = sink.needsValues()
                 ? change
                 : new Change(change.kind(), change.cacheId(), change.key(), null, null, change.stamp());
-        coming.add(sent);
-        comingBytes += ResponseCodec.sizeBound(sent);
+        entryChanges.add(sent);
+        entryBytes += ResponseCodec.sizeBound(sent);
     }
 
     @Override
@@ -175,16 +175,16 @@ final class ChangeStream implements ChangeListener {
     synchronized void applied(long at, long committed, LeaderClock clock) {
         index = at;
         nowMillis = clock.estimate();
-        if (!coming.isEmpty()) {
-            boolean isTooLarge = coming.size() > MAX_WAITING || comingBytes > limits.maxEntryBytes;
-            if (isTooLarge || waitingChanges + coming.size() > MAX_WAITING) {
+        if (!entryChanges.isEmpty()) {
+            boolean isTooLarge = entryChanges.size() > MAX_WAITING || entryBytes > limits.maxEntryBytes;
+            if (isTooLarge || waitingChanges + entryChanges.size() > MAX_WAITING) {
                 missed();
             }
             if (!isTooLarge && !ended) {
                 enqueueComing();
             }
-            coming = new ArrayList<>();
-            comingBytes = 0;
+            entryChanges = new ArrayList<>();
+            entryBytes = 0;
         }
         if (at >= committed || at - sentIndex >= BATCH_ENTRIES || waitingBytes >= BATCH_BYTES) {
             flush();
@@ -193,23 +193,23 @@ final class ChangeStream implements ChangeListener {
 
     private void enqueueComing() {
         Batch last = waiting.peekLast();
-        if (last == null || last.bytes + comingBytes > MESSAGE_BYTES) {
+        if (last == null || last.bytes + entryBytes > MESSAGE_BYTES) {
             last = new Batch(index);
             waiting.add(last);
         }
-        last.changes.addAll(coming);
-        last.bytes += comingBytes;
+        last.changes.addAll(entryChanges);
+        last.bytes += entryBytes;
         last.lastIndex = index;
         last.nowMillis = nowMillis;
-        setBacklog(waitingBytes + comingBytes, waitingChanges + coming.size(), Math.max(largestBatchBytes, last.bytes));
+        setBacklog(waitingBytes + entryBytes, waitingChanges + entryChanges.size(), Math.max(largestBatchBytes, last.bytes));
     }
 
     /** Sends as much as the connection accepts now. */
     synchronized void flush() {
-        boolean goesOn = begun;
-        while (goesOn && (index > sentIndex || inFlightBytes > 0) && sink.isReady()) {
+        boolean hasMore = begun;
+        while (hasMore && (index > sentIndex || inFlightBytes > 0) && sink.isReady()) {
             releaseInFlight();
-            goesOn = index > sentIndex && send();
+            hasMore = index > sentIndex && send();
         }
     }
 

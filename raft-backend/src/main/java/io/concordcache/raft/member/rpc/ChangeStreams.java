@@ -50,8 +50,8 @@ public final class ChangeStreams {
             return;
         }
         long committed = replica.stateMachine().committedIndex();
-        for (ChangeStream feed : backlog.streams()) {
-            feed.applied(index, committed, clock);
+        for (ChangeStream stream : backlog.streams()) {
+            stream.applied(index, committed, clock);
         }
         backlog.enforce();
     }
@@ -62,20 +62,20 @@ public final class ChangeStreams {
      * @param check throws once the client is no longer authorized to receive them
      */
     void open(long cacheId, RpcService.Sink sink, Runnable check) {
-        ChangeStream feed = new ChangeStream(cacheId, sink, check, limits);
+        ChangeStream stream = new ChangeStream(cacheId, sink, check, limits);
         consistency.ready(ReadLevel.EVENTUAL);
-        CacheStore.Subscription subscription = subscriptions.add(cacheId, feed);
-        feed.onClose(() -> {
-            backlog.remove(feed);
+        CacheStore.Subscription subscription = subscriptions.add(cacheId, stream);
+        stream.onClose(() -> {
+            backlog.remove(stream);
             subscription.close();
         });
-        backlog.add(feed);
+        backlog.add(stream);
         sink.onCancel(() -> {
-            feed.close();
+            stream.close();
             backlog.resume();
         });
         sink.onReady(() -> {
-            feed.flush();
+            stream.flush();
             backlog.resume();
         });
         // The changes of an entry that is being applied may have been published before the stream subscribed.
@@ -83,7 +83,7 @@ public final class ChangeStreams {
         var unused = replica.stateMachine()
                 .applied()
                 .await(from)
-                .thenAccept(applied -> feed.begin(from, consistency.nowMillis()));
+                .thenAccept(applied -> stream.begin(from, consistency.nowMillis()));
     }
 
     /** Closes the streams of clients that are no longer authorized. */

@@ -42,7 +42,7 @@ public final class MemberService implements RpcService.Handler {
 
     private final Traces traces;
     private final ClusterIdGuard guard;
-    private final RequestAuthorizer gate;
+    private final RequestAuthorizer authorizer;
     private final AppendHandler appends;
     private final StreamHandler streams;
     private final List<Answers> answers;
@@ -52,7 +52,7 @@ public final class MemberService implements RpcService.Handler {
     public MemberService(
             Traces traces,
             ClusterIdGuard guard,
-            RequestAuthorizer gate,
+            RequestAuthorizer authorizer,
             AppendHandler appends,
             StreamHandler streams,
             List<Answers> answers,
@@ -61,7 +61,7 @@ public final class MemberService implements RpcService.Handler {
         this.replyBuffers = replyBuffers;
         this.traces = traces;
         this.guard = guard;
-        this.gate = gate;
+        this.authorizer = authorizer;
         this.appends = appends;
         this.streams = streams;
         this.answers = answers;
@@ -71,7 +71,7 @@ public final class MemberService implements RpcService.Handler {
     @Override
     public @Nullable String refusal(Request request, @Nullable Envelope envelope, Caller caller) {
         Request.Starting from = request instanceof Request.Probe probe ? probe.from() : null;
-        if (from != null && gate.mayJoin(caller, from.self())) { // its responses will be trusted
+        if (from != null && authorizer.mayJoin(caller, from.self())) { // its responses will be trusted
             guard.introduced(from, envelope);
         }
         return guard.refusal(request, envelope);
@@ -97,7 +97,7 @@ public final class MemberService implements RpcService.Handler {
         }
         Response response;
         try {
-            gate.pass(request, caller);
+            authorizer.pass(request, caller);
             response = answered(request, caller);
         } catch (StoreException e) {
             response = Replies.response(e);
@@ -108,7 +108,7 @@ public final class MemberService implements RpcService.Handler {
     @Override
     public @Nullable Response answerAtOnce(Request request, Caller caller) {
         try {
-            gate.require(caller, request);
+            authorizer.require(caller, request);
             for (Answers some : answers) {
                 Response response = some.answerAtOnce(request);
                 if (response != null) {
@@ -136,14 +136,14 @@ public final class MemberService implements RpcService.Handler {
         if (what == null) {
             throw new RequestRejectedException(Reason.NOT_UNDERSTOOD, "unsupported request: " + request);
         }
-        AuditFormatter.telling(gate.name(caller), caller.address(), what, () -> admin.administer(request));
+        AuditFormatter.telling(authorizer.name(caller), caller.address(), what, () -> admin.administer(request));
         return new Response.Done();
     }
 
     @Override
     public void stream(Request request, Caller caller, RpcService.Sink sink) {
         try {
-            gate.pass(request, caller);
+            authorizer.pass(request, caller);
             streams.answer(request, caller, sink);
         } catch (StoreException e) {
             sink.send(Replies.response(e));

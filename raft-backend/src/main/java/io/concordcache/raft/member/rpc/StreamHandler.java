@@ -20,20 +20,20 @@ import java.util.List;
 public final class StreamHandler {
     private static final int KEYS_PER_MESSAGE = 1000;
 
-    private final RequestAuthorizer gate;
-    private final ChangeStreams feeds;
+    private final RequestAuthorizer authorizer;
+    private final ChangeStreams changeStreams;
     private final ReadConsistency consistency;
     private final MemberReads reads;
     private final StateExport copy;
 
     public StreamHandler(
-            RequestAuthorizer gate,
-            ChangeStreams feeds,
+            RequestAuthorizer authorizer,
+            ChangeStreams changeStreams,
             ReadConsistency consistency,
             MemberReads reads,
             StateExport copy) {
-        this.gate = gate;
-        this.feeds = feeds;
+        this.authorizer = authorizer;
+        this.changeStreams = changeStreams;
         this.consistency = consistency;
         this.reads = reads;
         this.copy = copy;
@@ -42,14 +42,14 @@ public final class StreamHandler {
     /** Starts the stream, and returns without waiting for its end. */
     void answer(Request request, Caller caller, RpcService.Sink sink) {
         if (request instanceof Request.Subscribe subscribe) {
-            feeds.open(subscribe.cacheId(), sink, () -> gate.require(caller, subscribe));
+            changeStreams.open(subscribe.cacheId(), sink, () -> authorizer.require(caller, subscribe));
         } else if (request instanceof Request.Keys keys) {
             if (keys.minIndex() > 0) {
                 consistency.awaitApplied(keys.minIndex());
             }
             new KeyStream(reads.keys(keys.cacheId(), keys.level()), sink).start();
         } else if (request instanceof Request.Backup) {
-            gate.tell(caller, "backup", "begun");
+            authorizer.tell(caller, "backup", "begun");
             copy.stream(sink);
         } else {
             throw new RequestRejectedException(Reason.NOT_UNDERSTOOD, "unsupported streaming request: " + request);
