@@ -13,26 +13,26 @@ import javax.cache.CacheException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Creates caches in the store as this node wants them. One that exists is changed by what is new in the settings and the code
- * of this node. Thread-safe.
+ * Creates caches in the store. An existing cache is updated with what has changed in this node's settings and code.
+ * Thread-safe.
  */
 final class CacheCreator {
-    /** Caches may be destroyed by others while one is created here. */
+    /** Other nodes may destroy the cache while it is being created here. */
     private static final int ATTEMPTS = 50;
 
     private final CacheStore store;
-    private final DefinitionPoller watch;
+    private final DefinitionPoller poller;
 
-    CacheCreator(CacheStore store, DefinitionPoller watch) {
+    CacheCreator(CacheStore store, DefinitionPoller poller) {
         this.store = store;
-        this.watch = watch;
+        this.poller = poller;
     }
 
     /**
-     * The cache that the store holds by this name from now on.
+     * Creates or updates the cache, and returns it as the store now defines it.
      *
-     * @throws CacheException if it exists with other types
-     * @throws StoreException if the store refuses, or does not answer
+     * @throws CacheException if it exists with different types
+     * @throws StoreException if the store rejects the request or does not respond
      */
     CacheInfo create(DefinitionRequest own) {
         DefinitionRequest request = own.withServerSettings(store);
@@ -53,12 +53,12 @@ final class CacheCreator {
             }
             DefinitionTranslator.refuseOtherTypes(existing.definition(), request.definition());
             CacheInfo now = change(existing, request);
-            if (now != null) { // else it was destroyed meanwhile
+            if (now != null) { // otherwise it was destroyed concurrently
                 return now;
             }
         }
         throw new StoreUnavailableException(
-                "not created: others create and destroy the cache '" + name + "' all the time; call again");
+                "cache '" + name + "' was not created: other nodes keep creating and destroying it; retry");
     }
 
     /**
@@ -66,7 +66,7 @@ final class CacheCreator {
      * are left alone.
      *
      * @return null if there is no such cache
-     * @throws StoreException if the store does not answer
+     * @throws StoreException if the store does not respond
      */
     @Nullable
     CacheInfo open(DefinitionRequest own) {
@@ -78,7 +78,7 @@ final class CacheCreator {
         return request.isEmpty() ? existing : change(existing, request);
     }
 
-    /** Who may not create it may still use one that another has created. */
+    /** A caller without permission to create the cache may still use an existing one. */
     private CacheInfo existing(String name, RequestRejectedException refused) {
         CacheInfo existing = refused.reason() == RequestRejectedException.Reason.FORBIDDEN ? store.cache(name) : null;
         if (existing == null) {
@@ -87,12 +87,12 @@ final class CacheCreator {
         return existing;
     }
 
-    /** Null if the cache was destroyed meanwhile. */
+    /** Returns the updated cache, or null if it was destroyed concurrently. */
     private @Nullable CacheInfo change(CacheInfo existing, DefinitionRequest request) {
-        watch.sees(existing);
+        poller.sees(existing);
         Definitions.Changed changed = request.applyTo(store, existing);
         if (changed != null && !changed.what().isEmpty()) {
-            watch.look();
+            poller.look();
         }
         return changed == null ? null : changed.now();
     }

@@ -12,8 +12,8 @@ import javax.cache.configuration.Configuration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A cache by name, for code that keeps it as long as the application runs. The handle opens the cache at first use, and again after
- * it was closed or destroyed; it creates the cache if the store has none. Thread-safe.
+ * A long-lived reference to a named cache. The handle opens the cache on first use, and reopens it after it was closed
+ * or destroyed; it creates the cache if the store has none. Thread-safe.
  */
 public final class CacheHandle<K, V> {
     private final CacheManager manager;
@@ -23,23 +23,25 @@ public final class CacheHandle<K, V> {
 
     private volatile @Nullable ConcordCache<K, V> current;
 
-    /** Of the cache as it was opened first, perhaps by other code. Guarded by this. */
+    /** The configuration of the cache when it was first opened, possibly by other code. Guarded by this. */
     private @Nullable Configuration<K, V> first;
 
     /**
-     * Does not block, and does not use the store.
+     * Creates a handle. Does not block or access the store.
      *
-     * @param manager of Concord
-     * @param configuration asked unless the manager has the cache open already. A cache of other types in the store is opened as it is
+     * @param manager a Concord cache manager
+     * @param configuration called unless the manager already has the cache open. An existing cache with different types
+     *     is opened as it is
      */
     public CacheHandle(CacheManager manager, String name, Supplier<? extends Configuration<K, V>> configuration) {
         this(manager, name, configuration, cache -> {});
     }
 
     /**
-     * As {@link #CacheHandle(CacheManager, String, Supplier)}, with an action for each cache that is opened.
+     * Like {@link #CacheHandle(CacheManager, String, Supplier)}, with an action that runs whenever the cache is opened.
      *
-     * @param onOpen runs before the handle uses the cache, to register listeners for example; again at the next use if it throws
+     * @param onOpen runs before the handle uses the cache, for example to register listeners; if it throws, it runs
+     *     again on the next use
      */
     public CacheHandle(
             CacheManager manager,
@@ -52,15 +54,16 @@ public final class CacheHandle<K, V> {
         this.onOpen = Objects.requireNonNull(onOpen, "the action is null");
     }
 
-    /** The name of the cache. */
+    /** Returns the name of the cache. */
     public String name() {
         return name;
     }
 
     /**
-     * The open cache; blocks if it has to be opened. It may have been destroyed without this node knowing yet, so prefer {@link #call}.
+     * Returns the open cache, blocking if it has to be opened. Another node may just have destroyed it, so prefer
+     * {@link #call}.
      *
-     * @throws CacheException if it cannot be opened, {@link CacheUnavailableException} in an outage
+     * @throws CacheException if it cannot be opened; {@link CacheUnavailableException} during an outage
      * @throws IllegalStateException if the manager is closed
      */
     public ConcordCache<K, V> get() {
@@ -69,8 +72,8 @@ public final class CacheHandle<K, V> {
     }
 
     /**
-     * Applies an operation to the open cache, and once more to a new cache if that one turns out to be closed or destroyed. Blocks
-     * and fails as {@link #get} and the operation do.
+     * Applies an operation to the cache. If the cache turns out to be closed or destroyed, reopens it and retries once.
+     * Blocks and fails like {@link #get} and the operation.
      */
     public <T extends @Nullable Object> T call(Function<ConcordCache<K, V>, T> operation) {
         ConcordCache<K, V> cache = get();

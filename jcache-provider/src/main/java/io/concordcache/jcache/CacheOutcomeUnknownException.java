@@ -2,7 +2,7 @@ package io.concordcache.jcache;
 
 import javax.cache.CacheException;
 
-/** The call may or may not have been applied. Make it again only if that does no harm. */
+/** Thrown when an operation may or may not have been applied. Retry it only if it is idempotent. */
 public final class CacheOutcomeUnknownException extends CacheException {
     private static final long serialVersionUID = 1;
 

@@ -4,7 +4,10 @@ import io.concordcache.raft.store.RequestRejectedException;
 import javax.cache.CacheException;
 import org.jspecify.annotations.Nullable;
 
-/** Refused, and an immediate retry would be too: too large, not serializable, not allowed, or the store is full. Nothing was applied. */
+/**
+ * Thrown when an operation is rejected and an immediate retry would be too: the data is too large or not serializable,
+ * the caller lacks permission, or the store is full. Nothing was applied.
+ */
 public final class CacheRejectedException extends CacheException {
     private static final long serialVersionUID = 1;
 
@@ -12,7 +15,10 @@ public final class CacheRejectedException extends CacheException {
         super(message, cause);
     }
 
-    /** Whether a cache call failed because the store has reached {@code memory.max}; false for null. It succeeds once there is room. */
+    /**
+     * Returns whether a cache call failed because the store has reached {@code memory.max}; false for null. The call
+     * can succeed once memory has been freed.
+     */
     public static boolean isStoreFull(@Nullable Throwable failure) {
         return failure instanceof CacheRejectedException
                 && failure.getCause() instanceof RequestRejectedException rejected

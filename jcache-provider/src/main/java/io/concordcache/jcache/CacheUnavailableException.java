@@ -2,7 +2,7 @@ package io.concordcache.jcache;
 
 import javax.cache.CacheException;
 
-/** Not applied: the store cannot serve at the moment. The call may be made again later. */
+/** Thrown when the store is temporarily unavailable. The operation was not applied and is safe to retry. */
 public final class CacheUnavailableException extends CacheException {
     private static final long serialVersionUID = 1;
 

@@ -5,11 +5,11 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
- * Keeps objects in memory for as long as a class loader, and no longer, whether they know the loader or not. A map with weak
- * keys does not: its values would keep the keys.
+ * Keeps objects reachable for exactly as long as a class loader, even if they reference that loader. A map with weak
+ * keys cannot do this: its values would keep the keys reachable.
  */
 final class ClassLoaderAnchor {
-    /** Lie at a class of the loader, which they may know, so that nobody else has to hold them. */
+    /** Attached to a class of the loader, so the objects need no other strong reference. */
     private static final ClassValue<List<Object>> KEPT = new ClassValue<>() {
         @Override
         protected List<Object> computeValue(Class<?> type) {
@@ -23,13 +23,13 @@ final class ClassLoaderAnchor {
         KEPT.get(classOf(loader)).add(what);
     }
 
-    /** A class that this loader has defined itself; the JDK remembers it for the loader. */
+    /** Returns a proxy class defined by this loader; the JDK caches it per loader. */
     private static Class<?> classOf(ClassLoader loader) {
         return Proxy.newProxyInstance(loader, new Class<?>[] {Runnable.class}, (proxy, method, arguments) -> null)
                 .getClass();
     }
 
-    /** Whether a loader lives at least as long as this library, as those do that loaded it. */
+    /** Returns whether a loader is this library's loader or one of its ancestors, and so lives at least as long. */
     static boolean isAsLongAsOurs(ClassLoader loader) {
         for (ClassLoader each = ClassLoaderAnchor.class.getClassLoader(); each != null; each = each.getParent()) {
             if (each == loader) {

@@ -46,27 +46,29 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * A cache (JSR-107 {@link Cache}) whose entries live in the replicated store. Every operation is linearizable, single keys
- * and {@code putAll}, {@code removeAll(keys)} and {@code clear} as a whole. Thread-safe; calls wait for the store up to
- * the operation timeout.
+ * A JSR-107 {@link Cache} backed by the replicated store. Every operation is linearizable; {@code putAll},
+ * {@code removeAll(keys)} and {@code clear} take effect as a whole. Thread-safe; calls wait for the store up to the
+ * operation timeout.
  *
- * <p>Beyond the standard, by {@code cache.unwrap(ConcordCache.class)}: a time to live for single entries, versions,
- * asynchronous calls.
+ * <p>{@code cache.unwrap(ConcordCache.class)} gives access to the extensions: per-entry TTL, versions and asynchronous
+ * calls.
  *
- * <p>With read-through, one thread of this JVM loads a key; those that miss it meanwhile wait as long as that takes, and get
- * what it got. A loaded value is neither stored nor shared if its key was written, removed or cleared, on any node, after the load
- * began. That needs feature level 2, at which new stores start.
+ * <p>With read-through, only one thread in this JVM loads a key; other threads that miss it wait for that load and
+ * share its result. A loaded value is neither stored nor shared if its key was written, removed or cleared, on any
+ * node, after the load began. This requires feature level 2, the level at which new stores start.
  *
- * <p>While the store is full, reads return what they load without storing it, and a change that the writer has made removes the
- * entry. Other writes that add data are rejected, and leave the entry as it is.
+ * <p>While the store is full, reads return loaded values without storing them, and a change that the cache writer has
+ * accepted removes the entry. Other writes that add data are rejected and leave the entry unchanged.
  *
- * <p>Failures: {@link CacheUnavailableException} (not applied), {@link CacheOutcomeUnknownException}, {@link
- * CacheRejectedException}; {@code IllegalStateException} once the cache is closed or destroyed.
+ * <p>Operations throw {@link CacheUnavailableException} (not applied), {@link CacheOutcomeUnknownException} (possibly
+ * applied) or {@link CacheRejectedException} (not applied; do not retry), and {@code IllegalStateException} once the
+ * cache is closed or destroyed. A null key or value causes a {@code NullPointerException}.
  *
- * <p>Not final for {@link TracedCache} alone, which is never loaded where nobody traces: so tracing costs nothing there.
+ * <p>The only subclass, {@link TracedCache}, is not loaded unless tracing is enabled, so tracing costs nothing
+ * otherwise.
  */
 public sealed class ConcordCache<K, V> implements Cache<K, V> permits TracedCache {
-    /** The remaining time of an entry that does not expire. */
+    /** The TTL of an entry that never expires. */
     public static final Duration ETERNAL = Duration.ofSeconds(Long.MAX_VALUE);
 
     private static final Logger LOG = Log.of(ConcordCache.class);
@@ -75,7 +77,7 @@ public sealed class ConcordCache<K, V> implements Cache<K, V> permits TracedCach
     private final DeferredInvalidations deferred;
     private final String name;
 
-    /** The stamp of the cache's creation, unless this manager has known an earlier cache of its name; then 0. */
+    /** The timestamp of the cache's creation, or 0 if this manager has opened a cache of this name before. */
     private final long createdStamp;
 
     private final OpenCache<K, V> open;
@@ -102,12 +104,12 @@ public sealed class ConcordCache<K, V> implements Cache<K, V> permits TracedCach
         statistics = open.statistics;
     }
 
-    /** What works behind this facade. */
+    /** Returns the components behind this facade. */
     final OpenCache<K, V> open() {
         return open;
     }
 
-    /** Also sends the invalidations that have failed before, so it may block. */
+    /** Also flushes deferred invalidations, so it may block. */
     private void checkOpen() {
         open.checkOpen();
         deferred.flush(name);
@@ -116,12 +118,12 @@ public sealed class ConcordCache<K, V> implements Cache<K, V> permits TracedCach
     // Reading
 
     @Override
-    @SuppressWarnings("NullAway") // null is what the interface promises for no value
+    @SuppressWarnings("NullAway") // the interface specifies null for no value
     public V get(K key) {
         return read(key, null);
     }
 
-    /** As {@link #get(Object)}, with this promise in place of the cache's own. */
+    /** Like {@link #get(Object)}, but with the given consistency level instead of the cache's default. */
     @SuppressWarnings("NullAway") // null for no value, as above
     public V get(K key, ReadLevel level) {
         return read(key, level);
@@ -138,7 +140,7 @@ public sealed class ConcordCache<K, V> implements Cache<K, V> permits TracedCach
                 : value;
     }
 
-    /** The value of a key if it lies near, as a read that is counted; else null, and nothing happened. */
+    /** Returns the value from the near cache and counts a hit, or returns null without side effects. */
     @Nullable
     V readNear(K key, @Nullable ReadLevel level) {
         checkOpen();
@@ -187,13 +189,13 @@ public sealed class ConcordCache<K, V> implements Cache<K, V> permits TracedCach
         return new IllegalStateException("the cache manager of '" + name + "' is closed", why);
     }
 
-    /** The listener hears of the end in any case. */
+    /** Notifies the listener of both success and failure. */
     private void load(Set<K> keys, boolean replaceExistingValues, @Nullable CompletionListener listener) {
         try {
             load(keys, replaceExistingValues);
         } catch (Throwable e) {
             if (listener == null) {
-                LOG.warn("loadAll of cache '{}' failed, and nobody listens", name, e);
+                LOG.warn("loadAll of cache '{}' failed, and no CompletionListener was given", name, e);
             } else {
                 listener.onException(
                         e instanceof CacheLoaderException known
@@ -219,7 +221,7 @@ public sealed class ConcordCache<K, V> implements Cache<K, V> permits TracedCach
         });
     }
 
-    /** Runs what is not to keep the caller waiting. */
+    /** Returns the executor for background work. */
     Executor executor() {
         return manager.executor();
     }
@@ -255,7 +257,7 @@ public sealed class ConcordCache<K, V> implements Cache<K, V> permits TracedCach
     }
 
     @Override
-    @SuppressWarnings("NullAway") // null is what the interface promises for no value
+    @SuppressWarnings("NullAway") // the interface specifies null for no value
     public V getAndPut(K key, V value) {
         checkOpen();
         long started = statistics.start();
@@ -305,7 +307,7 @@ public sealed class ConcordCache<K, V> implements Cache<K, V> permits TracedCach
     }
 
     @Override
-    @SuppressWarnings("NullAway") // null is what the interface promises for no value
+    @SuppressWarnings("NullAway") // the interface specifies null for no value
     public V getAndRemove(K key) {
         checkOpen();
         long started = statistics.start();
@@ -332,7 +334,7 @@ public sealed class ConcordCache<K, V> implements Cache<K, V> permits TracedCach
     }
 
     @Override
-    @SuppressWarnings("NullAway") // null is what the interface promises for no value
+    @SuppressWarnings("NullAway") // the interface specifies null for no value
     public V getAndReplace(K key, V value) {
         return before(replaced(key, value, Returning.VALUE_BEFORE));
     }
@@ -371,10 +373,10 @@ public sealed class ConcordCache<K, V> implements Cache<K, V> permits TracedCach
     // Processing
 
     /**
-     * Runs the processor here, in this thread, and writes what it did if nobody has changed the entry meanwhile; else it
-     * runs again. So it may run more than once, but its effect on the entry counts once; a writer is called once. In this JVM one runs at a time for
-     * a key: a call waits for the others as long as they take, but not for one that waits for this thread, nor longer than
-     * twelve operation timeouts.
+     * Runs the processor in the calling thread and writes its changes if the entry has not changed meanwhile; otherwise
+     * runs it again. The processor may therefore run more than once, but its changes are applied once and a cache
+     * writer is called once. Within this JVM, processors for the same key run one at a time: a call waits for earlier
+     * ones for at most twelve operation timeouts, and never for one that is waiting for this thread.
      */
     @Override
     @SuppressWarnings("NullAway") // the processor's result may be null
@@ -385,7 +387,7 @@ public sealed class ConcordCache<K, V> implements Cache<K, V> permits TracedCach
         long started = statistics.start();
         ProcessorPath.Processed<T> processed =
                 events.awaitingListeners(key, () -> open.processors.invoke(key, entryProcessor, arguments));
-        // What the processor and the loader took is no time of the cache.
+        // Exclude the time spent in the processor and the loader.
         long own = started == 0 ? 0 : started + processed.nanos();
         counted(processed.existed() ? 1 : 0, processed.existed() ? 0 : 1, own);
         statistics.put(processed.stored() ? 1 : 0, own);
@@ -439,8 +441,9 @@ public sealed class ConcordCache<K, V> implements Cache<K, V> permits TracedCach
     // Iterating
 
     /**
-     * The entries, weakly consistent: one that is there all the time is met once. Values are read a few ahead of {@code
-     * next}; one that has ended since is left out.
+     * Returns a weakly consistent iterator: an entry that exists throughout the iteration is returned exactly once.
+     * Values are prefetched in small batches; an entry that has expired since is skipped. The iterator is not
+     * thread-safe.
      */
     @Override
     public Iterator<Entry<K, V>> iterator() {
@@ -448,15 +451,17 @@ public sealed class ConcordCache<K, V> implements Cache<K, V> permits TracedCach
         return new EntryIterator<>(open);
     }
 
-    // Beyond the standard
+    // Extensions
 
     /**
-     * The value of a key; on a miss, what the loader returns, which is stored as with read-through. The loader runs in this thread,
-     * and its time does not count against the operation timeout. With refresh-ahead it also runs in the background, after a hit.
+     * Returns the value of a key. On a miss, calls the loader and stores its result, as with read-through. The loader
+     * runs in the calling thread, and its time does not count against the operation timeout. With refresh-ahead it also
+     * runs in the background after a hit.
      *
      * @param loader returns null if there is no value; may use this cache
      * @return null if there is no value
-     * @throws CacheLoaderException with what the loader threw as its cause, also for threads that waited for the same load
+     * @throws CacheLoaderException if the loader throws, with that exception as the cause; also in threads that waited
+     *     for the same load
      */
     public @Nullable V get(K key, Function<? super K, ? extends @Nullable V> loader) {
         checkOpen();
@@ -467,25 +472,33 @@ public sealed class ConcordCache<K, V> implements Cache<K, V> permits TracedCach
         return value != null ? value : events.<@Nullable V>awaitingListeners(key, () -> open.loads.load(key, loader));
     }
 
-    /** Begins a load that replaces no entry. Call it after a miss and before the source is read. Does not block. */
+    /**
+     * Begins a load that never replaces an existing entry. Call it after a miss and before reading the source. Does not
+     * block.
+     */
     public Load<V> beginLoad(K key) {
         return beginLoad(key, Duration.ZERO);
     }
 
     /**
-     * As {@link #beginLoad(Object)} for a source that may show the past, such as a database snapshot or a replica.
+     * Like {@link #beginLoad(Object)}, for a source that may be stale, such as a database snapshot or a replica.
      *
-     * @param sourceAge how far behind the source may be; the value is also refused if the key was written within that time
-     * @throws IllegalArgumentException if it is negative
+     * @param sourceAge the maximum staleness of the source; the value is also refused if the key was written within
+     *     that time
+     * @throws IllegalArgumentException if {@code sourceAge} is negative
      */
     public Load<V> beginLoad(K key, Duration sourceAge) {
         return beginLoadAt(key, open.client.backdated(open.client.loadStamp(), sourceAge));
     }
 
-    /** As {@link #beginLoad(Object)} for a source that may show the data of this moment: refused if the key was written since. The cache may be younger than the mark. */
+    /**
+     * Like {@link #beginLoad(Object)}, for a source whose data may be as old as the mark: the value is refused if the
+     * key was written since. The mark may predate the cache.
+     */
     public Load<V> beginLoadSince(K key, LoadMark mark) {
         long now = open.client.loadStamp();
-        // Both are safe. A client's stamp may lag by seconds, and the clock has only milliseconds.
+        // Both are safe lower bounds. A client's timestamp may lag by seconds, and the clock has only millisecond
+        // resolution.
         long then = Math.max(mark.stampOf(manager.node().store()), open.client.backdated(now, mark::age));
         return beginLoadAt(key, Math.min(now, Math.max(then, createdStamp)));
     }
@@ -497,9 +510,10 @@ public sealed class ConcordCache<K, V> implements Cache<K, V> permits TracedCach
     }
 
     /**
-     * Begins a load that also replaces the present entry. Call it before the source is read. Blocks for a write, which refuses the loads of the key that are under way.
+     * Begins a load that also replaces an existing entry. Call it before reading the source. Blocks for one write,
+     * which invalidates the in-flight loads of the key.
      *
-     * @param sourceAge as for {@link #beginLoad(Object, Duration)}; zero for a source that is current
+     * @param sourceAge as for {@link #beginLoad(Object, Duration)}; zero for an up-to-date source
      */
     public Load<V> beginReload(K key, Duration sourceAge) {
         checkOpen();
@@ -530,7 +544,10 @@ public sealed class ConcordCache<K, V> implements Cache<K, V> permits TracedCach
         return isStored;
     }
 
-    /** As {@link #remove(Object)}, without calling the writer: for a value whose source has changed by other means. */
+    /**
+     * Like {@link #remove(Object)}, but does not call the cache writer. Use it when the source has been changed by
+     * other means.
+     */
     public boolean invalidate(K key) {
         checkOpen();
         long started = statistics.start();
@@ -539,29 +556,37 @@ public sealed class ConcordCache<K, V> implements Cache<K, V> permits TracedCach
         return existed;
     }
 
-    /** What became of the loads through this object. Does not block. */
+    /** Returns the load statistics of this cache instance. Does not block. */
     public LoadStatistics loadStatistics() {
         LoadCounters loads = open.client.loads();
         return new LoadStatistics(loads.refused(), loads.refreshes(), loads.refreshFailures());
     }
 
     /**
-     * Stores a value that lives for this time, whatever the expiry policy says.
+     * Stores a value with the given TTL, overriding the expiry policy.
      *
-     * @param timeToLive zero ends the entry at once; {@link #ETERNAL} for no end
+     * @param timeToLive rounded down to milliseconds, but to at least one; zero expires the entry immediately,
+     *     {@link #ETERNAL} never
+     * @throws IllegalArgumentException if {@code timeToLive} is negative
      */
     public void put(K key, V value, Duration timeToLive) {
         checkOpen();
         long started = statistics.start();
-        Expiry life = life(timeToLive);
-        count(events.awaitingListeners(key, () -> writes.put(key, value, life)), started);
+        Expiry ttl = life(timeToLive);
+        count(events.awaitingListeners(key, () -> writes.put(key, value, ttl)), started);
     }
 
-    /** Lets an entry live for this time from now; false if there is no entry. */
+    /**
+     * Sets the TTL of an entry, counted from now, without changing its value.
+     *
+     * @param timeToLive as for {@link #put(Object, Object, Duration)}
+     * @return false if there is no entry
+     * @throws IllegalArgumentException if {@code timeToLive} is negative
+     */
     public boolean touch(K key, Duration timeToLive) {
         checkOpen();
-        Expiry life = life(timeToLive);
-        return events.awaitingListeners(key, () -> writes.touch(key, life)).applied();
+        Expiry ttl = life(timeToLive);
+        return events.awaitingListeners(key, () -> writes.touch(key, ttl)).applied();
     }
 
     private static Expiry life(Duration timeToLive) {
@@ -574,7 +599,7 @@ public sealed class ConcordCache<K, V> implements Cache<K, V> permits TracedCach
         return Expiry.after(timeToLive.isZero() ? 0 : Math.max(1, timeToLive.toMillis()));
     }
 
-    /** How long an entry still lives, {@link #ETERNAL} for ever; empty if there is none. */
+    /** Returns the remaining TTL of an entry: {@link #ETERNAL} if it never expires, empty if there is no entry. */
     public Optional<Duration> remainingTtl(K key) {
         checkOpen();
         io.concordcache.raft.core.Entry entry = reads.peek(key);
@@ -587,7 +612,9 @@ public sealed class ConcordCache<K, V> implements Cache<K, V> permits TracedCach
                         : Duration.ofMillis(Math.max(0, entry.expiresAtMillis() - open.client.nowMillis())));
     }
 
-    /** The value with its version; empty if there is none. Loads nothing and counts as no access. */
+    /**
+     * Returns the value with its version, or empty if there is none. Does not call the loader or count as an access.
+     */
     public Optional<Versioned<V>> getVersioned(K key) {
         checkOpen();
         io.concordcache.raft.core.Entry entry = reads.peek(key);
@@ -596,14 +623,19 @@ public sealed class ConcordCache<K, V> implements Cache<K, V> permits TracedCach
     }
 
     /**
-     * How the near cache of this object does. Counts while statistics are enabled; {@code entries} is always right, give or
-     * take what other threads do meanwhile.
+     * Returns the near-cache statistics of this cache instance. Hits and misses are counted only while statistics are
+     * enabled; {@code entries} is always available, and approximate under concurrent use.
      */
     public NearCacheStatistics nearCacheStatistics() {
         return open.nearCacheStatistics();
     }
 
-    /** Stores a value if the entry still has this version; else false. */
+    /**
+     * Replaces the value if the entry still has the given version.
+     *
+     * @param version as returned by {@link #getVersioned}
+     * @return false if the entry is absent or has another version
+     */
     public boolean replace(K key, long version, V value) {
         checkOpen();
         long started = statistics.start();
@@ -612,12 +644,12 @@ public sealed class ConcordCache<K, V> implements Cache<K, V> permits TracedCach
         return written.applied();
     }
 
-    /** {@link #get} on another thread; the stage has null for no value. */
+    /** Runs {@link #get} on a thread of the cache manager. The stage completes with null if there is no value. */
     public CompletionStage<@Nullable V> getAsync(K key) {
         return later(() -> get(key));
     }
 
-    /** {@link #put(Object, Object)} on another thread. */
+    /** Runs {@link #put(Object, Object)} on a thread of the cache manager. */
     public CompletionStage<Void> putAsync(K key, V value) {
         return later(() -> {
                     put(key, value);
@@ -626,7 +658,7 @@ public sealed class ConcordCache<K, V> implements Cache<K, V> permits TracedCach
                 .thenAccept(done -> {});
     }
 
-    /** {@link #remove(Object)} on another thread. */
+    /** Runs {@link #remove(Object)} on a thread of the cache manager. */
     public CompletionStage<Boolean> removeAsync(K key) {
         return later(() -> remove(key));
     }
@@ -652,7 +684,7 @@ public sealed class ConcordCache<K, V> implements Cache<K, V> permits TracedCach
         if (type.isInstance(mutable)) {
             return type.cast(mutable);
         }
-        throw new IllegalArgumentException("the configuration of a Concord cache is no " + type.getName());
+        throw new IllegalArgumentException("the configuration of a Concord cache is not an instance of" + type.getName());
     }
 
     @Override
@@ -665,7 +697,7 @@ public sealed class ConcordCache<K, V> implements Cache<K, V> permits TracedCach
         return manager;
     }
 
-    /** Closes the cache here; its entries stay in the store. */
+    /** Closes this cache instance; the entries remain in the store. */
     @Override
     public void close() {
         open.close();
@@ -681,6 +713,6 @@ public sealed class ConcordCache<K, V> implements Cache<K, V> permits TracedCach
         if (type.isInstance(this)) {
             return type.cast(this);
         }
-        throw new IllegalArgumentException("a Concord cache is no " + type.getName());
+        throw new IllegalArgumentException("cannot unwrap a Concord cache to " + type.getName());
     }
 }

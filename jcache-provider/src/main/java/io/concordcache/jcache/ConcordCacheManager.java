@@ -52,10 +52,11 @@ import javax.cache.spi.CachingProvider;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The caches that one class loader has opened on one member (JSR-107 chapter 3). Caches live in the store, which all
- * managers of a URI share: {@link #createCache} opens one that exists if its types are the same, {@link #getCache}
- * one that somebody else created, {@link #destroyCache} ends one for everybody, {@link #close} closes only here.
- * Opening a cache applies the settings of this node and of its server to the cache's bounds and TTL. Thread-safe.
+ * Manages the caches that one class loader has opened on a store (JSR-107 chapter 3). The caches live in the store,
+ * which all managers of a URI share: {@link #createCache} opens an existing cache if its types match, {@link #getCache}
+ * opens one that another node created, {@link #destroyCache} destroys one for all nodes, and {@link #close} affects
+ * only this manager. Opening a cache applies the settings of this node and of its server to the cache's bounds and TTL.
+ * Thread-safe.
  */
 public final class ConcordCacheManager implements CacheManager, StoreHolder, SettingsHolder {
     private static final AtomicInteger COUNTER = new AtomicInteger();
@@ -66,9 +67,9 @@ public final class ConcordCacheManager implements CacheManager, StoreHolder, Set
     private final ClassLoader loader;
     private final Properties properties;
     private final ConcordSettings settings;
-    private final PendingStore opening;
+    private final PendingStore pendingStore;
     private final ExecutorService executor;
-    private final ManagerCleanup remains;
+    private final ManagerCleanup cleanup;
     private final Map<String, OpenCache<?, ?>> caches = new ConcurrentHashMap<>();
     private final Set<String> everOpened = ConcurrentHashMap.newKeySet();
     private final Map<String, Set<Type>> declaredTypes = new ConcurrentHashMap<>();
@@ -87,13 +88,13 @@ public final class ConcordCacheManager implements CacheManager, StoreHolder, Set
         this.loader = loader;
         this.properties = properties;
         this.settings = settings;
-        this.opening = opening;
+        this.pendingStore = opening;
         this.executor = newExecutor();
-        this.remains = new ManagerCleanup(opening, executor, uri.toString());
-        CacheBeans.whenForgotten(this, remains::forgotten);
+        this.cleanup = new ManagerCleanup(opening, executor, uri.toString());
+        CacheBeans.whenForgotten(this, cleanup::forgotten);
     }
 
-    /** Threads for listeners, {@code loadAll} and asynchronous calls, made when needed. */
+    /** Creates the on-demand thread pool for listeners, {@code loadAll} and asynchronous calls. */
     private static ExecutorService newExecutor() {
         int number = COUNTER.incrementAndGet();
         return Executors.newCachedThreadPool(task -> {
@@ -114,9 +115,11 @@ public final class ConcordCacheManager implements CacheManager, StoreHolder, Set
     }
 
     /**
-     * Below JSR-107, for what shares it in this JVM, such as the second-level cache of Hibernate. Waits until it serves.
+     * Returns the underlying store, for other integrations in this JVM such as Hibernate's second-level cache. Blocks
+     * until the store is ready.
      *
-     * @throws CacheException if it cannot be opened; the message says what to do
+     * @throws CacheException if the store cannot be opened
+     * @throws IllegalStateException if this manager is closed
      */
     @Override
     public CacheStore store() {
@@ -125,16 +128,19 @@ public final class ConcordCacheManager implements CacheManager, StoreHolder, Set
     }
 
     Nodes.Node node() {
-        return opening.node();
+        return pendingStore.node();
     }
 
     DeferredInvalidations deferred() {
         return deferred;
     }
 
-    /** This moment, for loads from a source that goes on showing it. Does not block, and sends no message. */
+    /**
+     * Marks the current moment, for loads from a source that keeps showing the data of this moment, such as a database
+     * transaction. Does not block or send a message.
+     */
     public LoadMark mark() {
-        Nodes.Node open = opening.nodeNow();
+        Nodes.Node open = pendingStore.nodeNow();
         return new LoadMark(open == null ? null : open.store());
     }
 
@@ -155,7 +161,10 @@ public final class ConcordCacheManager implements CacheManager, StoreHolder, Set
         return provider;
     }
 
-    /** The URI in a form that fits into names of MBeans, see {@link ManagerUri}; most are as they were given. */
+    /**
+     * Returns the URI in a form that is valid in MBean names (see {@link ManagerUri}). Most URIs are returned
+     * unchanged.
+     */
     @Override
     public URI getURI() {
         return ManagerUri.forNames(uri);
@@ -191,12 +200,12 @@ public final class ConcordCacheManager implements CacheManager, StoreHolder, Set
         }
     }
 
-    /** The same instance until a type is added. The declarations outlast a reopening of the cache. */
+    /** Returns the same instance until a type is added. The declarations survive reopening the cache. */
     Set<Type> declaredTypes(String cacheName) {
         return declaredTypes.getOrDefault(cacheName, NO_TYPES);
     }
 
-    /** The settings in force, one a line with where each comes from. */
+    /** Returns the effective settings, one per line, each with its origin. */
     public String describeSettings() {
         return settings.describe();
     }
@@ -208,14 +217,15 @@ public final class ConcordCacheManager implements CacheManager, StoreHolder, Set
     }
 
     /**
-     * Creates a cache, or opens the one of this name in the store.
+     * Creates a cache, or opens the existing cache of this name in the store.
      *
-     * <p>One that exists follows what is new in the configuration and the settings of this node, bounds and expiry, for all who
-     * use it.
+     * <p>Changes to the bounds and expiry in this node's configuration and settings are applied to an existing cache,
+     * for all its users.
      *
-     * @throws CacheException if this manager has opened one of this name; if the one in the store has other types, where the
-     *     message names both; or if a factory of the configuration fails, with what it threw as the cause: nothing was created then
-     * @throws UnsupportedOperationException for a configuration by reference
+     * @throws CacheException if this manager already has a cache of this name open; if the existing cache has different
+     *     types; or if a factory of the configuration fails, in which case its exception is the cause and nothing was
+     *     created
+     * @throws UnsupportedOperationException if the configuration requests store-by-reference
      */
     @Override
     public <K, V, C extends Configuration<K, V>> Cache<K, V> createCache(String cacheName, C configuration) {
@@ -230,55 +240,54 @@ public final class ConcordCacheManager implements CacheManager, StoreHolder, Set
         }
         synchronized (caches) {
             if (hasOpen(cacheName)) {
-                throw new CacheException("this cache manager has a cache '" + cacheName + "' already");
+                throw new CacheException("cache '" + cacheName + "' already exists in this cache manager");
             }
-            CacheSettings ofName = settings.cacheSettings(cacheName);
-            Marshalling.requireLibraries(cacheName, ofName);
+            CacheSettings cacheSettings = settings.cacheSettings(cacheName);
+            Marshalling.requireLibraries(cacheName, cacheSettings);
             ConcordConfiguration<K, V> byCode = ConcordConfiguration.of(configuration);
-            ConcordConfiguration<K, V> complete = complete(byCode, ofName);
+            ConcordConfiguration<K, V> complete = complete(byCode, cacheSettings);
             Type[] genericTypes = ConcordConfiguration.genericTypes(configuration);
             if (genericTypes.length == 2) {
                 declareValueType(cacheName, genericTypes[1]);
             }
-            try (UserObjectFactory making = new UserObjectFactory(cacheName)) { // before there is anything in the store
-                UserObjects<K, V> objects = UserObjects.of(complete, making);
+            try (UserObjectFactory factory = new UserObjectFactory(cacheName)) { // before anything is written to the store
+                UserObjects<K, V> objects = UserObjects.of(complete, factory);
                 DefinitionRequest request = DefinitionTranslator.request(
                         cacheName, complete, !byCode.isEternal(), objects.expiry(), settings);
                 CacheCreator creation = new CacheCreator(node().store(), watch());
                 CacheInfo info = inStore(cacheName, () -> creation.create(request));
                 ConcordCache<K, V> cache = cache(info, complete, objects);
                 opened(cache.open(), info);
-                making.done();
+                factory.done();
                 return cache;
             }
         }
     }
 
     private void opened(OpenCache<?, ?> cache, CacheInfo info) {
-        DefinitionPoller watch = watch();
-        watch.sees(info);
+        DefinitionPoller poller = watch();
+        poller.sees(info);
         cache.follow(info);
         caches.put(info.definition().name(), cache);
-        watch.add(this);
+        poller.add(this);
     }
 
-    /** The caches that are open here now. */
     List<OpenCache<?, ?>> openCaches() {
         return List.copyOf(caches.values());
     }
 
-    /** True once for each name. */
+    /** Returns true on the first call for each name. */
     boolean isFirstOpening(String cacheName) {
         return everOpened.add(cacheName);
     }
 
-    /** Null unless it is open here. */
+    /** Returns null unless this manager has the cache open. */
     @Nullable
     OpenCache<?, ?> openCache(String cacheName) {
         return caches.get(cacheName);
     }
 
-    /** Whether a cache of this name is open; one that another node destroyed is closed by the way. */
+    /** Returns whether the cache is open. Closes it if another node has destroyed it. */
     private boolean hasOpen(String cacheName) {
         OpenCache<?, ?> opened = caches.get(cacheName);
         if (opened == null) {
@@ -291,10 +300,10 @@ public final class ConcordCacheManager implements CacheManager, StoreHolder, Set
         return false;
     }
 
-    /** Adds what the settings say to what the configuration leaves open. */
+    /** Adds the TTL from the settings if the configuration specifies no expiry. */
     private static <K, V> ConcordConfiguration<K, V> complete(
-            ConcordConfiguration<K, V> configuration, CacheSettings ofName) {
-        java.time.Duration time = ofName.timeToLive();
+            ConcordConfiguration<K, V> configuration, CacheSettings cacheSettings) {
+        java.time.Duration time = cacheSettings.timeToLive();
         return time == null || !configuration.isEternal()
                 ? configuration
                 : configuration.expiring(
@@ -310,7 +319,7 @@ public final class ConcordCacheManager implements CacheManager, StoreHolder, Set
     }
 
     @Override
-    @SuppressWarnings({"unchecked", "NullAway"}) // the types were compared; null is what the interface promises
+    @SuppressWarnings({"unchecked", "NullAway"}) // the types were checked; the interface specifies null
     public <K, V> Cache<K, V> getCache(String cacheName, Class<K> keyType, Class<V> valueType) {
         checkOpen();
         Objects.requireNonNull(keyType, "the key type is null");
@@ -327,24 +336,24 @@ public final class ConcordCacheManager implements CacheManager, StoreHolder, Set
 
     private static void checkType(String cacheName, String what, Class<?> asked, Class<?> declared) {
         if (!asked.equals(declared)) {
-            throw new ClassCastException("the cache '" + cacheName + "' has " + what + "s of " + declared.getName()
-                    + ", asked for is " + asked.getName());
+            throw new ClassCastException("the cache '" + cacheName + "' has " + what + "s of " + declared.getName() + ", but the requested type is " + asked.getName());
         }
     }
 
     @Override
-    @SuppressWarnings({"unchecked", "NullAway"}) // the caller says which types; null is what the interface promises
+    @SuppressWarnings({"unchecked", "NullAway"}) // the caller chooses the types; the interface specifies null
     public <K, V> Cache<K, V> getCache(String cacheName) {
         checkOpen();
         return (Cache<K, V>) open(cacheName, this::applySettings);
     }
 
     /**
-     * As {@link #getCache(String)}, but leaves the cache's bounds and TTL as they are, whatever the settings say. Blocks unless it is open.
+     * Like {@link #getCache(String)}, but does not apply the settings to the cache's bounds and TTL. Blocks unless the
+     * cache is open.
      *
      * @param cacheName not null
      * @return null if there is no such cache
-     * @throws CacheException if the store does not answer
+     * @throws CacheException if the store does not respond
      */
     public @Nullable Cache<?, ?> getCacheAsDefined(String cacheName) {
         checkOpen();
@@ -357,7 +366,7 @@ public final class ConcordCacheManager implements CacheManager, StoreHolder, Set
                 : new CacheCreator(node().store(), watch()).open(DefinitionTranslator.request(cacheName, settings));
     }
 
-    /** The cache if this manager has it open, or can open it since somebody created it; null if there is none. */
+    /** Returns the open cache, opening it if it exists in the store; null if it does not exist. */
     private @Nullable Cache<?, ?> open(String cacheName, Function<String, @Nullable CacheInfo> lookup) {
         Objects.requireNonNull(cacheName, "the cache name is null");
         OpenCache<?, ?> opened = caches.get(cacheName);
@@ -385,7 +394,7 @@ public final class ConcordCacheManager implements CacheManager, StoreHolder, Set
         if (!DefinitionTranslator.isByRule(definition)) {
             throw new CacheException(
                     "the cache '" + name + "' expires its entries " + DefinitionTranslator.life(definition)
-                            + ", which only the one who configures it can ask; open it by createCache with its configuration");
+                            + ", which getCache cannot instantiate; call createCache with the cache's configuration");
         }
         String integration = definition.attributes().get(CacheProperty.CREATED_WITH);
         if (integration != null) {
@@ -427,8 +436,7 @@ public final class ConcordCacheManager implements CacheManager, StoreHolder, Set
             return typeName == null ? Object.class : Class.forName(typeName, false, loader);
         } catch (ClassNotFoundException e) {
             throw new CacheException(
-                    "the cache '" + cacheName + "' is of " + typeName + ", which the class loader of this cache manager"
-                            + " does not know",
+                    "the cache '" + cacheName + "' uses the type " + typeName + ", which the class loader of this cache manager cannot find",
                     e);
         }
     }
@@ -439,7 +447,7 @@ public final class ConcordCacheManager implements CacheManager, StoreHolder, Set
         return Collections.unmodifiableSet(Set.copyOf(caches.keySet()));
     }
 
-    /** Ends a cache for everybody, whoever created it; an unknown name does nothing. */
+    /** Destroys a cache for all nodes, regardless of which one created it. Does nothing if there is no such cache. */
     @Override
     public void destroyCache(String cacheName) {
         checkOpen();
@@ -460,7 +468,7 @@ public final class ConcordCacheManager implements CacheManager, StoreHolder, Set
         Objects.requireNonNull(cacheName, "the cache name is null");
         OpenCache<?, ?> cache = caches.get(cacheName);
         if (cache == null) {
-            throw new CacheException("this cache manager has no cache '" + cacheName + "' open");
+            throw new CacheException("cache '" + cacheName + "' is not open in this cache manager");
         }
         return cache;
     }
@@ -475,7 +483,7 @@ public final class ConcordCacheManager implements CacheManager, StoreHolder, Set
         existing(cacheName).enableStatistics(enabled);
     }
 
-    /** Lends the store and its settings, without being a cache manager that a container would close. */
+    /** Exposes the store and its settings without being a cache manager, which a container would close. */
     private final class BorrowedStore implements StoreHolder, SettingsHolder {
         @Override
         public CacheStore store() {
@@ -492,7 +500,7 @@ public final class ConcordCacheManager implements CacheManager, StoreHolder, Set
         caches.remove(cache.facade.getName(), cache);
     }
 
-    /** Closes the caches that this manager opened, and the member if no other manager uses it. */
+    /** Closes the caches that this manager opened, and the store if no other manager uses it. */
     @Override
     public void close() {
         if (!closed.compareAndSet(false, true)) {
@@ -500,12 +508,12 @@ public final class ConcordCacheManager implements CacheManager, StoreHolder, Set
         }
         deferred.close();
         caches.values().forEach(OpenCache::close);
-        Nodes.Node open = opening.nodeNow();
+        Nodes.Node open = pendingStore.nodeNow();
         if (open != null) {
             watch(open).remove(this);
         }
         provider.released(this);
-        remains.end();
+        cleanup.end();
     }
 
     @Override
@@ -514,11 +522,11 @@ public final class ConcordCacheManager implements CacheManager, StoreHolder, Set
     }
 
     /**
-     * This manager as a type that it has, its {@link StoreHolder}, its {@link DeferredInvalidations}, and the {@link ClusterAdmin} of its cluster. A container that
-     * puts a proxy before its beans, as Weld does, answers with the proxy where a method returns the bean itself; the holder
-     * is another object, so it can be had there too.
+     * Returns this manager, its {@link StoreHolder}, its {@link DeferredInvalidations} or the {@link ClusterAdmin} of
+     * its cluster. Containers that proxy their beans, such as Weld, substitute the proxy when a method returns the bean
+     * itself; the holder is a separate object, so it is available there too.
      *
-     * @throws IllegalArgumentException for another type
+     * @throws IllegalArgumentException for any other type
      */
     @Override
     public <T> T unwrap(Class<T> type) {
@@ -535,6 +543,6 @@ public final class ConcordCacheManager implements CacheManager, StoreHolder, Set
             checkOpen();
             return inStore("", () -> type.cast(node().store().admin()));
         }
-        throw new IllegalArgumentException("a Concord cache manager is no " + type.getName());
+        throw new IllegalArgumentException("cannot unwrap a Concord cache manager to " + type.getName());
     }
 }

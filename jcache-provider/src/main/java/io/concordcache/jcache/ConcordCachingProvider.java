@@ -23,26 +23,27 @@ import javax.cache.spi.CachingProvider;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The JCache provider (JSR-107 chapter 2), found by {@code ServiceLoader}. Its default manager has a member alone in this
- * JVM that keeps nothing; see {@code docs/settings.md} for URIs and settings. Store by reference is not supported: the
- * store is replicated and holds bytes. Thread-safe.
+ * The JCache provider (JSR-107 chapter 2), discovered through {@code ServiceLoader}. The default manager runs a single,
+ * non-persistent node in this JVM; see {@code docs/settings.md} for URIs and settings. Store-by-reference is not
+ * supported, because the store is replicated and holds bytes. Thread-safe.
  */
 public final class ConcordCachingProvider implements CachingProvider {
     /**
-     * By class loader and URI. A manager knows its class loader, so it is not held from here but by {@link ClassLoaderAnchor}: one that
-     * is never closed ends with its application. Guarded by this.
+     * Managers by class loader and URI. A manager references its class loader, so it is held by
+     * {@link ClassLoaderAnchor} instead of strongly from here: one that is never closed is collected with its
+     * application. Guarded by this.
      */
     private final Map<ClassLoader, Reference<Map<URI, ConcordCacheManager>>> managers = new WeakHashMap<>();
 
-    /** What is held from here: the managers of class loaders that live as long as this library. Guarded by this. */
+    /** Strong references to the managers of class loaders that live as long as this library. Guarded by this. */
     private final List<Map<URI, ConcordCacheManager>> held = new ArrayList<>();
 
-    /** That of the application for which this provider is made. */
+    /** The class loader of the application that created this provider. */
     private final Reference<ClassLoader> application = new WeakReference<>(application());
 
     /**
-     * Held while a manager starts, one for each class loader and URI: members that wait for each other may start in one JVM. Guarded
-     * by this.
+     * Held while a manager starts. There is one per class loader and URI, because members that wait for each other may
+     * start in one JVM. Guarded by this.
      */
     private final Map<ClassLoader, Map<URI, Object>> startLocks = new WeakHashMap<>();
 
@@ -50,13 +51,13 @@ public final class ConcordCachingProvider implements CachingProvider {
     public ConcordCachingProvider() {}
 
     /**
-     * A manager for an application whose framework has read the settings. No other call finds it, so that applications in one
-     * JVM, as in tests, have nothing in common by accident. They share a store that cannot be had twice, one of a cluster, a
-     * directory or a port, if their settings are equal.
+     * Opens a manager with settings that a framework has already read, and blocks until its store is ready. No other
+     * call returns this manager, so applications in one JVM, such as tests, share nothing by accident. They do share a
+     * store that uses an exclusive resource (a cluster, a directory or a port) if their settings are equal.
      *
-     * @param settings count as they are: neither the environment nor system properties are looked at
-     * @param loader finds the classes of keys and values
-     * @throws CacheException if the member cannot start; the message says what to do
+     * @param settings used as they are: environment variables and system properties are not consulted
+     * @param loader loads the classes of keys and values
+     * @throws CacheException if the store cannot start
      */
     public static ConcordCacheManager open(ConcordSettings settings, ClassLoader loader) {
         ConcordCacheManager manager = opening(settings, loader);
@@ -70,8 +71,9 @@ public final class ConcordCachingProvider implements CachingProvider {
     }
 
     /**
-     * As {@link #open}, but returns at once while the store opens on a thread of its own. Who first needs it waits until it serves;
-     * {@link ConcordCacheManager#store} does only that, and says if it cannot.
+     * Like {@link #open}, but returns immediately while the store opens on a background thread. The first call that
+     * needs the store blocks until it is ready; call {@link ConcordCacheManager#store} to wait for it and to see a
+     * failure.
      */
     public static ConcordCacheManager opening(ConcordSettings settings, ClassLoader loader) {
         ConcordCachingProvider own = new ConcordCachingProvider();
@@ -85,7 +87,10 @@ public final class ConcordCachingProvider implements CachingProvider {
         return manager;
     }
 
-    /** The caller's, if it finds this library: a server may load it for all its applications. */
+    /**
+     * Returns the context class loader if it sees this library, which an application server may share among its
+     * applications.
+     */
     private static ClassLoader application() {
         ClassLoader own = ConcordCachingProvider.class.getClassLoader();
         ClassLoader context = Thread.currentThread().getContextClassLoader();
@@ -111,10 +116,12 @@ public final class ConcordCachingProvider implements CachingProvider {
     }
 
     /**
-     * The manager of this URI and loader; a new one, whose member is running, if there is none that is open.
+     * Returns the open manager for this URI and class loader, or creates one and blocks until its store is ready.
      *
-     * @param properties settings of a new manager; nothing to one that is open
-     * @throws CacheException if a setting is wrong or the member cannot start; the message says what to do
+     * @param uri null for the default URI
+     * @param loader null for the default class loader
+     * @param properties settings for a new manager, or null; ignored if the manager is already open
+     * @throws CacheException if a setting is invalid or the store cannot start
      */
     @Override
     public CacheManager getCacheManager(
@@ -157,9 +164,9 @@ public final class ConcordCachingProvider implements CachingProvider {
     }
 
     /**
-     * Whom the store belongs to, null for all who name the URI. An application that names none gets one of its own, be the
-     * library loaded by a server for all its applications, unless the settings name what cannot be had twice: a cluster, a
-     * directory, a port.
+     * Returns the owner of the store, or null if all users of the URI share it. An application that uses the default
+     * URI gets its own store, even if an application server shares this library, unless the settings name an exclusive
+     * resource: a cluster, a directory or a port.
      */
     private static @Nullable Object ownerOfStore(URI uri, ClassLoader loader, StoreSettings settings) {
         return uri.equals(SettingsLoader.DEFAULT_URI)
@@ -191,7 +198,7 @@ public final class ConcordCachingProvider implements CachingProvider {
         return made;
     }
 
-    /** That of the application which looked for providers, else that of this library. */
+    /** Returns the class loader of the application that looked up this provider, or else that of this library. */
     @Override
     public ClassLoader getDefaultClassLoader() {
         ClassLoader ofApplication = application.get();
@@ -250,7 +257,7 @@ public final class ConcordCachingProvider implements CachingProvider {
         closing.forEach(ConcordCacheManager::close);
     }
 
-    /** Forgets a manager that closed. */
+    /** Removes a closed manager. */
     synchronized void released(ConcordCacheManager manager) {
         ofLoader(manager.getClassLoader()).values().remove(manager);
     }

@@ -25,11 +25,11 @@ import javax.cache.integration.CacheWriter;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The configuration of a cache: what JSR-107 knows, and what Concord knows beyond. Immutable, made by {@link #builder}.
- * What it leaves open (bounds) comes from the settings of the manager, see {@code docs/settings.md}.
+ * A JSR-107 cache configuration with Concord's extensions. Immutable; create one with {@link #builder}. Options left
+ * unset, such as bounds, come from the manager's settings; see {@code docs/settings.md}.
  *
- * <p>Types, expiry by a standard policy and bounds are the same for all who open the cache; loader, writer, listeners,
- * statistics and management concern this JVM alone.
+ * <p>Types, bounds and expiry by a standard policy are shared by all nodes that open the cache. The loader, writer,
+ * listeners, statistics and management apply only to this JVM.
  */
 public final class ConcordConfiguration<K, V> implements CompleteConfiguration<K, V> {
     private static final long serialVersionUID = 1;
@@ -62,12 +62,12 @@ public final class ConcordConfiguration<K, V> implements CompleteConfiguration<K
         this.allowed = List.copyOf(allowed);
     }
 
-    /** Starts a configuration for a cache of these types, which are checked at run time. */
+    /** Returns a builder for a cache with these key and value types, which are checked at run time. */
     public static <K, V> Builder<K, V> builder(Class<K> keyType, Class<V> valueType) {
         return new Builder<>(keyType, valueType);
     }
 
-    /** Any JCache configuration as one of ours. */
+    /** Converts any JCache configuration. */
     static <K, V> ConcordConfiguration<K, V> of(Configuration<K, V> configuration) {
         if (configuration instanceof ConcordConfiguration<K, V> ours) {
             return ours;
@@ -81,14 +81,15 @@ public final class ConcordConfiguration<K, V> implements CompleteConfiguration<K
     }
 
     /**
-     * The classes that a configuration mentions beyond its key and value type, which lose their type arguments: products, if it is
-     * a {@code new MutableConfiguration<String, List<Product>>() {}}, or says the same of itself as a {@link ParameterizedType}.
+     * Returns the classes in the generic key and value types, which {@code getKeyType} and {@code getValueType} erase:
+     * for example {@code Product} for a {@code new MutableConfiguration<String, List<Product>>() {}}, or for a
+     * configuration that is an equivalent {@link ParameterizedType}.
      */
     private static List<Class<?>> typeArguments(Configuration<?, ?> configuration) {
         return List.copyOf(ClassFilter.mentionedBy(genericTypes(configuration)));
     }
 
-    /** The key and value type with their type arguments, as for {@link #typeArguments}; none if the configuration does not tell. */
+    /** Returns the generic key and value types (see {@link #typeArguments}), or an empty array if they are unknown. */
     static Type[] genericTypes(Configuration<?, ?> configuration) {
         Type type = configuration instanceof ParameterizedType itself
                 ? itself
@@ -96,7 +97,7 @@ public final class ConcordConfiguration<K, V> implements CompleteConfiguration<K
         return type instanceof ParameterizedType generic ? generic.getActualTypeArguments() : new Type[0];
     }
 
-    /** The same with what may change while a cache is open. */
+    /** Returns a copy with the options that can change while a cache is open. */
     ConcordConfiguration<K, V> now(
             boolean statistics, boolean management, List<CacheEntryListenerConfiguration<K, V>> listeners) {
         MutableConfiguration<K, V> changed = new MutableConfiguration<>(standard)
@@ -110,7 +111,7 @@ public final class ConcordConfiguration<K, V> implements CompleteConfiguration<K
                 changed, maxEntries, maxBytes, nearEntries, refreshAfter, keyMarshaller, valueMarshaller, allowed);
     }
 
-    /** The same with another expiry policy. */
+    /** Returns a copy with another expiry policy. */
     ConcordConfiguration<K, V> expiring(Factory<? extends ExpiryPolicy> policy) {
         return new ConcordConfiguration<>(
                 new MutableConfiguration<>(standard).setExpiryPolicyFactory(policy),
@@ -123,32 +124,36 @@ public final class ConcordConfiguration<K, V> implements CompleteConfiguration<K
                 allowed);
     }
 
-    /** Whether entries live for ever, be it said or not. */
+    /** Returns whether entries never expire, by choice or by default. */
     boolean isEternal() {
         return standard.getExpiryPolicyFactory().equals(EternalExpiryPolicy.factoryOf());
     }
 
-    /** The same as a configuration of the standard, which can be changed. */
     MutableConfiguration<K, V> toMutable() {
         return new MutableConfiguration<>(standard);
     }
 
-    /** The bound on entries, {@link Long#MAX_VALUE} for none at all; empty if the settings decide. */
+    /** Returns the maximum number of entries: {@link Long#MAX_VALUE} if unbounded, empty if left to the settings. */
     public OptionalLong maxEntries() {
         return maxEntries == null ? OptionalLong.empty() : OptionalLong.of(maxEntries);
     }
 
-    /** The bound on bytes of keys and values, {@link Long#MAX_VALUE} for none at all; empty if the settings decide. */
+    /**
+     * Returns the maximum size of all keys and values in bytes: {@link Long#MAX_VALUE} if unbounded, empty if left to
+     * the settings.
+     */
     public OptionalLong maxBytes() {
         return maxBytes == null ? OptionalLong.empty() : OptionalLong.of(maxBytes);
     }
 
-    /** How many decoded values are kept near this caller, 0 for none; empty if the settings decide. */
+    /**
+     * Returns the maximum number of near-cache entries: 0 if the near cache is disabled, empty if left to the settings.
+     */
     public OptionalLong nearEntries() {
         return nearEntries == null ? OptionalLong.empty() : OptionalLong.of(nearEntries);
     }
 
-    /** The age from which a hit starts a reload in the background, zero for never; empty if the settings decide. */
+    /** Returns the age from which a hit starts a background reload: zero for never, empty if left to the settings. */
     public Optional<Duration> refreshAfter() {
         return Optional.ofNullable(refreshAfter);
     }
@@ -240,7 +245,7 @@ public final class ConcordConfiguration<K, V> implements CompleteConfiguration<K
         return Objects.hash(standard, maxEntries, maxBytes, allowed);
     }
 
-    /** Collects a configuration. Not thread-safe. */
+    /** Builds a {@link ConcordConfiguration}. Arguments must not be null. Not thread-safe. */
     public static final class Builder<K, V> {
         private static final Duration LONGEST = Duration.ofMillis(Long.MAX_VALUE);
 
@@ -257,39 +262,45 @@ public final class ConcordConfiguration<K, V> implements CompleteConfiguration<K
             standard = new MutableConfiguration<K, V>().setTypes(keyType, valueType);
         }
 
-        /** Entries live for this time after each change of their value; at least a millisecond. */
+        /**
+         * Expires entries this long after their value was last written.
+         *
+         * @param time rounded down to milliseconds
+         * @throws IllegalArgumentException if it is less than one or more than {@link Long#MAX_VALUE} milliseconds
+         */
         public Builder<K, V> timeToLive(Duration time) {
             if (time.compareTo(Duration.ofMillis(1)) < 0 || time.compareTo(LONGEST) > 0) {
                 throw new IllegalArgumentException("a time to live must be a millisecond or more, and at most "
-                        + LONGEST.toMillis() + " ms: " + time + "; leave it out for entries that live for ever");
+                        + LONGEST.toMillis() + " ms: " + time + "; omit it for entries that never expire");
             }
             return expiry(ModifiedExpiryPolicy.factoryOf(
                     new javax.cache.expiry.Duration(TimeUnit.MILLISECONDS, time.toMillis())));
         }
 
-        /** Entries live as the policy says. One that is not of the standard's is asked for each operation. */
+        /** Sets the expiry policy. A custom policy, unlike the standard JSR-107 ones, is called on each operation. */
         public Builder<K, V> expiry(Factory<? extends ExpiryPolicy> policy) {
             standard.setExpiryPolicyFactory(policy);
             return this;
         }
 
-        /** Values come from the loader when there are none, and for {@code loadAll}. */
+        /** Enables read-through: the loader is called on a miss and by {@code loadAll}. */
         public Builder<K, V> readThrough(Factory<? extends CacheLoader<K, V>> loader) {
             standard.setReadThrough(true);
             return loader(loader);
         }
 
-        /** Values come from the loader for {@code loadAll} only. */
+        /** Sets a loader that is used only by {@code loadAll}. */
         public Builder<K, V> loader(Factory<? extends CacheLoader<K, V>> loader) {
             standard.setCacheLoaderFactory(loader);
             return this;
         }
 
         /**
-         * From this age of an entry on, a hit returns at once and one node reloads the value in the background. Applies to
-         * read-through and to {@code get(key, loader)} in this JVM.
+         * Enables refresh-ahead: a hit on an entry of at least this age returns immediately, and one node reloads the
+         * value in the background. Applies to read-through and to {@code get(key, loader)} in this JVM.
          *
-         * @param age a millisecond or more; zero turns refresh-ahead off
+         * @param age at least a millisecond; zero disables refresh-ahead
+         * @throws IllegalArgumentException if it is out of range
          */
         public Builder<K, V> refreshAfter(Duration age) {
             if (!age.isZero() && (age.compareTo(Duration.ofMillis(1)) < 0 || age.compareTo(LONGEST) > 0)) {
@@ -300,7 +311,7 @@ public final class ConcordConfiguration<K, V> implements CompleteConfiguration<K
             return this;
         }
 
-        /** Each change goes to the writer first. */
+        /** Enables write-through: each change is passed to the writer before it is stored. */
         public Builder<K, V> writeThrough(Factory<? extends CacheWriter<? super K, ? super V>> writer) {
             standard.setWriteThrough(true).setCacheWriterFactory(writer);
             return this;
@@ -312,44 +323,56 @@ public final class ConcordConfiguration<K, V> implements CompleteConfiguration<K
             return this;
         }
 
-        /** Whether operations are counted; false by default. */
+        /** Enables or disables statistics. Disabled by default. */
         public Builder<K, V> statistics(boolean on) {
             standard.setStatisticsEnabled(on);
             return this;
         }
 
-        /** Whether the configuration is shown as MXBean; false by default. */
+        /** Enables or disables the configuration MXBean. Disabled by default. */
         public Builder<K, V> management(boolean on) {
             standard.setManagementEnabled(on);
             return this;
         }
 
-        /** Beyond so many entries the least useful are evicted; 1 or more. */
+        /**
+         * Sets the maximum number of entries, beyond which entries are evicted.
+         *
+         * @throws IllegalArgumentException if {@code count} is less than 1
+         */
         public Builder<K, V> maxEntries(long count) {
             maxEntries = positive(count, "maxEntries");
             return this;
         }
 
-        /** Beyond so many bytes of keys and values, as stored, the least useful entries are evicted; 1 or more. */
+        /**
+         * Sets the maximum size of all keys and values as stored, beyond which entries are evicted.
+         *
+         * @throws IllegalArgumentException if {@code bytes} is less than 1
+         */
         public Builder<K, V> maxBytes(long bytes) {
             maxBytes = positive(bytes, "maxBytes");
             return this;
         }
 
-        /** Nothing is ever evicted from the cache; writes that add data are rejected once the store reaches {@code memory.max}. */
+        /** Disables eviction. Writes that add data are rejected once the store reaches {@code memory.max}. */
         public Builder<K, V> unbounded() {
             maxEntries = CacheDefinition.UNBOUNDED;
             maxBytes = CacheDefinition.UNBOUNDED;
             return this;
         }
 
-        /** So many decoded values are kept near this caller; 1 or more. */
+        /**
+         * Sets the maximum number of decoded values in the near cache.
+         *
+         * @throws IllegalArgumentException if {@code maxEntries} is less than 1
+         */
         public Builder<K, V> nearCache(long maxEntries) {
             nearEntries = positive(maxEntries, "nearCache");
             return this;
         }
 
-        /** Every read decodes its value. */
+        /** Disables the near cache, so that every read decodes its value. */
         public Builder<K, V> withoutNearCache() {
             nearEntries = 0L;
             return this;
@@ -363,9 +386,9 @@ public final class ConcordConfiguration<K, V> implements CompleteConfiguration<K
         }
 
         /**
-         * Keys become bytes by this; equal keys must give equal bytes. A {@link
-         * io.concordcache.raft.marshal.StandardMarshaller} stores new entries as 0.1 did, for a time in which applications
-         * of 0.1 use the cache, too.
+         * Sets the marshaller for keys; equal keys must yield equal bytes. A
+         * {@link io.concordcache.raft.marshal.StandardMarshaller} stores new entries in the format of version 0.1; use
+         * it while 0.1 applications share the cache.
          */
         public Builder<K, V> keyMarshaller(Marshaller marshaller) {
             keyMarshaller = marshaller;
@@ -373,15 +396,16 @@ public final class ConcordConfiguration<K, V> implements CompleteConfiguration<K
         }
 
         /**
-         * Values become bytes by this, which every node that opens the cache must configure. The class filter and the settings {@code
-         * marshaller} and {@code compression} do not apply. Each hit decodes, unless {@link Marshaller#isImmutable} permits sharing.
+         * Sets the marshaller for values; every node that opens the cache must configure it. The class filter and the
+         * settings {@code marshaller} and {@code compression} do not apply. Each hit decodes the value, unless
+         * {@link Marshaller#isImmutable} permits sharing.
          */
         public Builder<K, V> valueMarshaller(Marshaller marshaller) {
             valueMarshaller = marshaller;
             return this;
         }
 
-        /** Classes that keys and values may be of or hold, besides the declared types and what those hold. */
+        /** Allows further classes in keys and values, besides the declared types and the types of their fields. */
         public Builder<K, V> allow(Class<?>... classes) {
             allowed.addAll(List.of(classes));
             return this;

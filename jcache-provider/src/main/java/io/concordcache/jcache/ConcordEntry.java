@@ -2,7 +2,7 @@ package io.concordcache.jcache;
 
 import javax.cache.Cache;
 
-/** An entry as it was when it was read. */
+/** An immutable snapshot of a cache entry. */
 public record ConcordEntry<K, V>(K key, V value) implements Cache.Entry<K, V> {
     @Override
     public K getKey() {
@@ -19,6 +19,6 @@ public record ConcordEntry<K, V>(K key, V value) implements Cache.Entry<K, V> {
         if (type.isInstance(this)) {
             return type.cast(this);
         }
-        throw new IllegalArgumentException("an entry is no " + type.getName());
+        throw new IllegalArgumentException("cannot unwrap a cache entry to " + type.getName());
     }
 }

@@ -8,7 +8,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** The value marshaller of an open cache, which is made again whenever a further type is declared. Thread-safe. */
+/** The value marshaller of an open cache; rebuilds its delegate whenever another type is declared. Thread-safe. */
 final class DeclaredTypesMarshaller implements Marshaller, ValueTemplate.Factory {
     private record Current(Set<Type> types, Marshaller marshaller) {}
 

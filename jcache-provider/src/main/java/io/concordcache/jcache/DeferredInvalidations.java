@@ -21,12 +21,13 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Invalidations that failed after their source had changed. They are retried in the background until the store acknowledges them,
- * and before any other call of this manager on their cache, so this manager never returns the stale entry. Other nodes can read it
- * until then. They are lost if the process ends first. No cache writer is called.
+ * Retries invalidations that failed after the source of the data had changed. They are retried in the background until
+ * the store acknowledges them, and before any other call of this manager on their cache, so this manager never returns
+ * the stale entry. Other nodes can read it until then. Pending invalidations are lost if the process exits. No cache
+ * writer is called.
  *
- * <p>A manager has one: {@code manager.unwrap(DeferredInvalidations.class)}. Thread-safe; no public method blocks or throws for the
- * store.
+ * <p>Obtain a manager's instance with {@code manager.unwrap(DeferredInvalidations.class)}. Thread-safe; no public
+ * method blocks on the store or throws its failures.
  */
 public final class DeferredInvalidations {
     /** With more keys than this the whole cache is cleared. */
@@ -34,7 +35,7 @@ public final class DeferredInvalidations {
 
     private static final Logger LOG = Log.of(DeferredInvalidations.class);
 
-    /** In an outage an attempt sends nothing. */
+    /** Short, because an attempt sends nothing during an outage. */
     private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
     private static final Object ALL_KEYS = new Object();
@@ -53,7 +54,10 @@ public final class DeferredInvalidations {
         this.manager = manager;
     }
 
-    /** Whether a cache call failed because the store did not answer, so that a later one may succeed. */
+    /**
+     * Returns whether a cache call failed because the store did not respond, so that a retry may succeed; false for
+     * null.
+     */
     public static boolean isTransient(@Nullable Throwable failure) {
         return failure instanceof CacheUnavailableException || failure instanceof CacheOutcomeUnknownException;
     }
@@ -104,7 +108,7 @@ public final class DeferredInvalidations {
         retryInBackground();
     }
 
-    /** Returns whether none is left. */
+    /** Returns true if nothing is pending any more. */
     private boolean flushAll() {
         for (String cacheName : byCache.keySet()) {
             try {
@@ -116,7 +120,7 @@ public final class DeferredInvalidations {
         return !hasPending;
     }
 
-    /** Sends those of a cache, if there are any. Blocks, and fails as a write does. */
+    /** Sends the pending invalidations of a cache, if any. Blocks and fails like a write. */
     void flush(String cacheName) {
         Pending pending = hasPending ? byCache.get(cacheName) : null;
         if (pending == null) {
@@ -152,7 +156,7 @@ public final class DeferredInvalidations {
         }
     }
 
-    /** What can never succeed must not block the cache for good. */
+    /** Drops invalidations that can never succeed, so that they do not block the cache forever. */
     private void sendOrDrop(CacheStore store, String cacheName, Map<Object, Object> sent) {
         try {
             if (!sent.isEmpty() && (sent.containsKey(ALL_KEYS) || !invalidateKeys(cacheName, sent))) {
@@ -163,7 +167,7 @@ public final class DeferredInvalidations {
                 throw e;
             }
             if (manager.isClosed()) {
-                throw new CacheException("not done: the cache manager is closed", e); // which reports what is left
+                throw new CacheException("not done: the cache manager is closed", e); // closing reports what is left
             }
             LOG.error(
                     "Cache '{}' may hold stale entries, because their invalidation was rejected; clear it",
@@ -172,7 +176,7 @@ public final class DeferredInvalidations {
         }
     }
 
-    /** False if they cannot be removed one by one. */
+    /** Returns false if the keys cannot be removed individually. */
     private boolean invalidateKeys(String cacheName, Map<Object, Object> sent) {
         OpenCache<?, ?> cache = manager.openCache(cacheName);
         if (cache == null) {
@@ -205,7 +209,7 @@ public final class DeferredInvalidations {
         }
     }
 
-    /** A last attempt before the manager closes its caches. */
+    /** Makes a last attempt before the manager closes its caches. */
     void close() {
         if (hasPending && !flushAll()) {
             LOG.error(

@@ -22,60 +22,62 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Looks every few seconds how the caches of a store are defined, writes to the log what was changed, and has the caches that
- * are open here follow. One for all managers of a store in this JVM; its thread ends with the last of them. Thread-safe.
+ * Polls a store's cache definitions every two seconds, logs changes and applies them to the caches open in this JVM.
+ * All managers of a store share one poller; its thread stops when the last of them closes. Thread-safe.
  */
 final class DefinitionPoller {
     private static final Logger LOG = Log.of(DefinitionPoller.class);
-    private static final long LOOK_NANOS = TimeUnit.SECONDS.toNanos(2);
+    private static final long POLL_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     private final CacheStore store;
-    /** Not kept in memory: a manager may be forgotten without being closed. Guarded by this, as what follows. */
+    /**
+     * Weak, because a manager may be abandoned without being closed. This and the following fields are guarded by this.
+     */
     private final Set<ConcordCacheManager> managers = Collections.newSetFromMap(new WeakHashMap<>());
 
     private final Map<Long, CacheDefinition> known = new HashMap<>();
-    private @Nullable Thread looking;
+    private @Nullable Thread thread;
 
     DefinitionPoller(CacheStore store) {
         this.store = store;
     }
 
-    /** A cache is about to be opened, or changed, and is defined so. */
+    /** Records the definition of a cache that is about to be opened or changed, as the baseline for logging changes. */
     synchronized void sees(CacheInfo cache) {
         known.putIfAbsent(cache.id(), cache.definition());
     }
 
     synchronized void add(ConcordCacheManager manager) {
         managers.add(manager);
-        if (looking == null) {
-            looking = Detached.thread("concord-definitions", this::lookOn);
-            looking.start();
+        if (thread == null) {
+            thread = Detached.thread("concord-definitions", this::lookOn);
+            thread.start();
         }
     }
 
     synchronized void remove(ConcordCacheManager manager) {
         managers.remove(manager);
         if (managers.isEmpty()) {
-            LockSupport.unpark(looking);
+            LockSupport.unpark(thread);
         }
     }
 
     private void lookOn() {
         while (isWanted()) {
-            LockSupport.parkNanos(LOOK_NANOS);
+            LockSupport.parkNanos(POLL_INTERVAL_NANOS);
             look();
         }
     }
 
     private synchronized boolean isWanted() {
         if (managers.isEmpty()) {
-            looking = null;
+            thread = null;
             return false;
         }
         return true;
     }
 
-    /** Looks now; if the store does not answer, the next look will tell. */
+    /** Polls now. If the store does not respond, the next poll catches up. */
     void look() {
         try {
             lookOnce();
@@ -85,7 +87,7 @@ final class DefinitionPoller {
     }
 
     private void lookOnce() {
-        List<OpenCache<?, ?>> open = new ArrayList<>(); // before the look: what is opened meanwhile may not be in it
+        List<OpenCache<?, ?>> open = new ArrayList<>(); // collected first: the response may lack caches opened later
         synchronized (this) {
             managers.forEach(manager -> open.addAll(manager.openCaches()));
         }

@@ -28,7 +28,7 @@ final class DefinitionTranslator {
 
     private DefinitionTranslator() {}
 
-    /** @param configuration as the code has it, to which what the settings say of the life of entries was added */
+    /** @param configuration the application's configuration, completed with the TTL from the settings */
     static DefinitionRequest request(
             String cacheName,
             ConcordConfiguration<?, ?> configuration,
@@ -76,7 +76,7 @@ final class DefinitionTranslator {
                 CacheResolver.specifiedBy(Source.APPLICATION, settings, cacheName), false, Set.of());
     }
 
-    /** @throws CacheException if the cache is there and has other types, which cannot be changed */
+    /** @throws CacheException if the existing cache has different types, which cannot be changed */
     static void refuseOtherTypes(CacheDefinition existing, CacheDefinition definition) {
         StringBuilder differences = new StringBuilder();
         for (String type : List.of(KEY_TYPE, VALUE_TYPE)) {
@@ -88,13 +88,13 @@ final class DefinitionTranslator {
                         .append(type)
                         .append(" is ")
                         .append(has)
-                        .append(", asked for is ")
+                        .append(", but the requested type is ")
                         .append(asked);
             }
         }
         if (!differences.isEmpty()) {
             throw new CacheException("the cache '" + existing.name() + "' exists in the store with other types"
-                    + differences + ". Ask for the same, or destroy it first");
+                    + differences + ". Use the same types, or destroy the cache first");
         }
     }
 
@@ -102,17 +102,23 @@ final class DefinitionTranslator {
         return expiry.policy().object().getClass().getName();
     }
 
-    /** Whether entries live by a rule that the store has, and by no policy that only its owner can ask. */
+    /**
+     * Returns whether expiry follows a rule kept in the store, rather than a custom policy that only its configuring
+     * node can call.
+     */
     static boolean isByRule(CacheDefinition definition) {
         return definition.attributes().getOrDefault(EXPIRY, BY_RULE).equals(BY_RULE);
     }
 
-    /** How entries live, as it stands in a definition. */
+    /** Returns the expiry attribute of a definition. */
     static String life(CacheDefinition definition) {
         return definition.attributes().getOrDefault(EXPIRY, BY_RULE);
     }
 
-    /** Lets the entries of an open cache live as its definition says now; false if that names a policy that is not here. */
+    /**
+     * Applies the expiry of a changed definition to an open cache. Returns false if it names a policy that this node
+     * lacks.
+     */
     static boolean follow(ExpiryDecisions expiry, CacheDefinition now) {
         if (isByRule(now)) {
             ExpiryRule rule = now.expiry();

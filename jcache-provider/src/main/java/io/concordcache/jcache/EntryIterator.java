@@ -12,11 +12,11 @@ import java.util.NoSuchElementException;
 import javax.cache.Cache;
 import org.jspecify.annotations.Nullable;
 
-/** Goes over the entries of a cache, weakly consistent; reads values a few ahead. For one thread. */
+/** A weakly consistent iterator over a cache that prefetches values in chunks. Not thread-safe. */
 final class EntryIterator<K, V> implements Iterator<Cache.Entry<K, V>> {
     private static final int MAX_CHUNK_KEYS = 64;
 
-    /** A chunk is sized for this many bytes, by the largest value so far. */
+    /** The target size of a chunk, estimated from the largest value so far. */
     private static final int CHUNK_BYTES = 4 << 20;
 
     private record Read(Bytes key, Entry entry) {}
@@ -24,7 +24,7 @@ final class EntryIterator<K, V> implements Iterator<Cache.Entry<K, V>> {
     private final OpenCache<K, V> cache;
     private final Iterator<Bytes> keys;
     private final Deque<Read> ahead = new ArrayDeque<>();
-    /** What {@code hasNext} has found, and {@code next} owes though it may end in between. */
+    /** The entry found by {@code hasNext}, which {@code next} must return even if it expires in between. */
     private Cache.@Nullable Entry<K, V> next;
 
     private @Nullable K last;
@@ -49,7 +49,7 @@ final class EntryIterator<K, V> implements Iterator<Cache.Entry<K, V>> {
         return next != null;
     }
 
-    /** Null if it has ended, or another version of a class wrote it. */
+    /** Returns null if the entry has expired or was written by another version of its class. */
     private Cache.@Nullable Entry<K, V> read(Read read) {
         K key = read.entry().isExpiredAt(cache.client.nowMillis()) ? null : cache.binding.findKey(read.key());
         V value = key == null ? null : cache.reads.accessed(read.key(), read.entry());
@@ -104,7 +104,7 @@ final class EntryIterator<K, V> implements Iterator<Cache.Entry<K, V>> {
     public void remove() {
         K key = last;
         if (key == null) {
-            throw new IllegalStateException("next() has not been called, or remove() already");
+            throw new IllegalStateException("next() has not been called, or remove() has already been called");
         }
         last = null;
         cache.facade.remove(key);

@@ -5,7 +5,7 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A moment from which a source may show its data, such as the start of a database transaction. Immutable.
+ * The point in time whose data a source may show, such as the start of a database transaction. Immutable.
  *
  * @see ConcordCacheManager#mark
  * @see ConcordCache#beginLoadSince
@@ -15,7 +15,7 @@ public final class LoadMark {
     private final @Nullable CacheStore store;
     private final long stamp;
 
-    /** @param store null if it does not serve yet */
+    /** @param store null if it is not ready yet */
     LoadMark(@Nullable CacheStore store) {
         this.store = store;
         this.stamp = store == null ? 0 : store.loadStamp();
@@ -25,7 +25,7 @@ public final class LoadMark {
         return Duration.ofNanos(System.nanoTime() - nanos);
     }
 
-    /** The load stamp that this store had then; 0 if that is not known. */
+    /** Returns the load timestamp of the given store at this mark, or 0 if unknown. */
     long stampOf(CacheStore asked) {
         return asked.equals(store) ? stamp : 0;
     }

@@ -1,7 +1,7 @@
 package io.concordcache.jcache;
 
 /**
- * What became of the loads through one cache object since it was opened, whether statistics are enabled or not.
+ * Load statistics of one cache instance since it was opened. Counted even while statistics are disabled.
  *
  * @param refused values that were not stored because their key was written, removed, cleared or locked meanwhile
  * @param refreshes entries that were refreshed in the background

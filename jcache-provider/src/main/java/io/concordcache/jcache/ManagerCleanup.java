@@ -6,7 +6,9 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 
-/** What must end with a manager, and does not know it. */
+/**
+ * Releases the resources of a manager. Holds no reference to it, so it can run after the manager was garbage collected.
+ */
 final class ManagerCleanup {
     private static final Logger LOG = Log.of(ManagerCleanup.class);
 
@@ -28,10 +30,10 @@ final class ManagerCleanup {
         }
     }
 
-    /** The application has ended, and has not closed its manager. */
+    /** Called when the manager has been garbage collected. */
     void forgotten() {
         if (!ended.get()) {
-            LOG.warn("a cache manager of {} was never closed; its application is gone, and it ends now", uri);
+            LOG.warn("a cache manager of {} was never closed; closing it now because its application was unloaded", uri);
             Detached.thread("concord-forgotten", this::end).start();
         }
     }

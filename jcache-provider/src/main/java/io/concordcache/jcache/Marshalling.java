@@ -20,7 +20,9 @@ import java.util.stream.Stream;
 import javax.cache.CacheException;
 import org.slf4j.Logger;
 
-/** Chooses the marshallers of a cache: those of its configuration, or else the standard ones as the settings have them. */
+/**
+ * Chooses the marshallers of a cache: those in its configuration, or else the standard ones as the settings specify.
+ */
 final class Marshalling {
     private static final Logger LOG = Log.of(Marshalling.class);
 
@@ -30,8 +32,8 @@ final class Marshalling {
     static <K, V> Binding<K, V> binding(
             String cacheName, ConcordConfiguration<K, V> configuration, ConcordCacheManager manager) {
         ConcordSettings settings = manager.settings();
-        CacheSettings ofName = settings.cacheSettings(cacheName);
-        requireLibraries(cacheName, ofName);
+        CacheSettings cacheSettings = settings.cacheSettings(cacheName);
+        requireLibraries(cacheName, cacheSettings);
         List<Class<?>> types = new ArrayList<>(configuration.allowed());
         types.add(configuration.getKeyType());
         types.add(configuration.getValueType());
@@ -43,11 +45,11 @@ final class Marshalling {
             values = new DeclaredTypesMarshaller(
                     () -> manager.declaredTypes(cacheName),
                     declared -> new CompressingMarshaller(
-                            plain(ofName.marshaller(), standard, types, declared),
-                            ofName.compression(),
-                            Math.toIntExact(ofName.compressionThreshold()),
+                            plain(cacheSettings.marshaller(), standard, types, declared),
+                            cacheSettings.compression(),
+                            Math.toIntExact(cacheSettings.compressionThreshold()),
                             settings.maxValueBytes()));
-        } else if (ofName.marshaller() != ValueFormat.JAVA) {
+        } else if (cacheSettings.marshaller() != ValueFormat.JAVA) {
             LOG.warn("Cache '{}' has a valueMarshaller, so the setting marshaller does not apply to it", cacheName);
         }
         return new Binding<>(
@@ -73,7 +75,7 @@ final class Marshalling {
         };
     }
 
-    /** Fails now, and not at the first value that needs it, if the library of a compression or of JSON is missing. */
+    /** Fails early, rather than at the first value, if a compression or JSON library is missing. */
     static void requireLibraries(String cacheName, CacheSettings settings) {
         try {
             settings.compression().requireLibrary();

@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * What works behind the facade of one open cache. It makes the parts, lets them follow the definition that the store has, and
+ * The components behind one {@link ConcordCache}. Creates them, applies changes of the cache's definition to them, and
  * closes them. Thread-safe.
  */
 final class OpenCache<K, V> {
@@ -77,7 +77,7 @@ final class OpenCache<K, V> {
     private final AtomicBoolean closed = new AtomicBoolean();
     private volatile boolean managed;
 
-    /** @param facade whose name is known already */
+    /** @param facade still under construction, but its name is already set */
     OpenCache(
             ConcordCache<K, V> facade,
             ConcordCacheManager manager,
@@ -128,7 +128,7 @@ final class OpenCache<K, V> {
         enableManagement(orElse(settings.management(), configuration.isManagementEnabled()));
     }
 
-    /** All or none: if one cannot be registered, there is no cache. */
+    /** Registers all listeners or none: if one fails, the cache is not opened. */
     private void registerAll(List<Registration<K, V>> listeners) {
         boolean done = false;
         try {
@@ -142,7 +142,7 @@ final class OpenCache<K, V> {
         }
     }
 
-    /** A user who may not read the cache is told of no evictions either, and counts none. */
+    /** A user without read permission receives no eviction events, and so counts none. */
     private CacheStore.Subscription subscribe(long cacheId, ChangeListener listener) {
         try {
             return store.subscribe(cacheId, listener);
@@ -159,7 +159,7 @@ final class OpenCache<K, V> {
         return setting == null ? otherwise : setting;
     }
 
-    /** Counts evictions, and hears that the cache was destroyed by somebody else. */
+    /** Counts evictions, and closes the cache when another node destroys it. */
     private final class Counting implements ChangeListener {
         @Override
         public void changed(Change change) {
@@ -176,7 +176,7 @@ final class OpenCache<K, V> {
             return false;
         }
 
-        /** No write waits for its own count. */
+        /** Writes do not wait for eviction counting. */
         @Override
         public boolean isAwaited() {
             return false;
@@ -207,27 +207,31 @@ final class OpenCache<K, V> {
         beans.showConfiguration(on, this::configuration);
     }
 
-    /** The configuration with what was switched and registered since. */
+    /** Returns the configuration with the current statistics and management flags and listeners. */
     ConcordConfiguration<K, V> configuration() {
         return configuration.now(statistics.isEnabled(), managed, events.configurations());
     }
 
-    /** Whether it is this cache that the store holds now under its name, and not a later one or none. */
+    /** Returns whether {@code info} describes this cache, rather than a later cache of the same name. */
     boolean is(@Nullable CacheInfo info) {
         return store.is(info);
     }
 
-    /** Whether somebody has destroyed it, as far as its reads promise to know. */
+    /** Returns whether the cache is closed, or destroyed as far as its read level can detect. */
     boolean isGone() {
         return isClosed() || store.isGone(readLevel);
     }
 
-    /** Whether it is closed, or somebody has destroyed it; asks the store. */
+    /** Returns whether the cache is closed or destroyed, using a linearizable read. */
     boolean isDestroyed() {
         return isClosed() || store.isGone(ReadLevel.LINEARIZABLE);
     }
 
-    /** Goes on as the store defines it now; null if the store does not name it. */
+    /**
+     * Applies the cache's current definition.
+     *
+     * @param now null if the store does not list the cache
+     */
     void follow(@Nullable CacheInfo now) {
         if (now == null) {
             if (isDestroyed()) {
@@ -235,8 +239,7 @@ final class OpenCache<K, V> {
             }
         } else if (store.defined(now.definition()) && !DefinitionTranslator.follow(expiry, now.definition())) {
             LOG.warn(
-                    "the entries of cache '{}' expire {} now, which this node does not have: what it writes lives as"
-                            + " before",
+                    "the entries of cache '{}' expire {} now, but this node lacks that policy; its writes keep the previous expiry",
                     name,
                     DefinitionTranslator.life(now.definition()));
         }
@@ -254,7 +257,7 @@ final class OpenCache<K, V> {
         }
     }
 
-    /** Closes the cache here; its entries stay in the store. */
+    /** Closes this cache instance; the entries remain in the store. */
     void close() {
         if (!closed.compareAndSet(false, true)) {
             return;
@@ -272,7 +275,9 @@ final class OpenCache<K, V> {
                 .iterator());
     }
 
-    /** Closes the cache on another thread: the caller may be in the midst of what is closed. */
+    /**
+     * Closes the cache on another thread, because the caller may be running inside a component that is to be closed.
+     */
     private void closeSoon() {
         try {
             manager.executor().execute(this::close);
@@ -281,7 +286,7 @@ final class OpenCache<K, V> {
         }
     }
 
-    /** Closes objects of the user's, also those behind one that throws an error of the virtual machine. */
+    /** Closes all user objects, even if one throws a {@link VirtualMachineError}. */
     void closeAll(Iterator<UserObject<?>> parts) {
         UserObject.closeAll(parts, store.operationTimeout());
     }

@@ -7,18 +7,18 @@ import java.util.function.Supplier;
 import javax.cache.CacheException;
 import org.jspecify.annotations.Nullable;
 
-/** The store of a manager, which may still be opening on a thread of its own. Thread-safe. */
+/** A manager's store, which may still be opening on a background thread. Thread-safe. */
 final class PendingStore {
     private final CompletableFuture<Nodes.Node> node = new CompletableFuture<>();
     private final @Nullable Thread thread;
 
-    /** One that is open. */
+    /** Wraps a store that is already open. */
     PendingStore(Nodes.Node open) {
         node.complete(open);
         thread = null;
     }
 
-    /** Begins to open it. */
+    /** Starts opening the store. */
     PendingStore(Supplier<Nodes.Node> opener) {
         thread = new Thread(() -> open(opener), "concord-start");
         thread.setDaemon(true);
@@ -34,9 +34,9 @@ final class PendingStore {
     }
 
     /**
-     * Waits until the store serves.
+     * Blocks until the store is ready.
      *
-     * @throws CacheException if it cannot; the message says what to do
+     * @throws CacheException if it failed to open
      */
     Nodes.Node node() {
         try {
@@ -47,18 +47,18 @@ final class PendingStore {
         }
     }
 
-    /** Null while it opens, and if it cannot. */
+    /** Returns null while the store is opening, or if it failed to open. */
     Nodes.@Nullable Node nodeNow() {
         return node.isCompletedExceptionally() ? null : node.getNow(null);
     }
 
-    /** Ends the use of the store; one that is still opening does not wait for other members any more. */
+    /** Releases the store. One that is still opening stops waiting for other members. */
     void end() {
         if (thread != null && !node.isDone()) {
             thread.interrupt();
         }
         var unused = node.thenAccept(Nodes.Node::close)
-                .exceptionally(failure -> null) // who needed the store was told
+                .exceptionally(failure -> null) // already reported to the callers that needed the store
                 .join();
     }
 }

@@ -16,8 +16,8 @@ import javax.cache.expiry.TouchedExpiryPolicy;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The expiry of a cache in the store, shown as a policy to those who open it without having configured it. A value, as
- * configurations are.
+ * Presents a cache's stored expiry rule as an {@link ExpiryPolicy}, for nodes that open the cache without a
+ * configuration. Compared by value, like configurations.
  */
 final class RulePolicy implements ExpiryPolicy, Serializable {
     private static final long serialVersionUID = 1;
@@ -32,7 +32,7 @@ final class RulePolicy implements ExpiryPolicy, Serializable {
         onUpdate = duration(rule.onUpdate());
     }
 
-    /** The policy of the standard that says the same, if there is one: who configured the cache will have named that. */
+    /** Returns the equivalent standard policy if there is one, since the cache was most likely configured with it. */
     static ExpiryPolicy of(ExpiryRule rule) {
         RulePolicy shown = new RulePolicy(rule);
         Duration time = shown.onCreation;
@@ -63,13 +63,13 @@ final class RulePolicy implements ExpiryPolicy, Serializable {
     }
 
     @Override
-    @SuppressWarnings("NullAway") // null leaves the deadline as it is, says the interface
+    @SuppressWarnings("NullAway") // the interface specifies null for an unchanged expiry
     public Duration getExpiryForAccess() {
         return onAccess;
     }
 
     @Override
-    @SuppressWarnings("NullAway") // null leaves the deadline as it is, says the interface
+    @SuppressWarnings("NullAway") // the interface specifies null for an unchanged expiry
     public Duration getExpiryForUpdate() {
         return onUpdate;
     }

@@ -15,8 +15,8 @@ import javax.cache.processor.EntryProcessorResult;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A cache whose calls are told of as spans, but for reads that a near cache answers. Iterators are told of by what they ask
- * the store.
+ * A cache that records a span for each call, except for near-cache hits. Iterators are traced only through their store
+ * requests.
  */
 final class TracedCache<K, V> extends ConcordCache<K, V> {
     private final Tracing tracing;
@@ -31,7 +31,7 @@ final class TracedCache<K, V> extends ConcordCache<K, V> {
         this.tracing = tracing;
     }
 
-    /** A method, so that whoever may call it can be verified without loading this class. */
+    /** A factory method, so that the JVM can verify callers without loading this class. */
     static <K, V> ConcordCache<K, V> of(
             ConcordCacheManager manager,
             CacheInfo info,

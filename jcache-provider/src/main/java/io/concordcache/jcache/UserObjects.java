@@ -14,28 +14,28 @@ import javax.cache.integration.CacheLoader;
 import javax.cache.integration.CacheWriter;
 import org.jspecify.annotations.Nullable;
 
-/** The objects of the user's that a cache calls, made before there is the cache. */
+/** The user-supplied callbacks of a cache, instantiated before the cache is created. */
 record UserObjects<K, V>(
         ExpiryDecisions expiry, LoaderAndWriter<K, V> loaderAndWriter, List<Registration<K, V>> listeners) {
 
-    /** Those of a cache that this node has not configured. */
+    /** Returns the callbacks of a cache that is opened without a configuration. */
     static <K, V> UserObjects<K, V> of(ExpiryDecisions expiry) {
         return new UserObjects<>(expiry, new LoaderAndWriter<>(null, false, null, false), List.of());
     }
 
     /** @throws CacheException if a factory fails */
-    static <K, V> UserObjects<K, V> of(ConcordConfiguration<K, V> configuration, UserObjectFactory making) {
+    static <K, V> UserObjects<K, V> of(ConcordConfiguration<K, V> configuration, UserObjectFactory factory) {
         ExpiryDecisions expiry =
-                ExpiryDecisions.of(making.make(configuration.getExpiryPolicyFactory(), "expiry policy"));
+                ExpiryDecisions.of(factory.make(configuration.getExpiryPolicyFactory(), "expiry policy"));
         Factory<CacheLoader<K, V>> loader = configuration.getCacheLoaderFactory();
         Factory<CacheWriter<? super K, ? super V>> writer = configuration.getCacheWriterFactory();
-        @Nullable UserObject<CacheLoader<K, V>> loading = loader == null ? null : making.make(loader, "cache loader");
+        @Nullable UserObject<CacheLoader<K, V>> loading = loader == null ? null : factory.make(loader, "cache loader");
         @Nullable
         UserObject<CacheWriter<? super K, ? super V>> writing =
-                writer == null ? null : making.make(writer, "cache writer");
+                writer == null ? null : factory.make(writer, "cache writer");
         List<Registration<K, V>> listeners = new ArrayList<>();
         for (CacheEntryListenerConfiguration<K, V> each : configuration.getCacheEntryListenerConfigurations()) {
-            listeners.add(new Registration<>(each, making));
+            listeners.add(new Registration<>(each, factory));
         }
         return new UserObjects<>(
                 expiry,

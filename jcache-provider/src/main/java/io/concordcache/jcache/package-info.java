@@ -1,6 +1,6 @@
 /**
- * JSR-107 (javax.cache 1.1.1) over the store port: the provider, its managers and caches. What touches the store lives in
- * {@code operation}; a cache checks arguments and reads outcomes.
+ * The JSR-107 (javax.cache 1.1.1) provider with its cache managers and caches, built on the store SPI. A cache
+ * validates arguments and interprets outcomes; store access is in {@code operation}.
  */
 @NullMarked
 package io.concordcache.jcache;

@@ -5,7 +5,7 @@ import javax.cache.event.CacheEntryEvent;
 import javax.cache.event.EventType;
 import org.jspecify.annotations.Nullable;
 
-/** One change of one entry. A removed or expired entry's value is its last one. */
+/** A change of one entry. For a removed or expired entry, the value is its last value. */
 public final class ConcordEvent<K, V> extends CacheEntryEvent<K, V> {
     private static final long serialVersionUID = 1;
 
@@ -22,7 +22,7 @@ public final class ConcordEvent<K, V> extends CacheEntryEvent<K, V> {
         this.stamp = stamp;
     }
 
-    /** The position of the change in the log, comparable with the versions of entries. */
+    /** Returns the timestamp of the change, which follows log order and is comparable with entry versions. */
     public long stamp() {
         return stamp;
     }
@@ -38,7 +38,7 @@ public final class ConcordEvent<K, V> extends CacheEntryEvent<K, V> {
     }
 
     @Override
-    @SuppressWarnings("NullAway") // null is what the interface promises for no old value
+    @SuppressWarnings("NullAway") // the interface specifies null for no old value
     public V getOldValue() {
         return oldValue;
     }
@@ -53,6 +53,6 @@ public final class ConcordEvent<K, V> extends CacheEntryEvent<K, V> {
         if (type.isInstance(this)) {
             return type.cast(this);
         }
-        throw new IllegalArgumentException("an event is no " + type.getName());
+        throw new IllegalArgumentException("cannot unwrap a cache entry event to " + type.getName());
     }
 }

@@ -4,14 +4,14 @@ import io.concordcache.raft.core.Change;
 import io.concordcache.raft.store.MemoryBudget;
 
 /**
- * Bounds the events that wait for the listeners of all caches of a store. They count as buffers, and may take whatever the
- * replicated data leaves of the memory budget, at the cost of near caches. Beyond that, the caches with more than their share lose
- * new events. Thread-safe.
+ * Bounds the undelivered events of all caches of a store. They count as buffers, and may use the part of the memory
+ * budget that replicated data leaves free, at the expense of near caches. Beyond that, caches that exceed their share
+ * drop new events. Thread-safe.
  */
 public final class EventBacklogs {
     private final MemoryBudget memory;
 
-    /** Guarded by this, as all state of the backlogs. */
+    /** Guarded by this, like all backlog state. */
     private long total;
 
     private int nonEmpty;
@@ -30,7 +30,10 @@ public final class EventBacklogs {
         private long decodedStamp;
         private long decodedBytes;
 
-        /** Since the backlog was last empty. It is exempt, so that one large operation does not cost a fast listener events. */
+        /**
+         * The largest operation since the backlog was last empty. It is exempt from the limit, so that one large
+         * operation does not make a fast listener lose events.
+         */
         private long largestOperationBytes;
 
         private boolean closed;
@@ -72,7 +75,7 @@ public final class EventBacklogs {
             return total - largestOperationBytes > limit && bytes > limit / Math.max(1, nonEmpty);
         }
 
-        /** Counts bytes; negative for those of events that were delivered. */
+        /** Adjusts the byte count; {@code delta} is negative for delivered events. */
         void add(long delta) {
             synchronized (EventBacklogs.this) {
                 if (closed) {

@@ -34,17 +34,17 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Brings the changes of one cache to its listeners: each change once, in log order. Synchronous listeners are served by
- * whoever holds the lock, usually the caller whose operation made the change, who waits until they are through; the
- * asynchronous ones by another thread, one event at a time.
+ * Delivers the changes of one cache to its listeners, each change once and in log order. Synchronous listeners run on
+ * the thread that holds the delivery lock, usually the writing caller, which waits for them to finish. Asynchronous
+ * listeners run on another thread, one event at a time.
  *
- * <p>The thread that applies the log only puts changes into the queue, or drops them if the listeners lag by more than {@link
- * EventBacklogs} allows.
+ * <p>The apply thread only enqueues changes, or drops them if the listeners lag by more than {@link EventBacklogs}
+ * allows.
  */
 public final class EventDispatcher<K, V> {
     private static final Logger LOG = Log.of(EventDispatcher.class);
-    /** Whoever writes what cannot be read can do so very often. */
-    private static final long SAY_NANOS = TimeUnit.SECONDS.toNanos(10);
+    /** Rate limit for log messages about dropped and unreadable changes. */
+    private static final long LOG_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private final Cache<K, V> source;
     private final CacheStore store;
@@ -52,12 +52,12 @@ public final class EventDispatcher<K, V> {
     private final Binding<K, V> binding;
     private final Executor executor;
     private final Executor asynchronous;
-    private final Duration patience;
+    private final Duration timeout;
     private final EventBacklogs.Backlog backlog;
 
     private final List<Registration<K, V>> registrations = new CopyOnWriteArrayList<>();
     private final Queue<Change> queue = new ConcurrentLinkedQueue<>();
-    /** Changes that came; written by the thread of the log alone. */
+    /** The number of changes received; written only by the apply thread. */
     private final AtomicLong received = new AtomicLong();
 
     private final DeadlockAwareLock delivery = new DeadlockAwareLock();
@@ -65,23 +65,23 @@ public final class EventDispatcher<K, V> {
     private CacheStore.@Nullable Subscription subscription;
     /** Listener failures of the current delivery, for the waiting caller. Guarded by the lock. */
     private final List<Failure> failures = new ArrayList<>();
-    /** Changes that could not be read and were not told of yet. Guarded by the lock, as the next. */
+    /** The number of unreadable changes not logged yet. This and the following fields are guarded by the lock. */
     private long unreadable;
 
-    private long sayAgainNanos = System.nanoTime();
+    private long logUnreadableNanos = System.nanoTime();
 
     private long delivered;
-    /** An error of the virtual machine that a listener threw, for the thread that delivers. Guarded by the lock. */
+    /** A VM error thrown by a listener, to be rethrown on the delivering thread. Guarded by the lock. */
     private @Nullable VirtualMachineError fatal;
 
     private record Failure(long number, Bytes key, Throwable thrown) {}
 
     private static final int KEPT_FAILURES = 256;
 
-    /** The heap bytes of a queued change or event beside its key and values. */
+    /** The heap overhead in bytes of a queued change or event, excluding its key and values. */
     private static final int EVENT_OVERHEAD = 160;
 
-    /** Changes that were dropped and not logged yet. Of the thread of the log, as the next. */
+    /** The number of dropped changes not logged yet. This and the next field are confined to the apply thread. */
     private long dropped;
 
     private long logDropsNanos = System.nanoTime();
@@ -100,30 +100,30 @@ public final class EventDispatcher<K, V> {
         this.binding = binding;
         this.executor = executor;
         this.asynchronous = new SerialExecutor(executor);
-        this.patience = store.operationTimeout();
+        this.timeout = store.operationTimeout();
     }
 
     /**
-     * Makes and adds a listener.
+     * Creates and registers a listener.
      *
-     * @throws IllegalArgumentException if there is one of an equal configuration
-     * @throws CacheException if it cannot be made, or the store does not tell of changes
+     * @throws IllegalArgumentException if a listener with an equal configuration is registered
+     * @throws CacheException if it cannot be created, or the subscription to the store fails
      */
     public synchronized void register(CacheEntryListenerConfiguration<K, V> configuration) {
         if (registrations.stream().anyMatch(known -> known.configuration().equals(configuration))) {
             throw new IllegalArgumentException(
-                    "a listener of this configuration is registered already: " + configuration);
+                    "a listener with this configuration is already registered: " + configuration);
         }
-        try (UserObjectFactory making = new UserObjectFactory(source.getName())) {
-            register(new Registration<>(configuration, making));
-            making.done();
+        try (UserObjectFactory factory = new UserObjectFactory(source.getName())) {
+            register(new Registration<>(configuration, factory));
+            factory.done();
         }
     }
 
     /**
-     * Adds a listener that is made.
+     * Registers a listener that has already been created.
      *
-     * @throws CacheException if the store does not tell of changes
+     * @throws CacheException if the subscription to the store fails
      */
     public synchronized void register(Registration<K, V> registration) {
         subscribe();
@@ -145,8 +145,7 @@ public final class EventDispatcher<K, V> {
                 @Override
                 public void missed() {
                     LOG.warn(
-                            "the listeners of cache '{}' may have missed changes: this node was cut off, or lagged"
-                                    + " so far behind that it took over a snapshot",
+                            "the listeners of cache '{}' may have missed changes: this node was partitioned, or lagged so far behind that it installed a snapshot",
                             source.getName());
                 }
             });
@@ -155,7 +154,9 @@ public final class EventDispatcher<K, V> {
         }
     }
 
-    /** Removes the listener of an equal configuration; returns its parts, which the caller is to close. */
+    /**
+     * Removes the listener with an equal configuration. Returns its listener and filter, which the caller must close.
+     */
     public synchronized List<UserObject<?>> deregister(CacheEntryListenerConfiguration<K, V> configuration) {
         for (Registration<K, V> known : registrations) {
             if (known.configuration().equals(configuration)) {
@@ -181,12 +182,11 @@ public final class EventDispatcher<K, V> {
         }
     }
 
-    /** The configurations of the listeners that are registered. */
     public List<CacheEntryListenerConfiguration<K, V>> configurations() {
         return registrations.stream().map(Registration::configuration).toList();
     }
 
-    /** On the thread that applies the log. */
+    /** Runs on the apply thread. */
     private void received(Change change) {
         if (type(change) == null) {
             return;
@@ -218,7 +218,7 @@ public final class EventDispatcher<K, V> {
                     source.getName(),
                     dropped);
             dropped = 0;
-            logDropsNanos = now + SAY_NANOS;
+            logDropsNanos = now + LOG_INTERVAL_NANOS;
         }
     }
 
@@ -226,10 +226,10 @@ public final class EventDispatcher<K, V> {
         try {
             executor.execute(this::deliverWhatCame);
         } catch (RejectedExecutionException e) {
-            LOG.debug("the cache is closing; its listeners hear no more");
+            LOG.debug("the cache is closing; its listeners receive no more events");
         } catch (OutOfMemoryError e) {
-            // Usually there are too many threads. The thread that applies the log must survive that.
-            LOG.error("no thread for the listeners of cache '{}'; they hear with the next change", source.getName(), e);
+            // Usually caused by too many threads. The apply thread must survive it.
+            LOG.error("cannot start a thread for the listeners of cache '{}'; delivery resumes with the next change", source.getName(), e);
         }
     }
 
@@ -244,33 +244,33 @@ public final class EventDispatcher<K, V> {
     }
 
     /**
-     * Runs a write, and waits until the synchronous listeners have heard of it.
+     * Runs a write and waits until the synchronous listeners have processed it.
      *
-     * @param key which is written, null for several
-     * @throws CacheEntryListenerException if a listener failed with a change of the key meanwhile
+     * @param key the written key, or null for several keys
+     * @throws CacheEntryListenerException if a listener failed on a change of the key meanwhile
      */
     public <T extends @Nullable Object> T awaitingListeners(@Nullable Object key, Supplier<T> write) {
         long mark = received.get();
-        Bytes bytes = key == null || !anySynchronous ? null : binding.key(key); // where the entry lies now
+        Bytes bytes = key == null || !anySynchronous ? null : binding.key(key); // the entry's key bytes before the write
         T result = write.get();
         awaitDelivery(mark, bytes);
         return result;
     }
 
     /**
-     * Waits until the synchronous listeners have heard of everything that came up to now. Does not wait when called by a
-     * listener, or by whom a listener waits for.
+     * Waits until the synchronous listeners have processed all changes received so far. Does not wait when called by a
+     * listener, or by a thread that a listener is waiting for.
      *
-     * @param mark how many changes had come before the operation
-     * @throws CacheEntryListenerException if a listener failed with a change of the key since the mark
-     * @throws VirtualMachineError if it failed with that
+     * @param mark the number of changes received before the operation
+     * @throws CacheEntryListenerException if a listener failed on a change of the key since the mark
+     * @throws VirtualMachineError if a listener threw one
      */
     private void awaitDelivery(long mark, @Nullable Bytes key) {
         if (!anySynchronous || delivery.isMine()) {
             return;
         }
         long target = received.get();
-        switch (delivery.enter(patience.toNanos())) {
+        switch (delivery.enter(timeout.toNanos())) {
             case CIRCLE -> {
                 return;
             }
@@ -279,7 +279,7 @@ public final class EventDispatcher<K, V> {
                         Thread.currentThread().isInterrupted()
                                 ? "the operation was applied; interrupted while listeners ran"
                                 : "the operation was applied, but the synchronous listeners did not finish within "
-                                        + patience.toMillis() + " ms");
+                                        + timeout.toMillis() + " ms");
             case ENTERED -> {}
         }
         try {
@@ -299,7 +299,7 @@ public final class EventDispatcher<K, V> {
 
     private void deliverWhatCame() {
         if (queue.isEmpty() || !delivery.tryEnter()) {
-            return; // whoever holds the lock looks once more when he has given it back
+            return; // the lock holder checks the queue again after unlocking
         }
         VirtualMachineError thrown;
         try {
@@ -310,7 +310,7 @@ public final class EventDispatcher<K, V> {
         passOn(thrown);
     }
 
-    /** Gives the lock back; what came after the last look, and found the lock taken, is delivered soon. */
+    /** Releases the lock, and schedules delivery of changes that arrived while it was held. */
     private void unlock() {
         delivery.leave();
         if (!queue.isEmpty()) {
@@ -324,7 +324,7 @@ public final class EventDispatcher<K, V> {
         }
     }
 
-    /** Returns what is to be thrown when the lock is given back. Guarded by the lock. */
+    /** Delivers the queued changes, and returns the error to throw after unlocking, if any. Guarded by the lock. */
     private @Nullable VirtualMachineError deliver() {
         fatal = null;
         for (Change change = queue.poll(); change != null; change = queue.poll()) {
@@ -354,13 +354,13 @@ public final class EventDispatcher<K, V> {
             V old = before == null ? null : binding.readValue(before.value());
             V value = Objects.requireNonNull(
                     after == null ? old : binding.readValue(after.value()),
-                    "another version of its class wrote the value");
+                    "the value was written by another version of its class");
             withOld = new ConcordEvent<>(source, type, key, value, old, change.stamp());
             without = type == EventType.UPDATED
                     ? new ConcordEvent<>(source, type, key, value, null, change.stamp())
                     : withOld;
         } catch (RuntimeException | LinkageError | AssertionError e) {
-            unreadable(e); // classes that are not there, and marshallers of the user's
+            unreadable(e); // missing classes, or a failing custom marshaller
             return;
         }
         Runnable release = null;
@@ -393,14 +393,14 @@ public final class EventDispatcher<K, V> {
     private void unreadable(Throwable why) {
         unreadable++;
         long now = System.nanoTime();
-        if (now - sayAgainNanos >= 0) {
+        if (now - logUnreadableNanos >= 0) {
             LOG.error(
-                    "{} change(s) of cache '{}' could not be read; its listeners do not hear of them: {}",
+                    "{} change(s) of cache '{}' could not be read; its listeners are not notified of them: {}",
                     unreadable,
                     source.getName(),
                     why.getMessage());
             unreadable = 0;
-            sayAgainNanos = now + SAY_NANOS;
+            logUnreadableNanos = now + LOG_INTERVAL_NANOS;
         }
     }
 
@@ -410,7 +410,7 @@ public final class EventDispatcher<K, V> {
         } catch (CacheEntryListenerException e) {
             failed(key, e);
         } catch (VirtualMachineError e) {
-            fatal = e; // first the others hear
+            fatal = e; // rethrown after the other listeners have run
             LOG.error("a synchronous listener of cache '{}' failed", source.getName(), e);
             failed(key, e);
         }
@@ -437,7 +437,7 @@ public final class EventDispatcher<K, V> {
         }
     }
 
-    /** Removes all listeners and ends delivery; returns their parts, which the caller is to close. */
+    /** Removes all listeners and stops delivery. Returns the listeners and filters, which the caller must close. */
     public synchronized List<UserObject<?>> close() {
         unsubscribe();
         queue.clear();

@@ -18,19 +18,19 @@ import javax.cache.event.CacheEntryUpdatedListener;
 import javax.cache.event.EventType;
 import org.jspecify.annotations.Nullable;
 
-/** One listener with its filter, made from its configuration. */
+/** A listener and its filter, created from a listener configuration. */
 public final class Registration<K, V> {
     private final CacheEntryListenerConfiguration<K, V> configuration;
     private final UserObject<CacheEntryListener<? super K, ? super V>> listener;
     private final @Nullable UserObject<CacheEntryEventFilter<? super K, ? super V>> filter;
 
-    /** @throws CacheException if one of them cannot be made */
-    public Registration(CacheEntryListenerConfiguration<K, V> configuration, UserObjectFactory making) {
+    /** @throws CacheException if the listener or the filter cannot be created */
+    public Registration(CacheEntryListenerConfiguration<K, V> configuration, UserObjectFactory factory) {
         this.configuration = configuration;
-        this.listener = making.make(configuration.getCacheEntryListenerFactory(), "cache entry listener");
+        this.listener = factory.make(configuration.getCacheEntryListenerFactory(), "cache entry listener");
         Factory<CacheEntryEventFilter<? super K, ? super V>> filterFactory =
                 configuration.getCacheEntryEventFilterFactory();
-        this.filter = filterFactory == null ? null : making.make(filterFactory, "cache entry event filter");
+        this.filter = filterFactory == null ? null : factory.make(filterFactory, "cache entry event filter");
     }
 
     CacheEntryListenerConfiguration<K, V> configuration() {
@@ -45,7 +45,7 @@ public final class Registration<K, V> {
         return configuration.isOldValueRequired();
     }
 
-    /** Listener and filter, to be closed with the registration. */
+    /** Returns the listener and the filter, which are closed on deregistration. */
     List<UserObject<?>> parts() {
         return filter == null ? List.of(listener) : List.of(listener, filter);
     }
@@ -60,14 +60,14 @@ public final class Registration<K, V> {
     }
 
     /**
-     * Hands the event to the listener unless the filter objects.
+     * Passes the event to the listener if the filter accepts it.
      *
-     * @throws CacheEntryListenerException whatever either of them throws, but for errors of the virtual machine
+     * @throws CacheEntryListenerException wrapping anything that either throws, except a {@link VirtualMachineError}
      */
     void deliver(ConcordEvent<K, V> event) {
         try {
-            if (filter == null || filter.call(judge -> passes(judge, event))) {
-                listener.run(hearer -> call(hearer, event));
+            if (filter == null || filter.call(target -> passes(target, event))) {
+                listener.run(target -> call(target, event));
             }
         } catch (CacheEntryListenerException e) {
             throw e;
@@ -76,12 +76,12 @@ public final class Registration<K, V> {
         }
     }
 
-    @SuppressWarnings("unchecked") // a filter of supertypes judges events of subtypes
+    @SuppressWarnings("unchecked") // a filter for supertypes accepts events of subtypes
     private static <A, B> boolean passes(CacheEntryEventFilter<A, B> filter, CacheEntryEvent<?, ?> event) {
         return filter.evaluate((CacheEntryEvent<? extends A, ? extends B>) event);
     }
 
-    @SuppressWarnings("unchecked") // a listener of supertypes hears events of subtypes
+    @SuppressWarnings("unchecked") // a listener for supertypes accepts events of subtypes
     private static <A, B> void call(CacheEntryListener<A, B> listener, CacheEntryEvent<?, ?> event) {
         Iterable<CacheEntryEvent<? extends A, ? extends B>> events =
                 List.of((CacheEntryEvent<? extends A, ? extends B>) event);

@@ -8,8 +8,8 @@ import java.util.concurrent.RejectedExecutionException;
 import org.slf4j.Logger;
 
 /**
- * Runs tasks one after the other on the threads of another executor. What a task throws goes to the thread that ran it; the
- * tasks behind it run on another.
+ * Runs tasks sequentially on another executor. An exception propagates to the thread that ran the task; the remaining
+ * tasks continue on another thread.
  */
 final class SerialExecutor implements Executor {
     private static final Logger LOG = Log.of(SerialExecutor.class);

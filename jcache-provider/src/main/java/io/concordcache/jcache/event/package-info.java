@@ -1,4 +1,7 @@
-/** From changes of the store to the listeners of JSR-107 chapter 8: once each, in log order for each key. */
+/**
+ * Delivers the store's changes to JSR-107 listeners (chapter 8), once each and in log order per key. Internal: not part
+ * of the public API.
+ */
 @NullMarked
 package io.concordcache.jcache.event;
 

@@ -12,13 +12,13 @@ import javax.management.MBeanServer;
 import javax.management.ObjectName;
 
 /**
- * The MXBeans of one cache in the platform's MBean server, under the names that JSR-107 13 asks for. They belong to this
- * object: a cache of the same name in another application has its own. They do not keep the cache in memory, and end with it
- * if it is never closed.
+ * Registers the MXBeans of one cache with the platform MBean server, under the names that JSR-107 specifies. A cache of
+ * the same name in another application has its own beans. The beans do not keep the cache reachable, and are
+ * unregistered when an unclosed cache is garbage collected.
  */
 public final class CacheBeans {
-    /** Ends what belongs to objects that were forgotten without being closed. */
-    private static final Cleaner FORGOTTEN = Cleaner.create();
+    /** Cleans up after objects that were garbage collected without being closed. */
+    private static final Cleaner CLEANER = Cleaner.create();
 
     private final MBeanServer server = ManagementFactory.getPlatformMBeanServer();
     private final JmxRegistration statisticsBean;
@@ -38,12 +38,12 @@ public final class CacheBeans {
     }
 
     /**
-     * Runs it when an object has been forgotten, or when the result is told to.
+     * Registers an action that runs once the object is unreachable, or when the result's {@code clean} is called.
      *
-     * @param end must not know the object; runs on a thread that others wait for, so it must not block
+     * @param end must not reference the object; runs on a shared thread, so it must not block
      */
     public static Cleaner.Cleanable whenForgotten(Object forgotten, Runnable end) {
-        return FORGOTTEN.register(forgotten, end);
+        return CLEANER.register(forgotten, end);
     }
 
     private static ObjectName name(String type, URI manager, String cacheName) {
@@ -52,7 +52,7 @@ public final class CacheBeans {
         try {
             return new ObjectName(name);
         } catch (JMException e) {
-            throw new CacheException("no MBean can be named " + name, e);
+            throw new CacheException("invalid MBean name:" + name, e);
         }
     }
 
@@ -60,7 +60,7 @@ public final class CacheBeans {
         return text.replaceAll("[,:=\n*?\"]", ".");
     }
 
-    /** Shows or hides the statistics. */
+    /** Registers or unregisters the statistics MXBean. */
     public void showStatistics(boolean on, CacheStatistics counts) {
         if (on) {
             statisticsBean.show(new StatisticsBean(counts));
@@ -69,7 +69,7 @@ public final class CacheBeans {
         }
     }
 
-    /** Shows or hides the configuration. */
+    /** Registers or unregisters the configuration MXBean. */
     public void showConfiguration(boolean on, Supplier<? extends CompleteConfiguration<?, ?>> current) {
         if (on) {
             configuration = current;
@@ -83,7 +83,7 @@ public final class CacheBeans {
         return configuration.get();
     }
 
-    /** Hides both; the cache is closed. */
+    /** Unregisters both beans when the cache closes. */
     public void hideAll() {
         beans.clean();
     }

@@ -3,7 +3,7 @@ package io.concordcache.jcache.management;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongConsumer;
 
-/** Counts of one cache at this caller (JSR-107 12.4). Counts nothing while disabled. Thread-safe. */
+/** The statistics of one cache instance (JSR-107 12.4). Counts nothing while disabled. Thread-safe. */
 public final class CacheStatistics {
     private static final double NANOS_PER_MICRO = 1000;
 
@@ -22,7 +22,7 @@ public final class CacheStatistics {
     private final LongConsumer removes;
     private volatile boolean enabled;
 
-    /** Each of these hears how many nanoseconds a call took, while this counts. */
+    /** Each consumer receives the duration of a call in nanoseconds while statistics are enabled. */
     public CacheStatistics(LongConsumer gets, LongConsumer puts, LongConsumer removes) {
         this.gets = gets;
         this.stores = puts;
@@ -37,7 +37,7 @@ public final class CacheStatistics {
         enabled = on;
     }
 
-    /** The time to hand to the methods that take one; 0 while disabled, so that nobody looks at the clock in vain. */
+    /** Returns the start time to pass as {@code started}; 0 while disabled, which avoids reading the clock. */
     public long start() {
         return enabled ? System.nanoTime() : 0;
     }
@@ -70,7 +70,7 @@ public final class CacheStatistics {
         }
     }
 
-    /** A value was read, already decoded or not. */
+    /** Records a near-cache hit or miss. */
     public void near(boolean hit) {
         if (enabled) {
             (hit ? nearHits : nearMisses).increment();
@@ -85,11 +85,11 @@ public final class CacheStatistics {
         return nearMisses.sum();
     }
 
-    private void time(LongAdder sum, LongConsumer heard, long started) {
+    private void time(LongAdder sum, LongConsumer observer, long started) {
         if (started != 0) {
             long nanos = System.nanoTime() - started;
             sum.add(nanos);
-            heard.accept(nanos);
+            observer.accept(nanos);
         }
     }
 

@@ -15,7 +15,7 @@ final class ConfigurationBean implements CacheMXBean {
         this.cache = new WeakReference<>(cache);
     }
 
-    /** The current configuration, an empty one if the cache was closed. */
+    /** Returns the current configuration, or an empty one if the cache was garbage collected. */
     private CompleteConfiguration<?, ?> now() {
         CacheBeans known = cache.get();
         return known == null ? NONE : known.configuration();

@@ -15,14 +15,14 @@ import javax.management.relation.MBeanServerNotificationFilter;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An MXBean that ends with who shows it, and with nobody else. While another has its name it is shown with {@code ,number=2},
- * or more, and takes the name over when that becomes free: so the statistics of an application that is deployed anew stand
- * where those of the old one stood. Thread-safe.
+ * The registration of an MXBean, which only its owner unregisters. While another bean has its name, it is registered
+ * with the suffix {@code ,number=2} (or higher) and takes the name over once that is free, so a redeployed
+ * application's statistics appear under the old name. Thread-safe.
  */
 final class JmxRegistration implements NotificationListener {
     private final MBeanServer server;
     private final ObjectName name;
-    /** Guarded by this, as what follows; null while it is not shown. */
+    /** Null while unregistered. This and the next field are guarded by this. */
     private @Nullable Object bean;
 
     private @Nullable ObjectName shown;
@@ -32,7 +32,7 @@ final class JmxRegistration implements NotificationListener {
         this.name = name;
     }
 
-    /** Shows the bean, unless one is shown already. */
+    /** Registers the bean, unless one is already registered. */
     synchronized void show(Object made) {
         if (bean == null) {
             bean = made;
@@ -56,11 +56,11 @@ final class JmxRegistration implements NotificationListener {
         try {
             return new ObjectName(name + ",number=" + number);
         } catch (JMException e) {
-            throw new CacheException("no MBean can be named " + name + ",number=" + number, e);
+            throw new CacheException("invalid MBean name:" + name + ",number=" + number, e);
         }
     }
 
-    /** False if the name is taken. */
+    /** Returns false if the name is taken. */
     private boolean register(Object made, ObjectName as) {
         try {
             server.registerMBean(made, as);
@@ -78,7 +78,7 @@ final class JmxRegistration implements NotificationListener {
         try {
             server.addNotificationListener(MBeanServerDelegate.DELEGATE_NAME, this, filter, null);
         } catch (InstanceNotFoundException e) {
-            throw new IllegalStateException("an MBean server without its delegate", e);
+            throw new IllegalStateException("the MBean server has no delegate", e);
         }
     }
 
@@ -86,11 +86,11 @@ final class JmxRegistration implements NotificationListener {
         try {
             server.removeNotificationListener(MBeanServerDelegate.DELEGATE_NAME, this);
         } catch (ListenerNotFoundException | InstanceNotFoundException e) {
-            return; // it did not wait, or not any more
+            return; // was not listening
         }
     }
 
-    /** The name may have become free. */
+    /** Takes over the name if it has become free. */
     @Override
     public void handleNotification(Notification notification, @Nullable Object handback) {
         if (!MBeanServerNotification.UNREGISTRATION_NOTIFICATION.equals(notification.getType())) {
@@ -104,13 +104,13 @@ final class JmxRegistration implements NotificationListener {
             unregister(before); // one bean cannot have two names
             shown = register(bean);
             if (!name.equals(shown)) {
-                return; // another was quicker
+                return; // another bean took it first
             }
         }
         awaitNoMore();
     }
 
-    /** Shows it no more. */
+    /** Unregisters the bean. */
     void hide() {
         ObjectName ending;
         synchronized (this) {
@@ -128,7 +128,7 @@ final class JmxRegistration implements NotificationListener {
         try {
             server.unregisterMBean(ending);
         } catch (InstanceNotFoundException e) {
-            return; // somebody removed it who goes by names
+            return; // already unregistered by name
         } catch (JMException e) {
             throw new CacheException("the MBean " + ending + " cannot be unregistered", e);
         }

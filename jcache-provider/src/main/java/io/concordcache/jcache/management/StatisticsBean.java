@@ -13,7 +13,7 @@ final class StatisticsBean implements CacheStatisticsMXBean {
         this.statistics = new WeakReference<>(statistics);
     }
 
-    /** The current counts, empty ones if the cache was closed. */
+    /** Returns the current statistics, or empty ones if the cache was garbage collected. */
     private CacheStatistics now() {
         CacheStatistics known = statistics.get();
         return known == null ? new CacheStatistics(nanos -> {}, nanos -> {}, nanos -> {}) : known;

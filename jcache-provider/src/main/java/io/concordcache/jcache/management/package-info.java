@@ -1,4 +1,4 @@
-/** Statistics and the MXBeans of JSR-107 chapter 11, counted at the caller. */
+/** Per-instance cache statistics and the JSR-107 MXBeans. Internal: not part of the public API. */
 @NullMarked
 package io.concordcache.jcache.management;
 

@@ -5,10 +5,10 @@ import java.util.function.Supplier;
 import javax.cache.processor.MutableEntry;
 import org.jspecify.annotations.Nullable;
 
-/** The entry as a processor sees it; remembers the net effect of what the processor does (JSR-107 7). */
+/** The entry passed to an entry processor. Records the net effect of the processor's calls (JSR-107 chapter 7). */
 public final class ProcessorEntry<K, V> implements MutableEntry<K, V> {
 
-    /** What is to be done with the entry when the processor has ended. */
+    /** The action to apply to the entry after the processor returns. */
     public enum Action {
         NONE,
         /** The value was read. */
@@ -24,19 +24,19 @@ public final class ProcessorEntry<K, V> implements MutableEntry<K, V> {
     private final @Nullable V existing;
     private final Supplier<? extends @Nullable V> loader;
     private @Nullable V value;
-    /** Whether {@code value} says what there is: it was read, set or removed. */
+    /** Whether {@code value} is valid, because it was read, set or removed. */
     private boolean known;
-    /** Whether the writer may have something under this key, though there is no entry. */
+    /** Whether the writer's backing store may hold this key although the cache has no entry. */
     private boolean outside;
 
     private Action action = Action.NONE;
     private boolean read;
 
     /**
-     * An entry that nothing has been done to yet.
+     * Creates an unmodified entry.
      *
-     * @param existing the value, null for no entry
-     * @param loader what read-through brings for a key without an entry, null for nothing; called once at most
+     * @param existing the current value, or null if there is no entry
+     * @param loader supplies the read-through value of an absent key, or null; called at most once
      */
     public ProcessorEntry(K key, @Nullable V existing, Supplier<? extends @Nullable V> loader) {
         this.key = key;
@@ -83,7 +83,7 @@ public final class ProcessorEntry<K, V> implements MutableEntry<K, V> {
     public void remove() {
         value = null;
         known = true;
-        // What only this processor has created leaves no trace.
+        // Removing an entry that this processor created has no net effect.
         action = action == Action.CREATE && !outside ? Action.NONE : Action.REMOVE;
         outside = action == Action.REMOVE;
     }
@@ -92,12 +92,12 @@ public final class ProcessorEntry<K, V> implements MutableEntry<K, V> {
         return action;
     }
 
-    /** Whether the value that the entry had was read, whatever came after. */
+    /** Returns whether the existing value was read, regardless of later calls. */
     public boolean wasRead() {
         return read;
     }
 
-    /** The value to write for LOAD, CREATE and UPDATE. */
+    /** Returns the value to write for LOAD, CREATE and UPDATE. */
     public V newValue() {
         return Objects.requireNonNull(value);
     }
@@ -107,6 +107,6 @@ public final class ProcessorEntry<K, V> implements MutableEntry<K, V> {
         if (type.isInstance(this)) {
             return type.cast(this);
         }
-        throw new IllegalArgumentException("an entry is no " + type.getName());
+        throw new IllegalArgumentException("cannot unwrap a cache entry to " + type.getName());
     }
 }

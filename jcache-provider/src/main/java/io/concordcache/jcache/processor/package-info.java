@@ -1,4 +1,7 @@
-/** Entry processors (JSR-107 chapter 7): what one did to its entry, as the one net effect that is then written. */
+/**
+ * Reduces an entry processor's calls to one net effect on its entry (JSR-107 chapter 7). Internal: not part of the
+ * public API.
+ */
 @NullMarked
 package io.concordcache.jcache.processor;
 
