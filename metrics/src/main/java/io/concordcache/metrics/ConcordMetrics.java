@@ -34,25 +34,25 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The meters of a store, and so of a member or a client; {@code docs/admin.md} lists them. An application that runs a cache
- * manager has its store by {@code manager.unwrap(StoreHolder.class).store()}.
+ * Exposes the metrics of a store, member or client, as Micrometer meters; {@code docs/admin.md} lists them. Obtain a
+ * cache manager's store with {@code manager.unwrap(StoreHolder.class).store()}.
  *
- * <p>What a member says of a cache is counted from the log, so each member counts it all: take the largest, not the sum. The
- * meters of a cache appear at the latest with the first look at any meter after it was made, and go with it. Thread-safe; a look
- * sends no message.
+ * <p>Members derive cache metrics from the log, so each reports the cluster-wide total: aggregate them with max, not
+ * sum. The meters of a cache appear no later than the first scrape after its creation, and are removed with it.
+ * Thread-safe; reading a meter sends no message.
  */
 public final class ConcordMetrics implements MeterBinder, AutoCloseable {
-    /** All meters that are looked at within this time tell of one moment. */
+    /** Meters read within this interval share one sample. */
     private static final long FRESH_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-    /** Further caches get their meters with the next look: each refresh goes over all caches. */
+    /** Caches beyond this number get their meters at the next scrape, because each refresh iterates over all caches. */
     private static final int EAGER_CACHES = 200;
 
-    /** The first meter of each store. */
+    /** The first meter that each store registers; shows which tags are in use. */
     private static final String COMMANDS = "concord.commit.commands";
 
-    /** Held while a store looks for tags that no other has. */
-    private static final Object NAMING = new Object();
+    /** Held while a store chooses unique tags. */
+    private static final Object TAG_LOCK = new Object();
 
     private static final Duration[] BUCKETS = {
         Duration.ofNanos(100_000),
@@ -71,7 +71,7 @@ public final class ConcordMetrics implements MeterBinder, AutoCloseable {
         Duration.ofSeconds(5)
     };
 
-    /** From a value that lies near the caller to a write that takes long. */
+    /** Ranges from a near-cache hit to a slow write. */
     private static final Duration[] CALL_BUCKETS = Stream.concat(
                     Stream.of(Duration.ofNanos(1_000), Duration.ofNanos(10_000)), Stream.of(BUCKETS))
             .toArray(Duration[]::new);
@@ -79,7 +79,7 @@ public final class ConcordMetrics implements MeterBinder, AutoCloseable {
     private record Sample(
             StoreMetrics metrics, Map<String, CacheMetrics> caches, Map<EngineKey, Double> engine, long nanos) {}
 
-    /** What tells one number of the library below from another. */
+    /** Identifies one Ratis metric. */
     private record EngineKey(
             String registry,
             String name,
@@ -90,15 +90,15 @@ public final class ConcordMetrics implements MeterBinder, AutoCloseable {
     private final List<Binding> bindings = new ArrayList<>();
     private volatile @Nullable Sample last;
 
-    /** Meters of this store, which is not closed with them. */
+    /** Creates a binder for this store. Closing the binder does not close the store. */
     public ConcordMetrics(CacheStore store) {
         this.store = store;
     }
 
     /**
-     * Adds the meters to a registry, tagged with {@code cluster} and {@code member}; of a client with {@code member=client}.
-     * If another store has these tags there, as two in one JVM may, the name of the member ends with {@code -2}, or more. A
-     * second time does nothing.
+     * Registers the meters, tagged with {@code cluster} and {@code member}; a client has {@code member=client}. If
+     * another store already uses these tags in the registry, the member name gets the suffix {@code -2} (or higher).
+     * Binding to the same registry again does nothing.
      */
     @Override
     public void bindTo(MeterRegistry registry) {
@@ -110,7 +110,7 @@ public final class ConcordMetrics implements MeterBinder, AutoCloseable {
         refresh();
     }
 
-    /** Looks now, so that the caches of this moment have meters. */
+    /** Samples the store now, so that all current caches have meters. */
     public void refresh() {
         Sample now = take();
         synchronized (bindings) {
@@ -141,7 +141,7 @@ public final class ConcordMetrics implements MeterBinder, AutoCloseable {
         return now == null ? take() : now;
     }
 
-    /** Takes the meters away. */
+    /** Removes the meters from all registries. */
     @Override
     public void close() {
         synchronized (bindings) {
@@ -159,15 +159,15 @@ public final class ConcordMetrics implements MeterBinder, AutoCloseable {
         private final MeterRegistry registry;
         private final Tags tags;
         private final List<Meter> own = new ArrayList<>();
-        private final Map<String, List<Meter>> ofCaches = new HashMap<>();
-        private final Map<EngineKey, List<Meter>> ofEngine = new HashMap<>();
+        private final Map<String, List<Meter>> cacheMeters = new HashMap<>();
+        private final Map<EngineKey, List<Meter>> engineMeters = new HashMap<>();
         private final Map<String, Map<StoreObserver.Use, Timer>> calls = new ConcurrentHashMap<>();
         private final CacheStore.Subscription observing;
 
         Binding(MeterRegistry registry) {
             this.registry = registry;
             MemberMetrics member = store.metrics().member();
-            synchronized (NAMING) {
+            synchronized (TAG_LOCK) {
                 tags = member == null ? free("", CLIENT) : free(member.cluster(), member.id());
                 bindCommit();
             }
@@ -176,12 +176,15 @@ public final class ConcordMetrics implements MeterBinder, AutoCloseable {
             }
             own.addAll(MemoryMeters.register(store.memory(), member != null, tags, registry));
             observing = store.observe(new Times(
-                    timers("concord.write", "Writes that this process asked for"),
-                    timers("concord.append", "Entries of the log that this member put there as the leader"),
+                    timers("concord.write", "Latency of writes requested by this process"),
+                    timers("concord.append", "Latency of log entries appended by this member as the leader"),
                     this::used));
         }
 
-        /** The first call makes all meters of the cache: a scrape may miss those that are made while it goes on. */
+        /**
+         * The first call registers all meters of the cache, because a scrape may miss meters that are registered during
+         * it.
+         */
         private Map<StoreObserver.Use, Timer> used(String cache) {
             Map<StoreObserver.Use, Timer> known = calls.get(cache);
             if (known != null) {
@@ -189,12 +192,15 @@ public final class ConcordMetrics implements MeterBinder, AutoCloseable {
             }
             if (calls.size() < EAGER_CACHES) {
                 refresh();
-                last = null; // nobody has looked, and the next look is to count this call
+                last = null; // not a scrape: the next one must sample again to include this call
             }
             return calls.computeIfAbsent(cache, this::callTimers);
         }
 
-        /** Tags that no other store has in this registry. Clients have the same ones as members: Prometheus wants that. */
+        /**
+         * Returns tags that no other store uses in this registry. Clients have the same tag keys as members, as
+         * Prometheus requires.
+         */
         private Tags free(String cluster, String id) {
             Tags free = Tags.of(CLUSTER, cluster, MEMBER, id);
             for (int number = 2; registry.find(COMMANDS).tags(free).meter() != null; number++) {
@@ -209,7 +215,7 @@ public final class ConcordMetrics implements MeterBinder, AutoCloseable {
                 timers.put(
                         use,
                         Timer.builder("concord.cache.call")
-                                .description("Calls of this process; timed where the cache has statistics enabled")
+                                .description("Latency of cache calls by this process; recorded only if the cache has statistics enabled")
                                 .tags(tags.and("cache", cache, "call", lower(use)))
                                 .serviceLevelObjectives(CALL_BUCKETS)
                                 .register(registry));
@@ -240,58 +246,58 @@ public final class ConcordMetrics implements MeterBinder, AutoCloseable {
                 if (role != Role.UNREACHABLE) {
                     own.add(gauge(
                             "concord.member.role",
-                            "1 for the role that this member has",
+                            "1 for this member's current role, else 0",
                             null,
                             tags.and("role", lower(role)),
                             () -> member(of -> of.role() == role ? 1 : 0)));
                 }
             }
-            memberGauge("concord.member.serving", "1 while this member can serve", null, of -> of.serves() ? 1 : 0);
-            memberGauge("concord.raft.term", "The term of Raft", null, MemberMetrics::term);
-            memberGauge("concord.raft.last.index", "Last entry of this member's log", null, MemberMetrics::lastIndex);
-            memberGauge("concord.raft.commit.index", "Last entry known as committed", null, MemberMetrics::commitIndex);
-            memberGauge("concord.raft.applied.index", "Last entry applied here", null, MemberMetrics::appliedIndex);
-            memberGauge("concord.raft.lag.entries", "Committed, not applied here", null, MemberMetrics::lagEntries);
+            memberGauge("concord.member.serving", "1 while this member can serve requests, else 0", null, of -> of.serves() ? 1 : 0);
+            memberGauge("concord.raft.term", "Current Raft term", null, MemberMetrics::term);
+            memberGauge("concord.raft.last.index", "Index of the last entry in this member's log", null, MemberMetrics::lastIndex);
+            memberGauge("concord.raft.commit.index", "Index of the last entry known to be committed", null, MemberMetrics::commitIndex);
+            memberGauge("concord.raft.applied.index", "Index of the last entry applied by this member", null, MemberMetrics::appliedIndex);
+            memberGauge("concord.raft.lag.entries", "Committed entries that this member has not applied yet", null, MemberMetrics::lagEntries);
             memberGauge(
                     "concord.raft.lag",
-                    "For how long this member may have missed something",
+                    "Time for which this member may have missed updates",
                     "seconds",
                     of -> seconds(of.lagMillis()));
             memberGauge(
                     "concord.raft.leader.uptime",
-                    "Since when this member knows its leader; 0 without one",
+                    "Time since this member learned of the current leader; 0 without a leader",
                     "seconds",
                     of -> seconds(of.leaderMillis()));
-            own.add(counter("concord.raft.elections", "New leaders", tags, () -> member(MemberMetrics::elections)));
-            memberGauge("concord.read.leased", "1 while reads ask nobody", null, of -> of.leased() ? 1 : 0);
+            own.add(counter("concord.raft.elections", "Leader changes seen by this member", tags, () -> member(MemberMetrics::elections)));
+            memberGauge("concord.read.leased", "1 while this member serves reads locally under a lease, else 0", null, of -> of.leased() ? 1 : 0);
             own.add(counter(
                     "concord.read.barriers",
-                    "Times that a majority was asked, so as to read",
+                    "Quorum round trips performed for reads",
                     tags,
                     () -> member(MemberMetrics::barriers)));
-            memberGauge("concord.read.waiting", "Reads that wait for a majority", null, MemberMetrics::readers);
+            memberGauge("concord.read.waiting", "Reads waiting for a quorum", null, MemberMetrics::readers);
             memberGauge(
                     "concord.client.leases",
-                    "Clients that answer reads by a lease of this member",
+                    "Clients that hold a read lease from this member",
                     null,
                     of -> of.clients().leases());
             memberGauge(
                     "concord.client.copies",
-                    "Keys that they may hold",
+                    "Keys that clients with a lease may hold in their near caches",
                     null,
                     of -> of.clients().copies());
             own.add(counter(
                     "concord.client.drops",
-                    "Times that one was told to drop copies",
+                    "Near-cache invalidations sent to clients",
                     tags,
                     () -> member(of -> of.clients().drops())));
             memberGauge(
                     "concord.client.drops.waiting",
-                    "Of these, how many are not answered",
+                    "Near-cache invalidations that clients have not acknowledged yet",
                     null,
                     of -> of.clients().waiting());
-            memberGauge("concord.log.size", "The log on disk", "bytes", MemberMetrics::logBytes);
-            memberGauge("concord.snapshot.size", "Snapshots on disk", "bytes", MemberMetrics::snapshotBytes);
+            memberGauge("concord.log.size", "Size of the Raft log on disk", "bytes", MemberMetrics::logBytes);
+            memberGauge("concord.snapshot.size", "Size of the snapshots on disk", "bytes", MemberMetrics::snapshotBytes);
         }
 
         private static double seconds(long millis) {
@@ -301,29 +307,29 @@ public final class ConcordMetrics implements MeterBinder, AutoCloseable {
         private void bindCommit() {
             own.add(counter(
                     COMMANDS,
-                    "Commands that this process sent to the log, its own included",
+                    "Commands that this process submitted to the log, including internal ones",
                     tags,
                     () -> sample().metrics.commit().commands()));
             own.add(counter(
                     "concord.commit.entries",
-                    "Entries of the log with these commands",
+                    "Log entries that carried this process's commands",
                     tags,
                     () -> sample().metrics.commit().entries()));
             own.add(gauge(
                     "concord.commit.queued",
-                    "Commands that wait for the entry before theirs",
+                    "Commands queued behind an in-flight log entry",
                     null,
                     tags,
                     () -> sample().metrics.commit().queued()));
             own.add(gauge(
                     "concord.outage",
-                    "1 while this process reaches no quorum and its calls fail at once, else 0",
+                    "1 while this process cannot reach a quorum and its calls fail fast, else 0",
                     null,
                     tags,
                     () -> store.outage() == null ? 0 : 1));
             own.add(gauge(
                     "concord.fatal.error",
-                    "1 after an Error has ended a thread or task of this store, else 0",
+                    "1 after an Error has terminated a thread or task of this store, else 0",
                     null,
                     tags,
                     () -> store.fatalError() == null ? 0 : 1));
@@ -352,22 +358,22 @@ public final class ConcordMetrics implements MeterBinder, AutoCloseable {
         }
 
         private FunctionCounter counter(String name, String what, Tags with, Value value) {
-            // The registry would let go of the value, but not of the name, or of what the function holds.
+            // The registry references its state object weakly, so pass the name and let the function capture the value.
             return FunctionCounter.builder(name, name, ignored -> value.now())
                     .description(what)
                     .tags(with)
                     .register(registry);
         }
 
-        /** Adds the meters of what is new and removes those of what is gone. */
+        /** Registers meters for new caches and Ratis metrics, and removes obsolete ones. */
         void follow(Sample now) {
             calls.forEach((cache, timers) -> {
                 if (!now.caches.containsKey(cache) && calls.remove(cache, timers)) {
                     timers.values().forEach(registry::remove);
                 }
             });
-            follow(ofCaches, now.caches.keySet(), name -> bindCache(Objects.requireNonNull(now.caches.get(name))));
-            follow(ofEngine, now.engine.keySet(), this::bindEngine);
+            follow(cacheMeters, now.caches.keySet(), name -> bindCache(Objects.requireNonNull(now.caches.get(name))));
+            follow(engineMeters, now.engine.keySet(), this::bindEngine);
         }
 
         private <K> void follow(Map<K, List<Meter>> bound, Set<K> there, Function<K, List<Meter>> bind) {
@@ -386,12 +392,12 @@ public final class ConcordMetrics implements MeterBinder, AutoCloseable {
             Value value = () -> sample().engine.getOrDefault(key, Double.NaN);
             return List.of(
                     switch (key.kind) {
-                        case COUNT -> counter("concord.ratis.count", "What Ratis counts", with, value);
-                        case VALUE -> gauge("concord.ratis.value", "What Ratis tells of itself", null, with, value);
+                        case COUNT -> counter("concord.ratis.count", "Counters reported by Ratis", with, value);
+                        case VALUE -> gauge("concord.ratis.value", "Gauges reported by Ratis", null, with, value);
                         case TIME ->
                             gauge(
                                     "concord.ratis.time",
-                                    "Latest times of Ratis; quantile 1 is the longest",
+                                    "Recent latencies reported by Ratis; quantile 1 is the maximum",
                                     "seconds",
                                     with.and("quantile", String.valueOf(key.quantile)),
                                     value);
@@ -403,14 +409,14 @@ public final class ConcordMetrics implements MeterBinder, AutoCloseable {
             Tags with = tags.and("cache", name);
             List<Meter> meters = new ArrayList<>();
             if (cache.stored() != null) {
-                meters.add(gauge("concord.cache.entries", "Entries", null, with, () -> stored(name, Stored::entries)));
+                meters.add(gauge("concord.cache.entries", "Number of entries", null, with, () -> stored(name, Stored::entries)));
                 meters.add(gauge(
                         "concord.cache.size",
-                        "Bytes of keys and values",
+                        "Size of keys and values",
                         "bytes",
                         with,
                         () -> stored(name, Stored::bytes)));
-                String served = "Reads of clients that this member answered";
+                String served = "Client reads served by this member";
                 meters.add(counter(
                         "concord.cache.served", served, with.and("result", "hit"), () -> stored(name, Stored::hits)));
                 meters.add(counter(
@@ -426,7 +432,7 @@ public final class ConcordMetrics implements MeterBinder, AutoCloseable {
                 meters.add(counter(
                         "concord.cache.expirations", "Entries expired", with, () -> stored(name, Stored::expirations)));
             }
-            String gets = "Reads of this process; counted where the cache has statistics enabled";
+            String gets = "Reads by this process; counted only if the cache has statistics enabled";
             meters.add(counter(
                     "concord.cache.gets",
                     gets,
@@ -437,7 +443,7 @@ public final class ConcordMetrics implements MeterBinder, AutoCloseable {
                     gets,
                     with.and("result", "miss"),
                     () -> used(name, of -> of.use().misses())));
-            String near = "Reads that were answered nearer than by the replica";
+            String near = "Reads served from a near cache";
             meters.add(counter(
                     "concord.cache.near.hits",
                     near,
@@ -471,8 +477,8 @@ public final class ConcordMetrics implements MeterBinder, AutoCloseable {
         public void close() {
             observing.close();
             own.forEach(registry::remove);
-            ofCaches.values().forEach(meters -> meters.forEach(registry::remove));
-            ofEngine.values().forEach(meters -> meters.forEach(registry::remove));
+            cacheMeters.values().forEach(meters -> meters.forEach(registry::remove));
+            engineMeters.values().forEach(meters -> meters.forEach(registry::remove));
             calls.values().forEach(timers -> timers.values().forEach(registry::remove));
         }
     }

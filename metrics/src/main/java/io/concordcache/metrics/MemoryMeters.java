@@ -27,15 +27,15 @@ final class MemoryMeters {
     /** Returns the meters that were registered; a client has none for replicated data. */
     static List<Meter> register(MemoryBudget budget, boolean isMember, Tags tags, MeterRegistry registry) {
         MemoryMeters all = new MemoryMeters(budget, registry);
-        all.bytes("max", "The budget, memory.max", tags, MemoryUse::maxBytes);
+        all.bytes("max", "The memory budget (memory.max)", tags, MemoryUse::maxBytes);
         all.bytes("used", USED, tags.and("area", "near"), MemoryUse::nearCacheBytes);
         all.bytes("used", USED, tags.and("area", "buffers"), MemoryUse::bufferBytes);
         if (isMember) {
             all.bytes("used", USED, tags.and("area", "data"), MemoryUse::dataBytes);
             all.bytes("data.limit", "The part of the budget for replicated data", tags, MemoryUse::dataLimitBytes);
             all.bytes("evictable", "Replicated data that eviction can free", tags, MemoryUse::evictableBytes);
-            all.count("evictions", "Entries evicted for the budget as the leader", tags, MemoryUse::evictions);
-            all.count("refused.writes", "Writes refused for the budget as the leader", tags, MemoryUse::refusedWrites);
+            all.count("evictions", "Entries that this member, as the leader, evicted to stay within the budget", tags, MemoryUse::evictions);
+            all.count("refused.writes", "Writes that this member, as the leader, rejected because the store was full", tags, MemoryUse::refusedWrites);
         }
         return all.meters;
     }
@@ -49,7 +49,7 @@ final class MemoryMeters {
                 .register(registry));
     }
 
-    /** The registry holds the budget weakly, and the store strongly. */
+    /** The registry references the budget weakly; the store keeps it reachable. */
     private void count(String name, String description, Tags tags, ToLongFunction<MemoryUse> value) {
         meters.add(FunctionCounter.builder("concord.memory." + name, budget, of -> (double) value.applyAsLong(of.use()))
                 .description(description)

@@ -1,4 +1,4 @@
-/** Meters of Micrometer over the store port. Knows neither JCache nor the server. */
+/** Micrometer meters for the store SPI. Independent of JCache and of the server. */
 @NullMarked
 package io.concordcache.metrics;
 

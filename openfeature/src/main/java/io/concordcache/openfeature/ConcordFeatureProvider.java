@@ -21,20 +21,19 @@ import javax.cache.CacheManager;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Feature flags for the SDK of OpenFeature, kept in a cache of Concord: the key is the name of the flag, the value a text such
- * as {@code true}, {@code 10} or {@code dark}, or a definition with variants and targeting. {@code docs/uses.md}
- * describes it.
+ * An OpenFeature provider that reads flags from a Concord cache. The key is the flag's name; the value is a string such
+ * as {@code true}, {@code 10} or {@code dark}, or a definition with variants and targeting. See {@code docs/uses.md}.
  *
- * <p>A check reads the cache at its level, {@link ReadLevel#LINEARIZABLE} unless it is set otherwise: after a change has been
- * made, the next check of every instance sees it. It costs no message while the instance has a read lease. In an outage
- * of the store no check waits: the flags keep the values that were last known here, with the reason {@code STALE}. Checks wait only
- * until the store has detected the outage, for one operation timeout. A cache that is destroyed or lost is created again.
+ * <p>An evaluation reads the cache at its configured level, {@link ReadLevel#LINEARIZABLE} by default: once a change
+ * has completed, the next evaluation on every instance sees it. It sends no message while the instance holds a read
+ * lease. During a store outage, evaluations return the last known values with the reason {@code STALE}; they block only
+ * until the store has detected the outage, for one operation timeout. A destroyed or lost cache is recreated.
  *
- * <p>Errors are those of OpenFeature's specification, and a flag that has one resolves to the default of the caller.
+ * <p>Errors follow the OpenFeature specification: a failed evaluation returns the caller's default with an error code.
  * Thread-safe.
  */
 public final class ConcordFeatureProvider extends EventProvider {
-    /** The cache that has the flags if none is named. */
+    /** The name of the default flag cache. */
     public static final String DEFAULT_CACHE = "flags";
 
     private static final String STALE = "STALE";
@@ -43,15 +42,17 @@ public final class ConcordFeatureProvider extends EventProvider {
     private final String cacheName;
     private volatile @Nullable FlagCache open;
 
-    /** Reads the flags in the cache {@value #DEFAULT_CACHE}. */
+    /** Creates a provider for the cache {@value #DEFAULT_CACHE}. */
     public ConcordFeatureProvider(CacheManager manager) {
         this(manager, DEFAULT_CACHE);
     }
 
     /**
-     * Reads the flags in this cache. If it does not exist when the provider is set, it is created without bounds.
+     * Creates a provider for the given cache. If the cache does not exist at initialization, it is created without
+     * bounds.
      *
-     * @param manager of Concord; is not closed by this provider
+     * @param manager a Concord cache manager, which this provider does not close
+     * @param cacheName not null
      */
     public ConcordFeatureProvider(CacheManager manager, String cacheName) {
         this.manager = Objects.requireNonNull(manager, "the cache manager is null");
@@ -63,13 +64,14 @@ public final class ConcordFeatureProvider extends EventProvider {
         return () -> "concord";
     }
 
-    // Life
+    // Lifecycle
 
     /**
-     * Opens the cache. The SDK calls it. If the store does not answer, as with {@code start-without-servers}, this returns normally;
-     * the provider then turns {@code STALE}, and {@code READY} when it has opened the cache in the background.
+     * Opens the cache; called by the SDK. If the store does not respond, as with {@code start-without-servers}, this
+     * method returns normally; the provider then becomes {@code STALE}, and {@code READY} once it has opened the cache
+     * in the background.
      *
-     * @throws CacheException if the store does not allow it
+     * @throws CacheException if the store rejects the request
      * @throws IllegalStateException if the cache manager is closed
      */
     @Override
@@ -79,7 +81,7 @@ public final class ConcordFeatureProvider extends EventProvider {
         }
     }
 
-    /** Ends the provider for good; a second call does nothing. The cache stays open. */
+    /** Shuts the provider down permanently. Idempotent. The cache stays open. */
     @Override
     public void shutdown() {
         FlagCache ended;
@@ -93,7 +95,7 @@ public final class ConcordFeatureProvider extends EventProvider {
         super.shutdown();
     }
 
-    /** Waits for each change of state, because the SDK delivers events on a thread pool, in any order. */
+    /** Waits for each state change, because the SDK delivers events on a thread pool, in any order. */
     private final class Emitter implements FlagCache.Events {
         @Override
         public void changed(List<String> flags) {
@@ -120,7 +122,7 @@ public final class ConcordFeatureProvider extends EventProvider {
     private @Nullable Flag lastKnown(FlagCache cache, String key) {
         if (!cache.wasOpened()) {
             throw new ProviderNotReadyError(
-                    "the cache '" + cacheName + "' is not open yet, because the store does not answer");
+                    "the cache '" + cacheName + "' is not open yet, because the store does not respond");
         }
         return cache.lastKnown(key);
     }
@@ -157,7 +159,7 @@ public final class ConcordFeatureProvider extends EventProvider {
             if (value == null) {
                 return failed(
                         ErrorCode.TYPE_MISMATCH,
-                        "flag '" + key + "' is " + Flag.kind(found) + ", and was asked for as another type",
+                        "flag '" + key + "' is " + Flag.kind(found) + ", but was requested as another type",
                         defaultValue);
             }
             String reason = stale ? STALE : resolved.reason().toString();
@@ -191,7 +193,7 @@ public final class ConcordFeatureProvider extends EventProvider {
         return evaluate(key, defaultValue, context, found -> found instanceof String text ? text : null);
     }
 
-    /** A number with a fraction, or beyond 32 bits, is a type mismatch. */
+    /** Evaluates an integer flag. A number that has a fraction or exceeds 32 bits is a type mismatch. */
     @Override
     public ProviderEvaluation<Integer> getIntegerEvaluation(
             String key, Integer defaultValue, @Nullable EvaluationContext context) {
@@ -201,7 +203,7 @@ public final class ConcordFeatureProvider extends EventProvider {
         });
     }
 
-    /** A number with a fraction, or beyond 64 bits, is a type mismatch. */
+    /** Evaluates a long flag. A number that has a fraction or exceeds 64 bits is a type mismatch. */
     @Override
     public ProviderEvaluation<Long> getLongEvaluation(
             String key, Long defaultValue, @Nullable EvaluationContext context) {
@@ -215,7 +217,7 @@ public final class ConcordFeatureProvider extends EventProvider {
                 key, defaultValue, context, found -> found instanceof Number number ? number.doubleValue() : null);
     }
 
-    /** For flags that are JSON objects or lists. */
+    /** Evaluates a flag whose value is a JSON object or array. */
     @Override
     public ProviderEvaluation<Value> getObjectEvaluation(
             String key, Value defaultValue, @Nullable EvaluationContext context) {

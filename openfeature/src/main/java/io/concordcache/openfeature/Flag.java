@@ -20,11 +20,11 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A flag as the cache has it: a plain value, or a definition with variants in the format of flagd, the reference
- * implementation of OpenFeature. Values are Booleans, Strings, Numbers, and {@link Value}s of objects and lists.
+ * A parsed flag: a plain value, or a definition with variants in the format of flagd, OpenFeature's reference
+ * implementation. Values are Booleans, Strings, Numbers, and {@link Value}s for objects and lists.
  *
- * @param defaultVariant null if the caller's default counts
- * @param targeting names a variant, or none
+ * @param defaultVariant null to use the caller's default
+ * @param targeting the rule that selects a variant, or null
  */
 record Flag(
         Map<String, Object> variants,
@@ -36,24 +36,24 @@ record Flag(
             new GsonBuilder().setStrictness(Strictness.STRICT).create();
     private static final Pattern NUMBER = Pattern.compile("-?(0|[1-9]\\d{0,99})(\\.\\d{1,99})?([eE][+-]?\\d{1,3})?");
     private static final ImmutableMetadata NONE = ImmutableMetadata.builder().build();
-    /** The only variant of a plain value; not shown. */
+    /** The name of a plain value's only variant; not exposed. */
     private static final String PLAIN = "";
 
     /**
-     * What a flag is in a context.
+     * The result of evaluating a flag in a context.
      *
-     * @param value null if the caller's default counts
+     * @param value null to use the caller's default
      */
     record Resolved(@Nullable Object value, @Nullable String variant, Reason reason) {}
 
-    /** Parses what a cache has; throws {@link ParseError} if it is no flag. */
+    /** Parses a cached value; throws {@link ParseError} if it is not a valid flag. */
     static Flag parse(String key, Object stored) {
         if (stored instanceof Boolean || stored instanceof Number) {
             return plain(stored);
         }
         if (!(stored instanceof String text)) {
             throw new ParseError("flag '" + key + "' is stored as "
-                    + stored.getClass().getName() + "; it must be a text, a number or a boolean");
+                    + stored.getClass().getName() + "; it must be a string, a number or a boolean");
         }
         String stripped = text.strip();
         if (stripped.equals("true") || stripped.equals("false")) {
@@ -76,7 +76,7 @@ record Flag(
                 | NumberFormatException
                 | UnsupportedOperationException e) {
             throw new ParseError(
-                    "flag '" + key + "' begins as JSON, and is none or no definition of a flag: " + e.getMessage());
+                    "flag '" + key + "' looks like JSON, but is not valid JSON or not a valid flag definition: " + e.getMessage());
         }
     }
 
@@ -115,7 +115,7 @@ record Flag(
         return metadata.build();
     }
 
-    /** Of JSON, as flags and contexts have it. */
+    /** Converts JSON to the value types of flags and contexts. */
     static Object value(JsonElement json) {
         if (json.isJsonPrimitive()) {
             JsonPrimitive primitive = json.getAsJsonPrimitive();
@@ -152,7 +152,7 @@ record Flag(
         return new Value((String) plain);
     }
 
-    /** The same number if it is a whole one of 64 bits; else null. */
+    /** Returns the value as a long if it is an integer that fits 64 bits; otherwise null. */
     static @Nullable Long whole(Object value) {
         if (value instanceof Long || value instanceof Integer || value instanceof Short || value instanceof Byte) {
             return ((Number) value).longValue();
@@ -167,13 +167,13 @@ record Flag(
         }
     }
 
-    /** For messages. */
+    /** Describes a value for error messages. */
     static String kind(@Nullable Object value) {
         return value instanceof Boolean
                 ? "a boolean"
                 : value instanceof Number
                         ? "the number " + value
-                        : value instanceof String ? "a text" : "an object or a list";
+                        : value instanceof String ? "a string" : "an object or a list";
     }
 
     Resolved resolve(@Nullable EvaluationContext context) {

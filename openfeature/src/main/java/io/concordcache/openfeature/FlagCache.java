@@ -29,12 +29,15 @@ import javax.cache.configuration.MutableCacheEntryListenerConfiguration;
 import javax.cache.expiry.CreatedExpiryPolicy;
 import org.jspecify.annotations.Nullable;
 
-/** The cache of a provider's flags. It stays open and observed across outages and destruction, also without checks. Thread-safe. */
+/**
+ * A provider's flag cache. Keeps the cache open and observed across outages and destruction, even while no flag is
+ * evaluated. Thread-safe.
+ */
 final class FlagCache implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(ConcordFeatureProvider.class.getName());
     private static final long RETRY_MILLIS = 1_000;
 
-    /** What a provider reports to the SDK. */
+    /** The events that a provider reports to the SDK. */
     interface Events {
         void changed(List<String> flags);
 
@@ -62,12 +65,12 @@ final class FlagCache implements AutoCloseable {
 
     private volatile @Nullable ConcordCache<String, Object> current;
 
-    /** Of the {@link CacheWatcher}. Guarded by this, as is the id of its cache. */
+    /** The subscription of the {@link CacheWatcher}. This and the next field are guarded by this. */
     private CacheStore.@Nullable Subscription watching;
 
     private long watchedId;
 
-    /** Only for the worker. */
+    /** Confined to the worker thread. */
     private boolean reportedStale;
 
     private FlagCache(CacheManager manager, String name, Events events) {
@@ -91,9 +94,9 @@ final class FlagCache implements AutoCloseable {
     }
 
     /**
-     * Opens the cache, or leaves that to the background if the store does not answer or is full.
+     * Opens the cache, or defers that to the background if the store does not respond or is full.
      *
-     * @throws CacheException if the store refuses it
+     * @throws CacheException if the store rejects the request
      * @throws IllegalStateException if the manager is closed
      */
     static FlagCache open(CacheManager manager, String name, Events events) {
@@ -122,7 +125,7 @@ final class FlagCache implements AutoCloseable {
         try {
             info = store.cache(handle.name());
         } catch (StoreException e) {
-            return; // checks report it
+            return; // evaluations report it
         }
         if (info != null && info.definition().isEvictableForBudget()) {
             LOG.log(
@@ -146,7 +149,7 @@ final class FlagCache implements AutoCloseable {
         }
     }
 
-    /** Subscribes to the cache that has the name now, unless that is done. */
+    /** Subscribes to the current cache of this name, unless already subscribed. */
     private synchronized void watch() {
         try {
             CacheInfo info = store.cache(handle.name());
@@ -216,12 +219,12 @@ final class FlagCache implements AutoCloseable {
         return store.outage() != null;
     }
 
-    /** Whether the cache has ever been open. */
+    /** Returns whether the cache has ever been open. */
     boolean wasOpened() {
         return current != null;
     }
 
-    /** The flag, read at the cache's level; null if there is none. */
+    /** Reads a flag at the cache's level; returns null if there is none. */
     @Nullable
     Flag get(String key) {
         try {
@@ -256,7 +259,7 @@ final class FlagCache implements AutoCloseable {
         return state;
     }
 
-    /** The newest state that a check or an event has brought, or else what a replica or a near cache has. */
+    /** Returns the newest state seen by an evaluation or event, or else the state in a replica or near cache. */
     @Nullable
     Flag lastKnown(String key) {
         KnownFlags.State last = known.get(key);
@@ -295,7 +298,7 @@ final class FlagCache implements AutoCloseable {
             try {
                 var unused = readVersioned(cache(), flag);
             } catch (CacheRejectedException e) {
-                // This node cannot read the value; its check reports the error.
+                // This node cannot read the value; evaluating the flag reports the error.
             }
         }
         return List.copyOf(flags);
@@ -309,8 +312,8 @@ final class FlagCache implements AutoCloseable {
         } catch (CacheUnavailableException e) {
             throw e;
         } catch (CacheException e) {
-            // A value that this node cannot read ends the list; a retry would not help, and its check reports the
-            // error.
+            // A value that this node cannot read ends the list; a retry would not help, and evaluating the flag reports
+            // the error.
         }
         return flags;
     }

@@ -12,7 +12,7 @@ import javax.cache.event.CacheEntryRemovedListener;
 import javax.cache.event.CacheEntryUpdatedListener;
 import javax.cache.event.EventType;
 
-/** Records and reports changed flags, and reports the end of their cache, which closes its listeners. */
+/** Records and reports flag changes. Also reports when the cache closes, which closes its listeners. */
 record FlagListener(KnownFlags known, Consumer<List<String>> onChange, Runnable onClose)
         implements CacheEntryCreatedListener<String, Object>,
                 CacheEntryUpdatedListener<String, Object>,

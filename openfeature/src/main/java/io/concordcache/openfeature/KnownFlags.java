@@ -6,14 +6,14 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The newest state of each flag that this instance has seen, which checks get in an outage. Checks and events report states in
- * any order, so the stamps of the log decide which is newer. Thread-safe.
+ * The newest state of each flag that this instance has seen, served during an outage. Evaluations and events report
+ * states in any order, so log timestamps decide which is newer. Thread-safe.
  */
 final class KnownFlags {
     private final Map<String, State> states = new ConcurrentHashMap<>();
     private volatile long clearedStamp;
 
-    /** A flag as of a stamp. It is parsed once, at its first check. */
+    /** The state of a flag at a timestamp. It is parsed once, on first evaluation. */
     static final class State {
         private final @Nullable Object stored;
         private final long stamp;
@@ -33,7 +33,7 @@ final class KnownFlags {
             return value == null ? stored == null : value.equals(stored);
         }
 
-        /** Null if the flag does not exist; fails as {@link Flag#parse} does. */
+        /** Returns null if the flag does not exist; fails like {@link Flag#parse}. */
         @Nullable
         Flag flag(String key) {
             Flag flag = parsed;
@@ -45,7 +45,7 @@ final class KnownFlags {
         }
     }
 
-    /** Null if this instance has never seen the flag. */
+    /** Returns null if this instance has never seen the flag. */
     @Nullable
     State get(String key) {
         State state = states.get(key);
@@ -53,7 +53,7 @@ final class KnownFlags {
         return state != null && state.stamp < cleared ? new State(null, cleared) : state;
     }
 
-    /** Keeps the state unless a newer one is known. Absence wins a tie, because it is stamped with a lower bound. */
+    /** Keeps the state unless a newer one is known. Absence wins a tie, because its timestamp is a lower bound. */
     void update(String key, State seen) {
         states.merge(
                 key,
@@ -66,7 +66,7 @@ final class KnownFlags {
         clearedStamp = stamp;
     }
 
-    /** Forgets all values and stamps, because the cache was replaced, perhaps in a cluster with another clock. */
+    /** Forgets all values and timestamps, because the cache was replaced, possibly in a cluster with another clock. */
     void reset() {
         states.replaceAll((key, state) -> new State(null, 0));
         clearedStamp = 0;

@@ -24,7 +24,7 @@ final class Targeting {
     private static final String KEY = "targetingKey";
     private static final Pattern INDEX = Pattern.compile("0|[1-9]\\d{0,8}");
 
-    /** Null is the value of what a context does not have. */
+    /** Evaluates to null for an attribute that the context lacks. */
     private interface Expression {
         @Nullable
         Object in(@Nullable EvaluationContext context);
@@ -40,7 +40,7 @@ final class Targeting {
         return new Targeting(expression(flag, json));
     }
 
-    /** The name of a variant; null if the rules name none. */
+    /** Returns the selected variant, or null if the rule selects none. */
     @Nullable
     String variant(@Nullable EvaluationContext context) {
         Object result = rule.in(context);
@@ -159,7 +159,7 @@ final class Targeting {
         return value.isList() ? value.asList().stream().map(Targeting::plain).toList() : value.asObject();
     }
 
-    /** Condition, value, condition, value, and what else. */
+    /** Evaluates {@code if}: pairs of condition and value, then an optional else value. */
     private static @Nullable Object choose(List<Expression> arguments, @Nullable EvaluationContext context) {
         int i = 0;
         while (i + 1 < arguments.size()) {
@@ -171,7 +171,7 @@ final class Targeting {
         return argument(arguments, i, context);
     }
 
-    /** The first operand that decides the result, or else the last. */
+    /** Returns the first operand that decides the result, or else the last. */
     private static Expression firstOrLast(List<Expression> arguments, Predicate<@Nullable Object> decides) {
         return context -> {
             Object value = null;
@@ -243,8 +243,8 @@ final class Targeting {
         List<Bucket> buckets =
                 definitions.stream().map(each -> bucket(flag, each)).toList();
         return context -> {
-            Object who = by != null ? by.in(context) : context == null ? null : context.getTargetingKey();
-            return who == null ? null : select(buckets, mixed((flag + who).hashCode()), context);
+            Object subject = by != null ? by.in(context) : context == null ? null : context.getTargetingKey();
+            return subject == null ? null : select(buckets, mixed((flag + subject).hashCode()), context);
         };
     }
 
@@ -268,7 +268,7 @@ final class Targeting {
         return new Bucket(variant, context -> weight);
     }
 
-    /** A computed weight below 0 counts as 0; one that is no 32-bit integer selects nothing. */
+    /** A negative computed weight is treated as 0; one that is not a 32-bit integer selects nothing. */
     private static @Nullable Object select(List<Bucket> buckets, int hash, @Nullable EvaluationContext context) {
         long[] weights = new long[buckets.size()];
         long total = 0;
@@ -291,7 +291,7 @@ final class Targeting {
         return null;
     }
 
-    /** Spreads a hash over all numbers, as MurmurHash3 does in the end: texts that differ little have near hashes. */
+    /** Applies MurmurHash3's finalizer, because similar strings have close hash codes. */
     private static int mixed(int hash) {
         int mixed = (hash ^ (hash >>> 16)) * 0x85ebca6b;
         mixed = (mixed ^ (mixed >>> 13)) * 0xc2b2ae35;

@@ -1,6 +1,6 @@
 /**
- * Feature flags as entries of a cache, for the SDK of OpenFeature. Alone in importing it. Uses JCache as applications do, so it
- * works on members and on clients alike.
+ * An OpenFeature provider that keeps feature flags in a cache. It works on members and clients alike, and is the only
+ * package that depends on OpenFeature.
  */
 @NullMarked
 package io.concordcache.openfeature;

@@ -16,9 +16,9 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Spans of OpenTelemetry; {@code docs/tracing.md} lists them with their attributes, in which no key and no value ever stands.
- * A store takes it by {@link io.concordcache.raft.store.CacheStore#trace}; an application that runs a cache manager has its
- * store by {@code manager.unwrap(StoreHolder.class).store()}. Thread-safe.
+ * Records a store's operations as OpenTelemetry spans. {@code docs/tracing.md} lists the spans and their attributes,
+ * which never contain keys or values. Install it with {@link io.concordcache.raft.store.CacheStore#trace}; obtain a
+ * cache manager's store with {@code manager.unwrap(StoreHolder.class).store()}. Thread-safe.
  */
 public final class ConcordTracing implements Tracing {
     static final AttributeKey<String> SYSTEM = AttributeKey.stringKey("db.system.name");
@@ -37,14 +37,16 @@ public final class ConcordTracing implements Tracing {
 
     private final Tracer tracer;
 
-    /** The call that a thread is in. */
+    /** The current cache call of a thread. */
     private record Called(Span span, boolean many) {}
 
     private ConcordTracing(Tracer tracer) {
         this.tracer = tracer;
     }
 
-    /** Tells this OpenTelemetry, in the scope {@code io.concordcache}. */
+    /**
+     * Returns an instance that reports to this OpenTelemetry, under the instrumentation scope {@code io.concordcache}.
+     */
     public static ConcordTracing of(OpenTelemetry openTelemetry) {
         return new ConcordTracing(openTelemetry.getTracer("io.concordcache"));
     }
@@ -67,7 +69,7 @@ public final class ConcordTracing implements Tracing {
     }
 
     @Override
-    @SuppressWarnings("MustBeClosedChecker") // by who asks for it
+    @SuppressWarnings("MustBeClosedChecker") // closed by the caller
     public Scope nowhere() {
         return Context.root().makeCurrent()::close;
     }

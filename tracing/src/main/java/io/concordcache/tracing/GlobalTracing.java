@@ -6,8 +6,9 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells the OpenTelemetry of the process, as the Java agent, the application or the autoconfiguration of the SDK sets it, if
- * there is one when a store is opened. Never sets one that would keep the application from setting its own later.
+ * Reports to the global OpenTelemetry instance if one is available when a store opens, whether from the Java agent, the
+ * application or the SDK's autoconfiguration. Never installs a no-op instance, which would prevent the application from
+ * setting its own later.
  */
 public final class GlobalTracing implements Tracing.Provider {
     private static final String AUTOCONFIGURE = "otel.java.global-autoconfigure.enabled";

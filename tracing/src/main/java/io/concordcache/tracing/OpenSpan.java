@@ -11,20 +11,20 @@ import io.opentelemetry.context.Context;
 import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 
-/** A span that has begun. */
+/** A started span. */
 record OpenSpan(Span span, Context context) implements Tracing.Step {
     static final AttributeKey<String> STATUS = AttributeKey.stringKey("db.response.status_code");
     static final AttributeKey<String> ERROR_TYPE = AttributeKey.stringKey("error.type");
 
-    private static final int DEEPEST = 16;
+    private static final int MAX_CAUSES = 16;
 
     @Override
-    @SuppressWarnings("MustBeClosedChecker") // by who enters
+    @SuppressWarnings("MustBeClosedChecker") // closed by the caller
     public Tracing.Scope enter() {
         return context.makeCurrent()::close;
     }
 
-    /** As {@link TraceContext} writes it. */
+    /** Returns the context in the format of {@link TraceContext}. */
     @Override
     public String toSend() {
         return TraceContext.write(context);
@@ -43,7 +43,7 @@ record OpenSpan(Span span, Context context) implements Tracing.Step {
         span.end();
     }
 
-    /** Only the store's own words are told: those of others may quote keys and values. */
+    /** Records only the store's own messages, because others may contain keys and values. */
     private void failed(Throwable failure) {
         StoreException known = ofTheStore(failure);
         if (known == null) {
@@ -61,7 +61,7 @@ record OpenSpan(Span span, Context context) implements Tracing.Step {
 
     private static @Nullable StoreException ofTheStore(Throwable failure) {
         Throwable cause = failure;
-        for (int depth = 0; depth < DEEPEST && cause != null; depth++) {
+        for (int depth = 0; depth < MAX_CAUSES && cause != null; depth++) {
             if (cause instanceof StoreException known) {
                 return known;
             }

@@ -9,16 +9,16 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A context on its way to another process: {@code traceparent} of W3C Trace Context, and after a space {@code tracestate} if
- * there is one.
+ * Encodes a trace context for another process: the W3C {@code traceparent}, followed by a space and the
+ * {@code tracestate} if there is one.
  */
 final class TraceContext {
     private static final String PARENT = "traceparent";
     private static final String STATE = "tracestate";
-    /** What W3C asks a tracestate to be passed on for; longer ones stay here. */
-    private static final int LONGEST_STATE = 512;
+    /** The tracestate length that W3C recommends propagating; longer ones are omitted. */
+    private static final int MAX_STATE_LENGTH = 512;
 
-    private static final int LONGEST = 1024;
+    private static final int MAX_LENGTH = 1024;
     private static final W3CTraceContextPropagator W3C = W3CTraceContextPropagator.getInstance();
 
     private static final TextMapGetter<Map<String, String>> GETTER = new TextMapGetter<>() {
@@ -40,12 +40,12 @@ final class TraceContext {
         W3C.inject(context, fields, (to, key, value) -> fields.put(key, value));
         String state = fields.getOrDefault(STATE, "");
         String parent = fields.getOrDefault(PARENT, "");
-        return state.isEmpty() || state.length() > LONGEST_STATE ? parent : parent + " " + state;
+        return state.isEmpty() || state.length() > MAX_STATE_LENGTH ? parent : parent + " " + state;
     }
 
-    /** Without a span if the text says nothing that is understood. */
+    /** Returns a context without a span if the text is invalid. */
     static Context read(String text) {
-        if (text.length() > LONGEST) {
+        if (text.length() > MAX_LENGTH) {
             return Context.root();
         }
         List<String> parts = List.of(text.split(" ", 2));

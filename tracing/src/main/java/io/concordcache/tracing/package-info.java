@@ -1,4 +1,7 @@
-/** Spans of OpenTelemetry for the port {@link io.concordcache.raft.store.Tracing}; alone in importing its API, never its SDK. */
+/**
+ * Implements the {@link io.concordcache.raft.store.Tracing} SPI with OpenTelemetry spans. Depends only on the
+ * OpenTelemetry API, never on its SDK.
+ */
 @NullMarked
 package io.concordcache.tracing;
 

@@ -17,13 +17,13 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Between the objects of a cache and their bytes: checks for null and for the declared types (JSR-107 3.4), then
- * marshals.
+ * Converts the keys and values of a cache to and from bytes, after checking for null and for the declared types
+ * (JSR-107 3.4).
  */
 public final class Binding<K, V> {
     private static final Logger LOG = Log.of(Binding.class);
-    /** Classes have only so many versions, but messages may hold anything. */
-    private static final int MOST_WARNINGS = 100;
+    /** Bounds the set of logged warnings, whose messages may contain arbitrary text. */
+    private static final int MAX_WARNINGS = 100;
 
     private final String cacheName;
     private final Class<K> keyType;
@@ -34,8 +34,8 @@ public final class Binding<K, V> {
     private final Set<String> warned = ConcurrentHashMap.newKeySet();
 
     /**
-     * Between the objects and the bytes that these marshallers make of them. A {@link StandardMarshaller} for keys goes on
-     * writing what it wrote in 0.1, and equal keys find each other as by {@link KeyMarshaller#asBefore}.
+     * Creates a binding. A {@link StandardMarshaller} for keys keeps writing the 0.1 format, and equal keys are matched
+     * as by {@link KeyMarshaller#asBefore}.
      */
     public Binding(
             String cacheName,
@@ -63,7 +63,9 @@ public final class Binding<K, V> {
         this.names = names;
     }
 
-    /** The same for the entries that this client reads: {@link #key} then tells where the entry lies that there is. */
+    /**
+     * Returns a binding whose {@link #key} uses the client to locate an existing entry stored under a legacy encoding.
+     */
     public Binding<K, V> of(CacheClient client) {
         return keyMarshaller instanceof KeyMarshaller keys
                 ? new Binding<>(cacheName, keyType, valueType, keys, valueMarshaller, client.nameKeys(keys))
@@ -76,8 +78,8 @@ public final class Binding<K, V> {
     }
 
     /**
-     * The bytes of a key. May ask the store for a key of which 0.1 wrote several forms, and fail as {@link
-     * CacheClient#getAll} does.
+     * Returns the bytes of a key. For a key that 0.1 encoded in several ways, it may query the store and fail like
+     * {@link CacheClient#getAll}.
      */
     public Bytes key(Object key) {
         if (key instanceof String || names == null) {
@@ -88,14 +90,14 @@ public final class Binding<K, V> {
     }
 
     /**
-     * The names that can be derived from a key.
+     * The encodings that can be derived from a key.
      *
-     * @param stored the one for a new entry
-     * @param all the canonical one first
+     * @param stored the encoding for a new entry
+     * @param all all encodings, the canonical one first
      */
     record KeyForms(Bytes stored, List<Bytes> all) {}
 
-    /** Whether keys with equal fingerprints have the same {@link #forms}. */
+    /** Returns whether keys with equal fingerprints have the same {@link #forms}. */
     boolean hasCanonicalKeys() {
         return names != null && keyMarshaller instanceof KeyMarshaller keys && keys.isCanonical();
     }
@@ -119,25 +121,25 @@ public final class Binding<K, V> {
                         : all.all().stream().map(Bytes::wrap).toList());
     }
 
-    /** The name under which the entry lies, or will lie. Asks the store if there can be several. */
+    /** Returns the encoding under which the entry is or will be stored. Queries the store if there can be several. */
     Bytes locate(KeyForms forms) {
         return forms.all.size() == 1 && !hasMetOtherNames()
                 ? forms.stored
                 : Objects.requireNonNull(names).living(forms.stored, forms.all);
     }
 
-    /** Whether an entry may lie under a name that is not among the forms of its key. */
+    /** Returns whether an entry may be stored under an encoding that cannot be derived from its key. */
     boolean hasMetOtherNames() {
         return names != null && names.anyMet();
     }
 
-    /** The bytes of a value. */
+    /** Checks and marshals a value. */
     public Bytes value(Object value) {
         check(value, valueType, "value");
         return marshal(valueMarshaller, value, "value");
     }
 
-    /** The value whose type is checked but whose bytes are not needed. */
+    /** Checks a value for null and for its type, without marshalling it. */
     public void checkValue(Object value) {
         check(value, valueType, "value");
     }
@@ -162,8 +164,8 @@ public final class Binding<K, V> {
         return new CacheRejectedException("cache '" + cacheName + "', " + what + ": " + e.getMessage(), e);
     }
 
-    /** A new instance of the key. */
-    @SuppressWarnings("unchecked") // what was written was of this type
+    /** Unmarshals a key. */
+    @SuppressWarnings("unchecked") // the type is checked against keyType
     public K readKey(Bytes bytes) {
         try {
             return (K) typed(keyMarshaller.unmarshal(bytes.unwrap()), keyType, "key");
@@ -172,17 +174,19 @@ public final class Binding<K, V> {
         }
     }
 
-    /** As {@link #readKey}, but null if another version of its class wrote it, which is warned of once. */
-    @SuppressWarnings("unchecked") // what was written was of this type
+    /**
+     * Like {@link #readKey}, but returns null, and warns once, if the key was written by another version of its class.
+     */
+    @SuppressWarnings("unchecked") // the type is checked against keyType
     public @Nullable K findKey(Bytes bytes) {
         return (K) find(keyMarshaller, bytes, keyType, "key");
     }
 
     /**
-     * A new instance of the value, or a shared one if it cannot be changed. Null if another version of its class wrote it,
-     * which is warned of once: for this application there is no such value.
+     * Returns a new instance of the value, or a shared one if it is immutable. Returns null, and warns once, if the
+     * value was written by another version of its class: this application treats it as absent.
      */
-    @SuppressWarnings("unchecked") // what was written was of this type
+    @SuppressWarnings("unchecked") // the type is checked against valueType
     public @Nullable V readValue(Bytes bytes) {
         return (V) find(valueMarshaller, bytes, valueType, "value");
     }
@@ -194,9 +198,9 @@ public final class Binding<K, V> {
             if (!e.isOfOtherVersion()) {
                 throw rejected(what, e);
             }
-            if (warned.size() < MOST_WARNINGS && warned.add(String.valueOf(e.getMessage()))) {
+            if (warned.size() < MAX_WARNINGS && warned.add(String.valueOf(e.getMessage()))) {
                 LOG.warn(
-                        "Entries of cache '{}' are taken for absent until they are written anew, since a {} cannot be"
+                        "Entries of cache '{}' are treated as absent until they are rewritten, because a {} cannot be"
                                 + " read: {}. A serialVersionUID lets versions of a class read each other.",
                         cacheName,
                         what,
@@ -206,12 +210,12 @@ public final class Binding<K, V> {
         }
     }
 
-    /** Whether there has been a key or a value that another version of its class wrote. */
+    /** Returns whether a key or value written by another version of its class has been seen. */
     boolean hasMetOtherVersions() {
         return !warned.isEmpty();
     }
 
-    /** As {@link ValueTemplate#of}. */
+    /** See {@link ValueTemplate#of}. */
     @Nullable
     ValueTemplate template(V decoded) {
         return ValueTemplate.of(valueMarshaller, decoded);

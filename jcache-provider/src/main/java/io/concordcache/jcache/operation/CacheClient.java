@@ -37,14 +37,17 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The store as one cache sees it: bytes and outcomes, failures of JCache. Waits, within the operation timeout, for locks
- * that others hold.
+ * Byte-level access to the store for one cache, with failures translated to JCache exceptions. Waits for key locks held
+ * by others, up to the operation timeout.
  */
 public final class CacheClient {
     private static final long FIRST_PAUSE_NANOS = TimeUnit.MICROSECONDS.toNanos(50);
     private static final long LONGEST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
-    /** User code that takes longer does not count against the time of a call, so many times; then a call that keeps losing ends. */
+    /**
+     * User code that runs at least this long does not count against the timeout. The number of such extensions is
+     * limited, so a call that keeps losing races still times out.
+     */
     private static final long SLOW_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
     private static final int MAX_SLOW_STEPS = 32;
@@ -59,10 +62,11 @@ public final class CacheClient {
     private volatile @Nullable LegacyKeyResolver names;
 
     /**
-     * Reads at this level unless another is named.
+     * Creates a client.
      *
-     * @param near what may be kept of the cache where there is no replica; null for nothing
-     * @param gone runs whenever a call finds that the cache has been destroyed, by whomever; must not block
+     * @param level the default read level
+     * @param near the bounds of the near cache on a node without a replica; null for no near cache
+     * @param gone runs whenever a call finds that the cache has been destroyed; must not block
      */
     public CacheClient(
             CacheStore store,
@@ -95,18 +99,18 @@ public final class CacheClient {
         return loads;
     }
 
-    /** As {@link CacheStore#loadStamp}. */
+    /** See {@link CacheStore#loadStamp}. */
     public long loadStamp() {
         return store.loadStamp();
     }
 
-    /** The same for the holder of a lock, whose token is a stamp too; 0 for no lock. */
+    /** Returns the load timestamp for a lock holder. The lock token is a timestamp too, or 0 for no lock. */
     long loadStamp(long token) {
         long stamp = loadStamp();
         return stamp == Stamp.ZERO ? Stamp.ZERO : Math.max(stamp, token);
     }
 
-    /** The load stamp of a load that began so long before now, and no later than this stamp. */
+    /** Returns the load timestamp of a load that began {@code age} ago, but no later than {@code stamp}. */
     public long backdated(long stamp, Duration age) {
         if (age.isNegative()) {
             throw new IllegalArgumentException("the age of a source must not be negative: " + age);
@@ -114,7 +118,10 @@ public final class CacheClient {
         return age.isZero() ? stamp : backdated(stamp, () -> age);
     }
 
-    /** As {@link #backdated(long, Duration)} for an age that grows. It is taken after the time, so a pause in between only adds to it. */
+    /**
+     * Like {@link #backdated(long, Duration)}, for an age that grows. The age is read after the clock, so a pause in
+     * between only moves the result further back.
+     */
     public long backdated(long stamp, Supplier<Duration> growingAge) {
         if (stamp == Stamp.ZERO) {
             return stamp;
@@ -125,12 +132,15 @@ public final class CacheClient {
         return Math.min(stamp, Stamp.next(Stamp.ZERO, began));
     }
 
-    /** The condition of a load that began at this {@link #loadStamp}. */
+    /** Returns the write condition for a load that began at this {@link #loadStamp}. */
     static Condition absentSince(long stamp) {
         return stamp == Stamp.ZERO ? Condition.ABSENT : new Condition.AbsentSince(stamp);
     }
 
-    /** A write that changes nothing and needs no role to write; held if a load that began at the stamp would be stored. */
+    /**
+     * Returns a no-op write that needs no write role. Its condition holds if a load that began at the timestamp would
+     * be stored.
+     */
     Command.Write absenceCheck(Bytes key, long stamp, long token) {
         return new Command.Write(
                 cacheId,
@@ -141,7 +151,7 @@ public final class CacheClient {
                 token);
     }
 
-    /** Whether a load of the key that began at the stamp would be stored now. */
+    /** Returns whether a load of the key that began at the timestamp would be stored now. */
     public boolean isAbsentSince(Bytes key, long stamp) {
         return tryWrites(List.of(absenceCheck(key, stamp, 0))).get(0).held();
     }
@@ -158,7 +168,7 @@ public final class CacheClient {
         }
     }
 
-    /** The result of a write that the caller can do without; null if the store is full, and nothing was applied. */
+    /** Runs an optional write. Returns null if the store is full, in which case nothing was applied. */
     public static <T> @Nullable T unlessFull(Supplier<T> write) {
         try {
             return write.get();
@@ -170,13 +180,13 @@ public final class CacheClient {
         }
     }
 
-    /** A time to wait at most, with growing and random pauses between attempts. */
+    /** The deadline of a call, with randomized exponential backoff between attempts. */
     final class Patience {
         private int slowSteps;
-        private long deadline = System.nanoTime() + store.operationTimeout().toNanos();
+        private long deadlineNanos = System.nanoTime() + store.operationTimeout().toNanos();
         private long pause = FIRST_PAUSE_NANOS;
 
-        /** Runs user code, or waits for that of another thread, without counting its time. */
+        /** Runs user code, or waits for another thread's, without counting that time against the deadline. */
         <T> T excluding(Supplier<T> userCode) {
             long began = System.nanoTime();
             try {
@@ -184,20 +194,20 @@ public final class CacheClient {
             } finally {
                 long nanos = System.nanoTime() - began;
                 if (nanos >= SLOW_NANOS && slowSteps++ < MAX_SLOW_STEPS) {
-                    deadline += nanos;
+                    deadlineNanos += nanos;
                 }
             }
         }
 
-        /** Throws if there is no time left. */
+        /** Throws if the deadline has passed. */
         void check(String what) {
-            if (System.nanoTime() - deadline >= 0) {
+            if (System.nanoTime() - deadlineNanos >= 0) {
                 throw translate(new StoreUnavailableException(
-                        "not applied within " + store.operationTimeout().toMillis() + " ms: " + what + "; call again"));
+                        "not applied within " + store.operationTimeout().toMillis() + " ms: " + what + "; retry"));
             }
         }
 
-        /** Waits a little; throws if there is no time left. */
+        /** Backs off; throws if the deadline has passed. */
         void pause(String what) {
             check(what);
             LockSupport.parkNanos(pause / 2 + ThreadLocalRandom.current().nextLong(pause));
@@ -232,7 +242,10 @@ public final class CacheClient {
         return outcome;
     }
 
-    /** The live entry, null for none; at the level of the cache if none is named. May be a copy, as the level allows. */
+    /**
+     * Returns the unexpired entry or null, from the near cache if the level allows it. A null level means the cache's
+     * default.
+     */
     @Nullable
     Entry get(Bytes key, @Nullable ReadLevel of) {
         try {
@@ -242,12 +255,12 @@ public final class CacheClient {
         }
     }
 
-    /** As {@link EntryReader#revision}. */
+    /** See {@link EntryReader#revision}. */
     long revision(Bytes key) {
         return reader.revision(key);
     }
 
-    /** As {@link DecodedValue#isCurrent}; at the level of the cache if none is named. */
+    /** See {@link DecodedValue#isCurrent}. A null level means the cache's default. */
     boolean isCurrent(DecodedValue<?> known, Bytes key, @Nullable ReadLevel of) {
         try {
             return known.isCurrent(reader, key, of == null ? level : of);
@@ -256,7 +269,7 @@ public final class CacheClient {
         }
     }
 
-    /** As {@link EntryReader#copy}; at the level of the cache if none is named. */
+    /** See {@link EntryReader#copy}. A null level means the cache's default. */
     @Nullable
     Entry copy(Bytes key, @Nullable ReadLevel of) {
         try {
@@ -266,7 +279,7 @@ public final class CacheClient {
         }
     }
 
-    /** The live entry as a replica has it, null for none: for what is decided by it. */
+    /** Returns the unexpired entry or null, bypassing the near cache; for reads that a write depends on. */
     @Nullable
     Entry getFromReplica(Bytes key) {
         try {
@@ -276,12 +289,12 @@ public final class CacheClient {
         }
     }
 
-    /** How many reads a copy answered. */
+    /** Returns the number of reads that a client served from its near cache. */
     public long copyHits() {
         return reader.copyHits();
     }
 
-    /** The cache is closed: keeps no copies any more. */
+    /** Releases the near-cache entries. */
     public void close() {
         reader.close();
     }
@@ -290,26 +303,26 @@ public final class CacheClient {
         return call(() -> store.getAll(cacheId, keys, level));
     }
 
-    /** The keys, each by one name: see {@link LegacyKeyResolver}. */
+    /** Returns the keys, one encoding each; see {@link LegacyKeyResolver}. */
     public Iterator<Bytes> keys() {
         Iterator<Bytes> all = call(() -> store.keys(cacheId, level));
         LegacyKeyResolver known = names;
         return known == null ? all : known.distinct(all);
     }
 
-    /** Hands over who knows the canonical name of a key, for caches whose equal keys may lie under several. */
+    /** Installs and returns the resolver for a cache whose equal keys may have several encodings. */
     LegacyKeyResolver nameKeys(KeyMarshaller keys) {
         LegacyKeyResolver known = new LegacyKeyResolver(this, keys);
         names = known;
         return known;
     }
 
-    /** As {@link #getAll}, but without an entry for a client that may not read. */
+    /** Like {@link #getAll}, but returns only nulls if the client lacks read permission. */
     List<@Nullable Entry> look(List<Bytes> keys) {
         return ifAllowed(() -> store.getAll(cacheId, keys, level), Collections.nCopies(keys.size(), null));
     }
 
-    /** Tells of all names in a cache that 0.1 may have made, but for a client that may not read. */
+    /** Visits all keys of a cache that may hold 0.1 encodings. Does nothing if the client lacks read permission. */
     void forEachOldName(Consumer<Bytes> action) {
         var unused = ifAllowed(
                 () -> {
@@ -322,7 +335,10 @@ public final class CacheClient {
                 false);
     }
 
-    /** Removes an entry of this version without an event; a client that may not write leaves it. */
+    /**
+     * Evicts the entry if it has this version, without a JCache event. Does nothing if the client lacks write
+     * permission.
+     */
     void drop(Bytes key, long version) {
         Command.Write evict = new Command.Write(cacheId, key, new Condition.VersionIs(version), Mutation.EVICT);
         var unused = ifAllowed(() -> existing(store.execute(evict)).held(), false);
@@ -340,7 +356,7 @@ public final class CacheClient {
         }
     }
 
-    /** Writes one key; the value before comes back. */
+    /** Writes one key. The outcome contains the previous value. */
     public Outcome write(Bytes key, Condition when, Mutation then) {
         return write(new Command.Write(cacheId, key, when, then, Command.Returning.VALUE_BEFORE, 0));
     }
@@ -350,9 +366,9 @@ public final class CacheClient {
         if (outcome.status() != Outcome.Status.LOCKED) {
             return outcome;
         }
-        Patience patience = new Patience();
+        Patience deadline = new Patience();
         while (outcome.status() == Outcome.Status.LOCKED) {
-            patience.pause("another client holds the lock of the key");
+            deadline.pause("another client holds the lock of the key");
             outcome = existing(execute(write));
         }
         return outcome;
@@ -368,7 +384,7 @@ public final class CacheClient {
         return call(() -> store.submit(command));
     }
 
-    /** Writes loaded values of distinct keys; those that are locked are left out. */
+    /** Writes loaded values of distinct keys, skipping those that are locked. */
     List<Outcome> tryWrites(List<Command.Write> writes) {
         if (writes.isEmpty()) {
             return List.of();
@@ -387,12 +403,12 @@ public final class CacheClient {
         });
     }
 
-    /** Waits for the outcome of a write that was sent. */
+    /** Waits for the outcome of a submitted write. */
     Outcome await(CompletableFuture<List<Outcome>> outcomes) {
         return call(() -> Answers.await(outcomes, store.operationTimeout())).get(0);
     }
 
-    /** Sends a command that names no key, or whose outcome decides nothing. */
+    /** Executes a command without waiting for locks or interpreting its outcome. */
     public Outcome execute(Command command) {
         try {
             return store.execute(command);
@@ -406,48 +422,48 @@ public final class CacheClient {
         var unused = store.submit(write).whenComplete((outcomes, failure) -> done.run());
     }
 
-    /** One write for each key, the last: keys that are not equal may have equal bytes. */
+    /** Keeps only the last write for each key: unequal keys may have equal bytes. */
     static List<Command.Write> distinct(Collection<Command.Write> writes) {
         Map<Bytes, Command.Write> byKey = new LinkedHashMap<>();
         writes.forEach(write -> byKey.put(write.key(), write));
         return List.copyOf(byKey.values());
     }
 
-    /** Writes several distinct keys at once; an empty list does nothing. */
+    /** Writes distinct keys in one batch; does nothing for an empty list. */
     public List<Outcome> writeAll(List<Command.Write> writes) {
         if (writes.isEmpty()) {
             return List.of();
         }
         Command.Batch batch = new Command.Batch(cacheId, writes);
-        Patience patience = new Patience();
+        Patience deadline = new Patience();
         while (true) {
             List<Outcome> outcomes = call(() -> store.executeAll(batch));
             Outcome first = existing(outcomes.get(0));
             if (first.status() != Outcome.Status.LOCKED) {
                 return outcomes;
             }
-            patience.pause("another client holds the lock of one of the keys");
+            deadline.pause("another client holds the lock of one of the keys");
         }
     }
 
-    /** Takes the lock of a key; the outcome has the token and the value. */
+    /** Acquires the lock of a key. The outcome contains the token and the value. */
     Outcome lock(Bytes key) {
         long millis = lockMillis();
-        Patience patience = new Patience();
+        Patience deadline = new Patience();
         Outcome outcome = tryLock(key, millis);
         while (outcome.status() == Outcome.Status.LOCKED) {
-            patience.pause("another client holds the lock of the key");
+            deadline.pause("another client holds the lock of the key");
             outcome = tryLock(key, millis);
         }
         return outcome;
     }
 
-    /** After how long a lock ends by itself. */
+    /** Returns the TTL of a key lock. */
     long lockMillis() {
         return 2 * store.operationTimeout().toMillis();
     }
 
-    /** As {@link #lock}, for so long at most, and without waiting for who has it. */
+    /** Like {@link #lock}, but with the given lock TTL, and without waiting for the current holder. */
     Outcome tryLock(Bytes key, long millis) {
         Command lock = new Command.LockKey(cacheId, key, millis);
         CompletableFuture<List<Outcome>> asked = submit(lock);
@@ -460,10 +476,10 @@ public final class CacheClient {
         }
         return outcome.status() == Outcome.Status.NO_CACHE
                 ? existing(execute(lock))
-                : outcome; // which may create it again
+                : outcome; // execute may recreate a lost cache
     }
 
-    /** Releases a lock that nobody waits for any more, as after an interrupt. */
+    /** Releases a lock that is granted after its requester stopped waiting, for example after an interrupt. */
     void unlockIfGranted(Bytes key, CompletableFuture<List<Outcome>> asked) {
         var unused = asked.thenAccept(outcomes -> {
             if (outcomes.get(0).held()) {
@@ -472,7 +488,7 @@ public final class CacheClient {
         });
     }
 
-    /** Gives a lock back; if that fails it ends by itself. */
+    /** Releases a lock asynchronously; if that fails, the lock expires. */
     void unlock(Bytes key, long token) {
         var unused = store.submit(new Command.UnlockKey(cacheId, key, token));
     }
@@ -481,7 +497,7 @@ public final class CacheClient {
         return new Patience();
     }
 
-    /** The replicated clock as far as known here. */
+    /** Returns the replicated clock as known to this node. */
     public long nowMillis() {
         return store.nowMillis();
     }

@@ -10,60 +10,61 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Lets the members and clients of a cluster that compute the value of the same key do so one after the other, where that is
- * worth a message: in a cache whose computations have taken long lately. Who has the turn holds a replicated lock, not of the
- * key but of a name made from it, so writes of the key go on.
+ * Serializes computations of the same key across a cluster's members and clients, but only in caches with recent slow
+ * computations, where that is worth a message. The replicated lock is on a name derived from the key, so it does not
+ * block writes of the key.
  *
- * <p>The lock ends by itself after twice the operation timeout: a JVM that ends meanwhile holds up nobody for longer, and
- * what takes longer may run a second time elsewhere. Thread-safe.
+ * <p>The lock expires after twice the operation timeout: a crashed JVM blocks others no longer than that, and a longer
+ * computation may run a second time elsewhere. Thread-safe.
  */
 final class ClusterLoadLocks {
-    /** Much longer than it takes to ask for the turn. */
+    /** The threshold for a slow computation; much longer than acquiring the lock takes. */
     static final long LONG_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
-    /** For so long does one that took long count. */
-    private static final long LATELY_NANOS = TimeUnit.MINUTES.toNanos(10);
+    /** How long locking stays enabled after a slow computation. */
+    private static final long RECENT_NANOS = TimeUnit.MINUTES.toNanos(10);
 
     private static final long FIRST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
     private static final long LONGEST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
     private final CacheClient client;
     private final KeyLocks locks;
-    private final Duration lasts;
-    /** When a computation that took long has ended. */
-    private final AtomicLong lastLong = new AtomicLong(System.nanoTime() - LATELY_NANOS);
+    private final Duration lockTtl;
+    /** When the last slow computation finished. */
+    private final AtomicLong lastSlowNanos = new AtomicLong(System.nanoTime() - RECENT_NANOS);
 
     ClusterLoadLocks(CacheClient client, KeyLocks locks) {
         this.client = client;
         this.locks = locks;
-        this.lasts = client.store().operationTimeout().multipliedBy(2);
+        this.lockTtl = client.store().operationTimeout().multipliedBy(2);
     }
 
-    /** Gives the turn back. */
+    /** Releases the lock when closed. */
     interface Pass extends AutoCloseable {
         @Override
         void close();
     }
 
-    /** The name of a lock that stands for a key and holds up no write of it. */
+    /** Returns a lock name that represents a key without blocking writes to it. */
     static Bytes lockName(String purpose, Bytes key) {
         return Bytes.wrap((purpose + " " + UUID.nameUUIDFromBytes(key.unwrap())).getBytes(StandardCharsets.UTF_8));
     }
 
-    /** A computation has ended that took so long. */
+    /** Records the duration of a computation. */
     void took(long nanos) {
         if (nanos >= LONG_NANOS) {
-            lastLong.set(System.nanoTime());
+            lastSlowNanos.set(System.nanoTime());
         }
     }
 
-    /** Whether a computation in this cache took long lately. */
+    /** Returns whether a computation in this cache was slow recently. */
     boolean areLong() {
-        return System.nanoTime() - lastLong.get() < LATELY_NANOS;
+        return System.nanoTime() - lastSlowNanos.get() < RECENT_NANOS;
     }
 
     /**
-     * Waits until nobody else computes the key, or there is an entry: so look whether there is one, then compute. Who goes on
-     * without the turn of this JVM does not wait for that of the cluster, which a thread of this JVM may have; nor does a thread that computes the key already.
+     * Waits until no other node computes the key, or an entry exists; the caller must check for an entry before
+     * computing. A thread that proceeds without this JVM's per-key lock does not wait, because another local thread may
+     * hold the cluster lock. Neither does a thread that is already computing the key.
      */
     Pass enter(Bytes key) {
         if (!areLong() || !locks.isHeldOnce(client.cacheId(), key)) {
@@ -73,9 +74,9 @@ final class ClusterLoadLocks {
         long came = System.nanoTime();
         long pause = FIRST_PAUSE_NANOS;
         while (client.getFromReplica(key) == null
-                && System.nanoTime() - came < lasts.toNanos()
+                && System.nanoTime() - came < lockTtl.toNanos()
                 && !Thread.currentThread().isInterrupted()) {
-            Outcome outcome = client.tryLock(name, lasts.toMillis());
+            Outcome outcome = client.tryLock(name, lockTtl.toMillis());
             if (outcome.held()) {
                 return () -> client.unlock(name, outcome.afterVersion());
             }

@@ -7,28 +7,28 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The keys of one cache at which this JVM takes turns with others: it has had to take their lock a moment ago. Only speed depends on what
- * is known here, so keys may displace each other. Times are those of {@link System#nanoTime()}. Thread-safe.
+ * Tracks the contended keys of one cache: those whose replicated lock this JVM recently had to acquire. It only affects
+ * performance, so keys may displace each other. Times are {@link System#nanoTime()} values. Thread-safe.
  */
 final class Contention {
-    /** For so long after its lock was taken a key counts as contended. */
+    /** How long a key is considered contended after it was locked. */
     static final long CONTENDED_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
     private static final int SLOTS = 32;
-    /** A slot keeps its value until another takes its place. */
+    /** Bounds retained memory: a slot keeps its value until it is overwritten. */
     private static final int LARGEST_VALUE_BYTES = 4 << 10;
 
-    private static final int FEWEST_WRITES = 8;
-    /** More of them let more through, and make those wait longer whose JVM is not the one that wins. */
-    private static final int MOST_WRITES = 128;
+    private static final int MIN_WRITES = 8;
+    /** A higher limit raises throughput, and also the latency in the JVMs that are not winning. */
+    private static final int MAX_WRITES = 128;
 
     private static final long LONGEST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
     /**
-     * A key whose lock was taken.
+     * A recently locked key.
      *
-     * @param writes how many others may make before it is taken again
-     * @param own what this JVM has stored last, null if that is not known
+     * @param writes how many writes other JVMs may perform before this one locks the key again
+     * @param own the value that this JVM stored last, or null if unknown
      */
     private record Contended(
             Bytes key,
@@ -37,8 +37,8 @@ final class Contention {
             @Nullable Seen own) {}
 
     private final AtomicReferenceArray<@Nullable Contended> slots = new AtomicReferenceArray<>(SLOTS);
-    /** How long a write takes lately; threads may overwrite what others have learnt. */
-    private volatile long usualNanos = TimeUnit.MILLISECONDS.toNanos(1);
+    /** The moving average of the write latency. Lost updates are harmless. */
+    private volatile long averageWriteNanos = TimeUnit.MILLISECONDS.toNanos(1);
 
     private static int slot(Bytes key) {
         return Math.floorMod(key.hashCode(), SLOTS);
@@ -55,23 +55,23 @@ final class Contention {
 
     private int writes(Bytes key, long now) {
         Contended found = find(key, now);
-        return found == null ? FEWEST_WRITES : found.writes;
+        return found == null ? MIN_WRITES : found.writes;
     }
 
-    /** For how long to leave the key to others: briefly after a collision by chance, longer while they go on. */
+    /** Returns how long to back off: briefly after a chance collision, longer under sustained contention. */
     long pauseNanos(Bytes key, long now) {
-        return Math.min(LONGEST_PAUSE_NANOS, writes(key, now) * usualNanos);
+        return Math.min(LONGEST_PAUSE_NANOS, writes(key, now) * averageWriteNanos);
     }
 
-    /** This JVM has taken the lock of the key. */
+    /** Records that this JVM acquired the lock of the key. */
     void locked(Bytes key, long now) {
-        slots.set(slot(key), new Contended(key, now, Math.min(MOST_WRITES, 2 * writes(key, now)), null));
+        slots.set(slot(key), new Contended(key, now, Math.min(MAX_WRITES, 2 * writes(key, now)), null));
     }
 
-    /** This JVM has stored a value, by a write that it sent at that time. */
+    /** Records that this JVM stored a value with a write sent at {@code sentNanos}. */
     void stored(Bytes key, Seen value, long sentNanos, long now) {
-        long before = usualNanos;
-        usualNanos = before + (now - sentNanos - before) / 16;
+        long before = averageWriteNanos;
+        averageWriteNanos = before + (now - sentNanos - before) / 16;
         Contended found = find(key, now);
         while (found != null && (found.own == null || found.own.version() < value.version())) {
             Seen own = value.value().length() <= LARGEST_VALUE_BYTES ? value : null;
@@ -83,9 +83,9 @@ final class Contention {
     }
 
     /**
-     * What a contended key most likely has, since this JVM has stored it; null for other keys.
+     * Returns the likely value of a contended key, the one this JVM stored last; null for other keys.
      *
-     * @param newest what the caller knows to be stored last, null for nothing
+     * @param newest the last stored value known to the caller, or null
      */
     @Nullable
     Seen guess(Bytes key, @Nullable Seen newest, long now) {
@@ -96,7 +96,7 @@ final class Contention {
         return newest == null ? found.own : newest;
     }
 
-    /** Guesses are of no more use for this key. */
+    /** Stops guessing the value of this key. */
     void forget(Bytes key, long now) {
         Contended found = find(key, now);
         if (found != null) {

@@ -7,23 +7,26 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A lock that is held while code of the user's runs. Such code may call caches, and so wait for other turns; nobody waits in
- * a circle, over whatever caches and stores of this JVM it may go. Fair, reentrant, thread-safe.
+ * A lock that is held while user code runs. That code may call caches and so wait for other such locks; a wait that
+ * would deadlock is detected, across all caches and stores of this JVM. Fair, reentrant and thread-safe.
  */
 public final class DeadlockAwareLock {
-    /** Who waits for what. Guarded by itself. */
+    /** The wait-for graph: the lock that each thread is waiting for. Guarded by itself. */
     private static final Map<Thread, DeadlockAwareLock> WAITING = new HashMap<>();
 
-    /** Most turns take microseconds: less than it takes to sleep and be woken, which all that come meanwhile would have to do, too. */
+    /**
+     * The lock is usually held for microseconds, less than parking and waking takes; and once one thread parks, later
+     * ones must too.
+     */
     private static final int SPINS = Runtime.getRuntime().availableProcessors() > 1 ? 512 : 0;
 
-    /** What came of waiting. */
+    /** The result of waiting for the lock. */
     public enum Wait {
-        /** It is this thread's turn, until it leaves. */
+        /** The lock was acquired. */
         ENTERED,
-        /** It took too long, or the thread was interrupted. */
+        /** The wait timed out or was interrupted. */
         GIVEN_UP,
-        /** Whoever has the turn waits for this thread. */
+        /** Waiting would deadlock: the holder is waiting for this thread. */
         CIRCLE
     }
 
@@ -42,12 +45,12 @@ public final class DeadlockAwareLock {
 
     private final Lock lock = new Lock();
 
-    /** Takes the turn if nobody has it or wants it. */
+    /** Acquires the lock if it is free, even if other threads are queued. */
     public boolean tryEnter() {
         return lock.tryLock();
     }
 
-    /** Waits for the turn, at most so long. An interrupt ends the wait, and stays set. */
+    /** Waits for the lock up to the timeout. An interrupt ends the wait; the interrupt flag stays set. */
     public Wait enter(long nanos) {
         Thread self = Thread.currentThread();
         for (int i = 0; i < SPINS && lock.isLocked() && !isMine() && !lock.hasQueuedThreads(); i++) {
@@ -76,16 +79,16 @@ public final class DeadlockAwareLock {
         }
     }
 
-    /** Whether whoever has this turn waits for one that the thread has, over others perhaps. */
+    /** Returns whether this lock's holder waits, directly or transitively, for a lock that the thread holds. */
     private boolean waitsFor(Thread thread) {
-        DeadlockAwareLock turn = this;
-        while (turn != null) {
-            Thread owner = turn.lock.owner();
+        DeadlockAwareLock awaited = this;
+        while (awaited != null) {
+            Thread owner = awaited.lock.owner();
             if (owner == thread) {
                 return true;
             }
             DeadlockAwareLock next = owner == null ? null : WAITING.get(owner);
-            turn = next == turn ? null : next; // it has just got what it waited for
+            awaited = next == awaited ? null : next; // the owner has just acquired the lock it waited for
         }
         return false;
     }
@@ -94,12 +97,12 @@ public final class DeadlockAwareLock {
         return lock.isHeldByCurrentThread();
     }
 
-    /** Whether this thread has the turn, and has not re-entered it. */
+    /** Returns whether this thread holds the lock without having re-entered it. */
     boolean isHeldOnce() {
         return lock.getHoldCount() == 1;
     }
 
-    /** Gives back what this thread has entered. */
+    /** Releases the lock. */
     public void leave() {
         lock.unlock();
     }

@@ -15,10 +15,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * What an {@link ExpiryPolicy} says (JSR-107 chapter 6). The standard ones are data, evaluated where the entry lives;
- * any other is asked here, exactly the callback that applies.
+ * Evaluates an {@link ExpiryPolicy} (JSR-107 chapter 6). Standard policies become rules that the store evaluates; a
+ * custom policy is called in this JVM, and only the callback that applies.
  *
- * <p>A policy that throws: a new entry does not expire, an existing one keeps its deadline, as in the reference
+ * <p>If a policy throws, a new entry does not expire and an existing one keeps its deadline, as in the reference
  * implementation.
  */
 public final class ExpiryDecisions {
@@ -34,7 +34,10 @@ public final class ExpiryDecisions {
     private final boolean standard;
     private final ExpiryRule rule;
     private final boolean accessCounts;
-    /** In place of the policy, since the cache was defined anew: replicas know its first definition only. */
+    /**
+     * Overrides the policy after the cache's definition was changed: replicas apply only the rule of the first
+     * definition.
+     */
     private volatile @Nullable ExpiryRule amended;
 
     private ExpiryDecisions(UserObject<ExpiryPolicy> policy, boolean standard, ExpiryRule rule) {
@@ -44,7 +47,7 @@ public final class ExpiryDecisions {
         this.accessCounts = !standard || !rule.onAccess().equals(Expiry.UNCHANGED);
     }
 
-    /** A policy as it was configured. */
+    /** Creates an instance for a configured policy. */
     public static ExpiryDecisions of(UserObject<ExpiryPolicy> configured) {
         ExpiryPolicy policy = configured.object();
         return STANDARD.contains(policy.getClass())
@@ -58,39 +61,44 @@ public final class ExpiryDecisions {
                 : new ExpiryDecisions(configured, false, ExpiryRule.ETERNAL);
     }
 
-    /** A policy that is data, as the store has it, and how it is shown. */
+    /** Creates an instance for a stored rule, which the configuration presents as {@code shown}. */
     public static ExpiryDecisions of(ExpiryRule rule, ExpiryPolicy shown) {
         return new ExpiryDecisions(new UserObject<>(shown), true, rule);
     }
 
-    /** The policy as data; eternal for one that is asked each time. */
+    /** Returns the policy as a rule; eternal for a custom policy. */
     public ExpiryRule rule() {
         return rule;
     }
 
-    /** Whether it is a policy of the standard. */
+    /** Returns whether the policy is one of the JSR-107 standard policies. */
     public boolean isStandard() {
         return standard;
     }
 
-    /** From now on entries live as this rule says, whatever the policy; null for the policy again. */
+    /** Overrides the policy with this rule; null restores the policy. */
     public void follow(@Nullable ExpiryRule now) {
         amended = now;
     }
 
-    /** Whether it has to be known for each write if there is a value, and what the policy says then. */
+    /**
+     * Returns whether the expiry of each write must be computed here, which requires knowing whether the entry exists.
+     */
     public boolean isAsked() {
         ExpiryRule now = amended;
         return now == null ? !standard : !now.onUpdate().equals(now.onCreation()) && !now.equals(ExpiryRule.ETERNAL);
     }
 
-    /** For a write that does not know if there is a value; only if the policy is not {@link #isAsked asked}. */
+    /**
+     * Returns the expiry for a write that does not know whether the entry exists. Valid only if {@link #isAsked} is
+     * false.
+     */
     Expiry forAny() {
         ExpiryRule now = amended;
         return now == null ? Expiry.BY_RULE : now.onUpdate();
     }
 
-    /** The policy itself, to be closed with the cache. */
+    /** Returns the policy, which is closed with the cache. */
     public UserObject<ExpiryPolicy> policy() {
         return policy;
     }
@@ -112,7 +120,7 @@ public final class ExpiryDecisions {
         }
     }
 
-    /** A refreshed value lives as long as a new one, also under a policy that ignores updates. */
+    /** A refreshed value gets the TTL of a new entry, even under a policy that ignores updates. */
     Expiry forRefresh() {
         return standard && amended == null ? rule.onCreation() : forCreation();
     }
@@ -133,7 +141,10 @@ public final class ExpiryDecisions {
         }
     }
 
-    /** For an update by who has read the value before: where an update leaves the deadline, the access counts. */
+    /**
+     * Returns the expiry for an update that read the value first: if updates leave the deadline unchanged, the access
+     * expiry applies.
+     */
     Expiry forUpdateAfterAccess() {
         if (standard && amended == null) {
             return rule.onUpdate().equals(Expiry.UNCHANGED) ? rule.onAccess() : Expiry.BY_RULE;
@@ -142,7 +153,7 @@ public final class ExpiryDecisions {
         return update.equals(Expiry.UNCHANGED) ? forAccess() : update;
     }
 
-    /** Whether an access may move the deadline of an entry. */
+    /** Returns whether an access may change the deadline of an entry. */
     boolean accessCounts() {
         ExpiryRule now = amended;
         return now == null ? accessCounts : !now.onAccess().equals(Expiry.UNCHANGED);
@@ -171,7 +182,7 @@ public final class ExpiryDecisions {
         if (duration.isEternal()) {
             return Expiry.ETERNAL;
         }
-        // A time below the clock's resolution is still a time.
+        // Round a positive duration up to at least one millisecond.
         long millis = duration.getTimeUnit().toMillis(duration.getDurationAmount());
         return Expiry.after(duration.isZero() ? 0 : Math.max(1, millis));
     }

@@ -14,18 +14,21 @@ import java.time.Duration;
 import java.util.Objects;
 import java.util.stream.Stream;
 
-/** The one place where failures of the store, and of the user's code, become those of JCache. */
+/** Translates failures of the store and of user code into JCache exceptions. */
 public final class Failures {
     /** Causes may form a cycle. */
     private static final int MAX_CAUSES = 32;
 
-    /** Loads and annotations go on after a refusal for the budget, so their callers would not learn of it. */
+    /** Loads and annotations continue after a store-full rejection, so their callers would not notice it otherwise. */
     private static final RateLimitedLogger FULL =
             new RateLimitedLogger(Log.of(Failures.class), 1, Duration.ofMinutes(1));
 
     private Failures() {}
 
-    /** The exception to throw in its place: a {@code CacheException}, or {@code IllegalStateException} after the end. */
+    /**
+     * Returns the exception to throw: a {@code CacheException}, or {@code IllegalStateException} if the cache was
+     * destroyed or the store closed.
+     */
     public static RuntimeException translate(StoreException failure, String cacheName) {
         String message = "cache '" + cacheName + "': " + failure.getMessage();
         if (failure instanceof RequestRejectedException rejected) {
@@ -55,21 +58,23 @@ public final class Failures {
     }
 
     /**
-     * What code of the user's threw, be it declared or not, as the cause of the exception that JSR-107 has for it.
+     * Returns an exception thrown by user code, declared or not, for use as the cause of a JSR-107 exception.
      *
-     * @throws VirtualMachineError if it is one: no exception of a cache may hide it
+     * @throws VirtualMachineError if {@code thrown} is one, because no cache exception may hide it
      */
     public static Throwable ofUser(Throwable thrown) {
         if (thrown instanceof VirtualMachineError fatal) {
             throw fatal;
         }
         if (thrown instanceof InterruptedException) {
-            Thread.currentThread().interrupt(); // undeclared, so the caller does not know
+            Thread.currentThread().interrupt(); // undeclared, so the caller cannot catch it
         }
         return thrown;
     }
 
-    /** Whether an interrupt of this thread may be the cause of a failure, even if user code has cleared the flag. */
+    /**
+     * Returns whether an interrupt of this thread may have caused a failure, even if user code has cleared the flag.
+     */
     static boolean isOfInterrupt(Throwable failure) {
         return Thread.currentThread().isInterrupted()
                 || Stream.iterate(failure, Objects::nonNull, Throwable::getCause)

@@ -19,22 +19,21 @@ import javax.cache.integration.CacheLoaderException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets the threads of one JVM that compute the same key do so one after the other, whichever cache managers of a store they
- * come by. That saves work, and correctness does not depend on it: versions keep right who goes on without the lock.
+ * Per-key locks that serialize computations of the same key within one JVM, across all cache managers of a store. They
+ * only avoid duplicate work: version checks keep a thread that proceeds without the lock correct.
  *
- * <p>A computation waits for the one before it as long as that takes, but not for ever: after {@value #PATIENCE} operation
- * timeouts, a minute by default, it goes on, and so it does if the other one waits for it. Thread-safe.
+ * <p>A computation proceeds without the lock after {@value #MAX_WAIT_TIMEOUTS} operation timeouts, a minute by default,
+ * or if waiting would deadlock. Thread-safe.
  */
 public final class KeyLocks {
     /** How many operation timeouts a computation waits for another. */
-    static final int PATIENCE = 12;
-    /** A plain write does not wait for long computations: it makes them run again. */
+    static final int MAX_WAIT_TIMEOUTS = 12;
+    /** A plain write waits at most this long; a computation that it overtakes runs again. */
     private static final long BRIEF_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
     private final Map<Place, KeyLock> locks = new ConcurrentHashMap<>();
     private final long operationNanos;
 
-    /** Locks of a store whose operations take at most so long. */
     public KeyLocks(Duration operationTimeout) {
         operationNanos = operationTimeout.toNanos();
     }
@@ -42,13 +41,13 @@ public final class KeyLocks {
     private record Place(long cacheId, Bytes key) {}
 
     /**
-     * How the load of a key ended, for those who waited for it.
+     * The result of a load, shared with the threads that waited for it.
      *
      * @param value null if there is none
-     * @param arrivals for how many of the key's visits it is current; later ones may have come after a removal
+     * @param arrivals the number of the last visit for which it is current; later visits may have begun after a removal
      */
     record Loaded(@Nullable Bytes value, @Nullable CacheException failure, long arrivals) {
-        /** An instance for this caller, null for none; throws what the loader threw. */
+        /** Returns the value decoded for this caller, or null; rethrows the load's failure. */
         <V> @Nullable V as(Binding<?, V> binding) {
             if (failure != null) {
                 throw failure;
@@ -58,24 +57,24 @@ public final class KeyLocks {
     }
 
     /**
-     * A value that was sent to the store, and that others go on from before they know whether it is there.
+     * A submitted value that later updates build on before its outcome is known.
      *
-     * @param succession by which a write can follow
+     * @param succession the chain to which a dependent write is appended
      */
     record Sent(Bytes value, Succession succession, CompletableFuture<List<Outcome>> outcomes) {
-        /** Whether it may still be stored; nobody knows yet. */
+        /** Returns whether the write is in flight and may still succeed. */
         boolean isUnderWay() {
             return !outcomes.isDone() && !succession.isBroken();
         }
 
-        /** Whether it is known that it was stored. */
+        /** Returns whether the write is known to have succeeded. */
         boolean isStored() {
             return outcomes.isDone()
                     && !outcomes.isCompletedExceptionally()
                     && outcomes.join().get(0).held();
         }
 
-        /** The entry that it has made; null if none is known. */
+        /** Returns the entry that the write produced, or null if none is known. */
         OptimisticUpdater.@Nullable Seen stored() {
             long version = isStored() ? outcomes.join().get(0).afterVersion() : 0;
             return version == 0 ? null : new OptimisticUpdater.Seen(version, value);
@@ -83,23 +82,23 @@ public final class KeyLocks {
     }
 
     private static final class KeyLock {
-        final DeadlockAwareLock turn = new DeadlockAwareLock();
-        /** Guarded by the place in the map. */
+        final DeadlockAwareLock mutex = new DeadlockAwareLock();
+        /** Guarded by this key's mapping in {@code locks}. */
         int visitors;
 
-        /** Visits that have begun while anybody was here. */
+        /** The number of visits since this lock was created. */
         final AtomicLong arrivals = new AtomicLong();
 
-        /** Threads that load this key now; more than one only if some went on without a turn. */
+        /** The threads that are loading this key; more than one only if some proceeded without the lock. */
         volatile List<Thread> loaders = List.of();
-        /** Loads that have ended while anybody was here. */
+        /** The number of loads completed since this lock was created. */
         volatile long loads;
 
-        /** What was sent last for the key; guarded by the turn. */
+        /** The last write submitted for the key. Guarded by {@code mutex}. */
         @Nullable
         Sent sent;
-        /** How often something was sent; guarded by the turn. */
-        long sendings;
+        /** The number of submitted writes. Guarded by {@code mutex}. */
+        long sentCount;
 
         volatile @Nullable Loaded last;
         volatile @Nullable CacheException unavailable;
@@ -122,12 +121,12 @@ public final class KeyLocks {
         }
     }
 
-    /** Comes to the lock of a key. To be closed, by the same thread. */
+    /** Begins a visit to the lock of a key, without acquiring it. The same thread must close the visit. */
     Visit visit(long cacheId, Bytes key) {
         return new Visit(new Place(cacheId, key));
     }
 
-    /** Does a plain write, after those that write the same key, unless they take long. */
+    /** Runs a plain write under the per-key lock, or without it if it is not available soon. */
     <T> T briefly(long cacheId, Bytes key, Supplier<T> write) {
         try (Visit visit = visit(cacheId, key)) {
             visit.enter(BRIEF_NANOS);
@@ -136,9 +135,10 @@ public final class KeyLocks {
     }
 
     /**
-     * Does what may take long, after those that compute the same key.
+     * Runs a possibly slow computation under the per-key lock.
      *
-     * @throws CacheUnavailableException also if the store has not answered the one before, for as long as this call may take
+     * @throws CacheUnavailableException also if the store did not respond to the previous computation and this call's
+     *     timeout has elapsed
      */
     <T> T inTurn(long cacheId, Bytes key, Supplier<T> computation) {
         try (Visit visit = visit(cacheId, key)) {
@@ -147,17 +147,17 @@ public final class KeyLocks {
         }
     }
 
-    /** As {@link DeadlockAwareLock#isHeldOnce}, for the turn of the key. */
+    /** Like {@link DeadlockAwareLock#isHeldOnce}, for the lock of a key. */
     boolean isHeldOnce(long cacheId, Bytes key) {
         KeyLock lock = locks.get(new Place(cacheId, key));
-        return lock != null && lock.turn.isHeldOnce();
+        return lock != null && lock.mutex.isHeldOnce();
     }
 
-    /** One thread at the lock of one key. */
+    /** One thread's use of the lock of one key. */
     final class Visit implements AutoCloseable {
         private final Place place;
         private final KeyLock lock;
-        private final long came = System.nanoTime();
+        private final long startNanos = System.nanoTime();
         private final long loadsBefore;
         private final long number;
         private long covered;
@@ -181,69 +181,71 @@ public final class KeyLocks {
             return place.key;
         }
 
-        /** Enters if nobody is there; true also if this visit has {@link #enter entered}, or has given up to wait. */
+        /** Acquires the lock if it is free. Also returns true if {@link #enter} has already acquired it or given up. */
         boolean tryEnter() {
             if (!passed) {
-                entered = lock.turn.tryEnter();
+                entered = lock.mutex.tryEnter();
                 passed = entered;
             }
             return passed;
         }
 
-        /** Waits for those that compute, and goes on without the turn if that takes too long. */
+        /** Waits for the lock, and proceeds without it after the timeout or if waiting would deadlock. */
         void enter() {
-            enter(PATIENCE * operationNanos);
+            enter(MAX_WAIT_TIMEOUTS * operationNanos);
         }
 
         private void enter(long nanos) {
-            entered = lock.turn.enter(nanos) == DeadlockAwareLock.Wait.ENTERED;
+            entered = lock.mutex.enter(nanos) == DeadlockAwareLock.Wait.ENTERED;
             passed = true;
         }
 
-        /** Whether this thread has the turn, and did not just give up to wait for it. */
+        /** Returns whether this thread holds the lock, rather than having given up waiting. */
         boolean hasTurn() {
             return entered;
         }
 
-        /** Lets the next one have the turn; this visit may enter again. */
+        /** Releases the lock; this visit may enter again. */
         void leave() {
             if (entered) {
-                lock.turn.leave();
+                lock.mutex.leave();
             }
             entered = false;
             passed = false;
         }
 
-        /** What was sent last by those who had the turn. Only in turn. */
+        /** Returns the last write submitted by a lock holder. Requires the lock. */
         @Nullable
         Sent sent() {
             return lock.sent;
         }
 
-        /** How often those who had the turn have sent something. Only in turn. */
+        /** Returns the number of writes submitted by lock holders. Requires the lock. */
         long sendings() {
-            return lock.sendings;
+            return lock.sentCount;
         }
 
-        /** Only in turn. */
+        /** Records a submitted write. Requires the lock. */
         void sent(@Nullable Sent now) {
-            lock.sendings++;
+            lock.sentCount++;
             lock.sent = now;
         }
 
-        /** Whether it is this thread that loads the key: the loader asks for what it is to bring. */
+        /** Returns whether this thread is loading the key, which means that the loader is reading its own key. */
         boolean isLoading() {
             return lock.loaders.contains(Thread.currentThread());
         }
 
-        /** What a load brought that ended since this visit began; null if none did, or it may be stale. */
+        /**
+         * Returns the result of a load that completed since this visit began; null if there is none or it may be stale.
+         */
         @Nullable
         Loaded loadedMeanwhile() {
             Loaded last = lock.loads == loadsBefore ? null : lock.last;
             return last != null && number <= last.arrivals ? last : null;
         }
 
-        /** Before a call to the store: what that proves is current for all who have come by now. */
+        /** Call before a store request: its result is current for all visits that have begun by now. */
         void coverArrivals() {
             covered = lock.arrivals.get();
         }
@@ -252,7 +254,7 @@ public final class KeyLocks {
             return lock.arrivals.get() > covered;
         }
 
-        /** The loader is called from now on. */
+        /** Marks this thread as loading the key. */
         void load() {
             loads = true;
             lock.loading(Thread.currentThread());
@@ -270,18 +272,21 @@ public final class KeyLocks {
             }
         }
 
-        /** Remembers whether the store answers, so that those who wait do not find out one after the other. */
+        /**
+         * Runs a computation, but fails fast if the previous one found the store unavailable and this visit's timeout
+         * has elapsed. Otherwise the waiters would time out one after another.
+         */
         <T> T answered(Supplier<T> computation) {
             CacheException before = lock.unavailable;
-            if (before != null && System.nanoTime() - came >= operationNanos) {
+            if (before != null && System.nanoTime() - startNanos >= operationNanos) {
                 throw new CacheUnavailableException(
-                        "not applied; the store did not answer the call before this one: " + before.getMessage(),
+                        "not applied; the store did not respond to the previous call for this key: " + before.getMessage(),
                         before);
             }
             return remembered(computation);
         }
 
-        /** Remembers how it ended, for those who come to {@link #answered}. */
+        /** Runs a computation and records for {@link #answered} whether the store was unavailable. */
         <T> T remembered(Supplier<T> computation) {
             try {
                 T result = computation.get();
@@ -305,7 +310,7 @@ public final class KeyLocks {
                 lock.noLonger(Thread.currentThread());
             }
             if (entered) {
-                lock.turn.leave();
+                lock.mutex.leave();
             }
             var unused = locks.computeIfPresent(place, (same, there) -> --there.visitors == 0 ? null : there);
         }

@@ -18,31 +18,32 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Under which bytes the entry of a key lies. There is one canonical name for equal keys, but 0.1 stored some under others,
- * and an entry keeps its name as long as it lives: so each operation is one on a single key of the store, and applications
- * of 0.1 go on finding what is theirs.
+ * Finds the encoding ("name") under which a key's entry is stored. Equal keys have one canonical name, but 0.1 stored
+ * some under other names. An entry keeps its name for as long as it exists, so each operation still affects a single
+ * store key, and 0.1 applications still find their entries.
  *
- * <p>Of several entries the newest counts; the others are dropped without an event when somebody looks. Thread-safe.
+ * <p>If a key has several entries, the newest wins; the others are evicted without an event when the key is looked up.
+ * Thread-safe.
  */
 public final class LegacyKeyResolver {
     private static final String ATTRIBUTE = "key-names";
     private static final String CANONICAL = "canonical";
 
-    /** More than a {@code removeAll} takes in one go; some 50 MB at most. */
-    private static final int MOST_KNOWN = 100_000;
+    /** More than one {@code removeAll} chunk; about 50 MB at most. */
+    private static final int MAX_KNOWN = 100_000;
 
-    /** Names that an iterator judges together, by one read. */
+    /** The number of names that an iterator checks with one read. */
     private static final int CHUNK = 64;
 
     private final CacheClient client;
     private final KeyMarshaller keys;
-    /** Other names that were met, by the canonical one, the longest known go first. Guarded by itself. */
+    /** The non-canonical names seen so far, by canonical name; the oldest are evicted first. Guarded by itself. */
     private final Map<Bytes, Set<Bytes>> met = new LinkedHashMap<>() {
         private static final long serialVersionUID = 1;
 
         @Override
         protected boolean removeEldestEntry(Map.Entry<Bytes, Set<Bytes>> eldest) {
-            return size() > MOST_KNOWN;
+            return size() > MAX_KNOWN;
         }
     };
 
@@ -54,7 +55,7 @@ public final class LegacyKeyResolver {
         this.keys = keys;
     }
 
-    /** Puts into the attributes of a new cache that its entries have canonical names. */
+    /** Records in the attributes of a new cache that its entries have canonical names. */
     public static void markCanonical(Map<String, String> attributes) {
         attributes.put(ATTRIBUTE, CANONICAL);
     }
@@ -69,8 +70,8 @@ public final class LegacyKeyResolver {
     }
 
     /**
-     * Looks once through the names of a cache that 0.1 has made, for those that cannot be told from an equal key. Others who
-     * need them wait.
+     * Scans a cache created by 0.1, once, for names that cannot be derived from an equal key. Concurrent callers wait
+     * for the scan.
      */
     void meetRare() {
         if (!rareAreMet) {
@@ -87,7 +88,7 @@ public final class LegacyKeyResolver {
         }
     }
 
-    /** Whether a key has other names than those that can be told from it. */
+    /** Returns whether any non-canonical name has been seen. */
     boolean anyMet() {
         return anyMet;
     }
@@ -106,10 +107,10 @@ public final class LegacyKeyResolver {
     }
 
     /**
-     * The name under which the entry of a key lies.
+     * Returns the name under which the entry of a key is stored.
      *
-     * @param stored its name if there is no entry
-     * @param names those that can be told from the key, the canonical one first
+     * @param stored the name to return if there is no entry
+     * @param names the names that can be derived from the key, the canonical one first
      */
     Bytes living(Bytes stored, List<Bytes> names) {
         Set<Bytes> all = new LinkedHashSet<>(names);
@@ -133,7 +134,9 @@ public final class LegacyKeyResolver {
         return living;
     }
 
-    /** Drops the others: else they would come back when it is removed. */
+    /**
+     * Returns the name of the newest entry and evicts the others, which would otherwise reappear when it is removed.
+     */
     private Bytes newest(Map<Bytes, Entry> living) {
         Bytes newest = living.keySet().iterator().next();
         for (Map.Entry<Bytes, Entry> each : living.entrySet()) {
@@ -154,7 +157,7 @@ public final class LegacyKeyResolver {
         return entry == null ? 0 : entry.version();
     }
 
-    /** The keys, where several names of equal ones are one key. */
+    /** Filters the names so that equal keys are returned once. */
     Iterator<Bytes> distinct(Iterator<Bytes> names) {
         return new Distinct(names);
     }
@@ -162,8 +165,8 @@ public final class LegacyKeyResolver {
     private final class Distinct implements Iterator<Bytes> {
         private final Iterator<Bytes> names;
         private final Deque<Bytes> ahead = new ArrayDeque<>();
-        /** Canonical names of keys that were told of by another. */
-        private final Set<Bytes> told = new HashSet<>();
+        /** The canonical names of keys that were returned under another name. */
+        private final Set<Bytes> returned = new HashSet<>();
 
         private Distinct(Iterator<Bytes> names) {
             this.names = names;
@@ -210,7 +213,8 @@ public final class LegacyKeyResolver {
             living.keySet()
                     .removeIf(each -> !each.equals(first) && !others(first).contains(each));
             if (living.containsKey(first)) {
-                // It has been told of, or will be. One that an application of 0.1 has written since stays beside it.
+                // The canonical name has been or will be returned. A newer entry written by a 0.1 application is kept
+                // beside it.
                 living.forEach((other, entry) -> {
                     if (entry.version() < version(living, first)) {
                         client.drop(other, entry.version());
@@ -219,7 +223,7 @@ public final class LegacyKeyResolver {
                 return name.equals(first);
             }
             boolean only = living.size() == 1;
-            return !living.isEmpty() && newest(living).equals(name) && (told.add(first) || only);
+            return !living.isEmpty() && newest(living).equals(name) && (returned.add(first) || only);
         }
 
         @Override

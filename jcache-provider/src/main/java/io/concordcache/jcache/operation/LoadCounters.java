@@ -2,7 +2,7 @@ package io.concordcache.jcache.operation;
 
 import java.util.concurrent.atomic.LongAdder;
 
-/** What became of the loads of one open cache. Always counted. Thread-safe. */
+/** Counts the refused loads and the refreshes of one open cache, even while statistics are disabled. Thread-safe. */
 public final class LoadCounters {
     final LongAdder refused = new LongAdder();
     final LongAdder refreshes = new LongAdder();

@@ -24,8 +24,9 @@ import javax.cache.CacheException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Loads of one cache (JSR-107 chapter 5). A loaded value is stored only if its key was not written since before the load began: see
- * docs/adr/0032-guarded-loads.md. Loads call no writer, and wait for no key lock. A read returns what it has loaded even if the store is full.
+ * Performs the loads of one cache (JSR-107 chapter 5). A loaded value is stored only if its key was not written since
+ * the load began; see docs/adr/0032-guarded-loads.md. Loads call no writer and, except for reloads, do not wait for
+ * replicated key locks. A read returns the loaded value even if the store is full.
  */
 public final class LoadPath<K, V> {
     private final CacheClient client;
@@ -50,7 +51,10 @@ public final class LoadPath<K, V> {
         this.reads = reads;
     }
 
-    /** {@link #load} with the cache's loader; null for that loader itself if it asks for the key that it is loading. */
+    /**
+     * Calls {@link #load} with the cache's loader. Returns null to the loader itself if it reads the key that it is
+     * loading.
+     */
     public @Nullable V readThrough(K key) {
         try (KeyLocks.Visit visit = locks.visit(client.cacheId(), binding.key(key))) {
             return visit.isLoading() ? null : load(visit, () -> loaderAndWriter.load(key));
@@ -58,8 +62,8 @@ public final class LoadPath<K, V> {
     }
 
     /**
-     * What the loader has for a key without an entry, null for nothing. One thread of this JVM asks it. Those that come meanwhile
-     * wait and share its result or failure, unless the result may be stale or that thread was interrupted.
+     * Loads a missing key; returns null if there is no value. Only one thread in this JVM calls the loader. Concurrent
+     * callers wait and share its result or failure, unless the result may be stale or that thread was interrupted.
      */
     public @Nullable V load(K key, Function<? super K, ? extends @Nullable V> loader) {
         try (KeyLocks.Visit visit = locks.visit(client.cacheId(), binding.key(key))) {
@@ -75,7 +79,7 @@ public final class LoadPath<K, V> {
         }
         Bytes key = visit.key();
         boolean isFailureShared = true;
-        try (ClusterLoadLocks.Pass turn = reads.turns().enter(key)) {
+        try (ClusterLoadLocks.Pass clusterLock = reads.turns().enter(key)) {
             visit.coverArrivals();
             Entry there = client.getFromReplica(key);
             V present = reads.present(key, there);
@@ -107,7 +111,9 @@ public final class LoadPath<K, V> {
         }
     }
 
-    /** A loader may throw for a row that is missing, and those who came after its insertion must not hear that. */
+    /**
+     * A loader may throw for a missing row; callers that arrived after the row was inserted must not see that failure.
+     */
     private boolean isCurrent(KeyLocks.Visit visit, long stamp, CacheException failure) {
         try {
             visit.coverArrivals();
@@ -119,8 +125,8 @@ public final class LoadPath<K, V> {
     }
 
     /**
-     * The write that stores a result, and proves it current for all who are waiting by now. Null if there is nothing to store, and
-     * nobody has come since the load began.
+     * Returns the write that stores a result and proves it current for all present waiters. Returns null if there is
+     * nothing to store and no waiter has arrived since the load began.
      */
     private Command.@Nullable Write toWrite(KeyLocks.Visit visit, @Nullable V loaded, long stamp) {
         if (loaded == null && !visit.hasNewArrivals()) {
@@ -145,7 +151,7 @@ public final class LoadPath<K, V> {
         return stored != null ? stored : client.tryWrites(instead(writes, new Mutation.Touch(Expiry.BY_RULE)));
     }
 
-    /** Another mutation under the same conditions. */
+    /** Returns the writes with the same conditions but another mutation. */
     static List<Command.Write> instead(List<Command.Write> writes, Mutation then) {
         return writes.stream()
                 .map(write -> new Command.Write(
@@ -153,7 +159,10 @@ public final class LoadPath<K, V> {
                 .toList();
     }
 
-    /** Tells the waiters what is current, if that is known. Returns the value that was stored first by somebody else, or null. */
+    /**
+     * Publishes the current value to the waiters, if it is known. Returns the value that another writer stored first,
+     * or null.
+     */
     private @Nullable V settle(KeyLocks.Visit visit, Command.Write write, Outcome outcome) {
         if (outcome.held()) {
             visit.loaded(write.then() instanceof Mutation.Put put ? put.value() : null);
@@ -175,8 +184,8 @@ public final class LoadPath<K, V> {
     }
 
     /**
-     * As {@link #readThrough} for several keys, which are loaded together as far as nobody loads them already. A failure is that of
-     * all of them, so others that wait for one of the keys ask the loader themselves.
+     * Like {@link #readThrough} for several keys. Keys that no other thread is loading are loaded in one batch. A batch
+     * failure is not shared: threads waiting for one of its keys call the loader themselves.
      */
     public Map<K, V> loadMissing(List<K> keys) {
         Map<Bytes, K> wanted = new LinkedHashMap<>();
@@ -201,7 +210,9 @@ public final class LoadPath<K, V> {
         return values;
     }
 
-    /** Loads those that nobody loads, or else waits for one of them; holds no turn while it waits. */
+    /**
+     * Loads the keys that no other thread is loading, or else waits for one key. Holds no per-key lock while waiting.
+     */
     private void loadSome(Map<Bytes, K> wanted, Map<Bytes, KeyLocks.Visit> left, Map<Bytes, V> found) {
         Map<Bytes, KeyLocks.Visit> mine = new LinkedHashMap<>();
         try {
@@ -250,7 +261,7 @@ public final class LoadPath<K, V> {
             if (missing.containsKey(key)) {
                 found.put(key, value);
             } else {
-                writes.add(guarded(key, binding.value(value), stamp)); // a loader may bring more than it was asked for
+                writes.add(guarded(key, binding.value(value), stamp)); // a loader may return more keys than requested
             }
         });
         List<Outcome> outcomes = storeOrCheck(writes);
@@ -263,7 +274,7 @@ public final class LoadPath<K, V> {
         }
     }
 
-    /** Finds what was stored since the miss; returns the visits of the other keys, which are being loaded from now on. */
+    /** Collects the entries stored since the miss. Marks the other keys as loading and returns their visits. */
     private Map<Bytes, KeyLocks.Visit> takePresent(Map<Bytes, KeyLocks.Visit> mine, Map<Bytes, V> found) {
         mine.values().forEach(KeyLocks.Visit::coverArrivals);
         Iterator<@Nullable Entry> entries =
@@ -327,8 +338,8 @@ public final class LoadPath<K, V> {
     }
 
     /**
-     * Refuses the loads of these keys that are under way: one could store an older value first, and a reload would be refused for
-     * it. Returns the stamp for the reload.
+     * Invalidates the in-flight loads of these keys: one of them could store an older value first, and the reload would
+     * then be refused. Returns the timestamp for the reload.
      */
     public long fence(List<Bytes> keys) {
         return client.loadStamp() == Stamp.ZERO
@@ -339,7 +350,7 @@ public final class LoadPath<K, V> {
                                 .afterVersion());
     }
 
-    /** Stores a value if its key has no entry and was not written after the stamp. Returns whether it did. */
+    /** Stores a value if its key has no entry and was not written after the timestamp. Returns whether it did. */
     public boolean store(Bytes key, Bytes value, long stamp) {
         Command.Write write = guarded(key, value, stamp);
         Outcome outcome = client.tryWrites(List.of(write)).get(0);
@@ -353,7 +364,8 @@ public final class LoadPath<K, V> {
     }
 
     /**
-     * Stores values whose keys were not written after the stamp, also over entries. Returns how many it stored.
+     * Stores the values whose keys were not written after the timestamp, replacing existing entries. Returns how many
+     * it stored.
      *
      * @throws CacheRejectedException if the store is full; the entries that they would have replaced are removed
      */
@@ -363,12 +375,12 @@ public final class LoadPath<K, V> {
         Condition when = stamp == Stamp.ZERO ? Condition.ANY : new Condition.UnwrittenSince(stamp);
         List<Command.Write> writes = new ArrayList<>();
         for (int i = 0; i < keys.size(); i++) {
-            Expiry life =
+            Expiry ttl =
                     there == null ? expiry.forAny() : there.get(i) == null ? expiry.forCreation() : expiry.forUpdate();
-            Mutation put = new Mutation.Put(Objects.requireNonNull(values.get(keys.get(i))), life);
+            Mutation put = new Mutation.Put(Objects.requireNonNull(values.get(keys.get(i))), ttl);
             writes.add(new Command.Write(client.cacheId(), keys.get(i), when, put));
         }
-        // An entry that is to be replaced must not outlast a lock.
+        // Waits for locks, unlike a load: skipping a locked key would leave its old entry in place.
         try {
             int stored =
                     (int) client.writeAll(writes).stream().filter(Outcome::held).count();

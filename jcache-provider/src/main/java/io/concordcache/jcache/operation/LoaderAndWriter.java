@@ -14,7 +14,7 @@ import javax.cache.integration.CacheWriter;
 import javax.cache.integration.CacheWriterException;
 import org.jspecify.annotations.Nullable;
 
-/** The user's loader and writer (JSR-107 chapter 5), with their failures as JCache names them. */
+/** Calls the user's loader and writer (JSR-107 chapter 5), and wraps their failures in JCache exceptions. */
 public final class LoaderAndWriter<K, V> {
     private final @Nullable UserObject<CacheLoader<K, V>> loader;
     private final @Nullable UserObject<CacheWriter<? super K, ? super V>> writer;
@@ -32,7 +32,7 @@ public final class LoaderAndWriter<K, V> {
         this.writeThrough = writeThrough && writer != null;
     }
 
-    /** Whether a read may store what it loads. */
+    /** Returns whether read-through is enabled. */
     boolean mayLoad() {
         return readThrough;
     }
@@ -45,12 +45,12 @@ public final class LoaderAndWriter<K, V> {
         return writeThrough;
     }
 
-    /** Loader and writer, as far as there are any, to be closed with the cache. */
+    /** Returns the loader and writer, if any, which are closed with the cache. */
     public Stream<UserObject<?>> parts() {
         return Stream.<@Nullable UserObject<?>>of(loader, writer).filter(Objects::nonNull);
     }
 
-    /** Null if there is no such value, or no loader. */
+    /** Returns null if there is no value or no loader. */
     @Nullable
     V load(K key) {
         if (loader == null) {
@@ -59,7 +59,7 @@ public final class LoaderAndWriter<K, V> {
         return loader.call(called -> load(key, called::load));
     }
 
-    /** Calls a loader, with its failure as JCache names it. */
+    /** Calls a loader and wraps its failure in a {@link CacheLoaderException}. */
     static <K, V> @Nullable V load(K key, Function<? super K, ? extends @Nullable V> loader) {
         try {
             return loader.apply(key);
@@ -70,7 +70,7 @@ public final class LoaderAndWriter<K, V> {
         }
     }
 
-    /** Without the keys for which there is no value. */
+    /** The result omits keys that have no value. */
     Map<K, V> loadAll(Collection<? extends K> keys) {
         if (loader == null || keys.isEmpty()) {
             return Map.of();
@@ -101,17 +101,17 @@ public final class LoaderAndWriter<K, V> {
         callWriter(to -> to.delete(key), "delete");
     }
 
-    /** Removes from the collection what was written, also when it throws. */
+    /** Removes the written entries from the collection, even if it throws. */
     void writeAll(Collection<Cache.Entry<? extends K, ? extends V>> entries) {
         callWriter(to -> writeAll(to, entries), "write of several entries");
     }
 
-    @SuppressWarnings("unchecked") // entries of subtypes are entries for a writer of their supertypes
+    @SuppressWarnings("unchecked") // a writer for supertypes accepts entries of subtypes
     private static <A, B> void writeAll(CacheWriter<A, B> to, Collection<? extends Cache.Entry<?, ?>> entries) {
         to.writeAll((Collection<Cache.Entry<? extends A, ? extends B>>) entries);
     }
 
-    /** Removes from the collection what was deleted, also when it throws. */
+    /** Removes the deleted keys from the collection, even if it throws. */
     void deleteAll(Collection<K> keys) {
         callWriter(to -> to.deleteAll(keys), "delete of several entries");
     }

@@ -16,25 +16,25 @@ import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The bytes of keys and the decoded values of one cache, as objects of the class loader of its manager; bounded by
- * entries, and by bytes together with the store's other near caches. It holds no reference to the bytes of an entry, nor to a key or
- * value that the application can change.
+ * Caches the key bytes and decoded values of one cache, as objects of its manager's class loader. Bounded by entries,
+ * and by bytes together with the store's other near caches. It holds no reference to the bytes of an entry, nor to a
+ * key or value that the application can mutate.
  *
- * <p>It is never asked what the value of a key is, only whether the entry that the store has, or has just told of, is the
- * one that was decoded before. So it cannot be stale, and nobody has to invalidate it.
+ * <p>A decoded value is reused only after checking that it belongs to the store's current entry, so it is never stale
+ * and needs no invalidation.
  *
- * <p>A key is found by its {@linkplain #idOf id}. An immutable value is shared, and any other is copied by its {@link ValueTemplate}; a
- * value without a template is decoded for each reader. Thread-safe.
+ * <p>A key is looked up by its {@linkplain #idOf id}. An immutable value is shared, and any other is copied by its
+ * {@link ValueTemplate}; a value without a template is decoded for each reader. Thread-safe.
  */
 public final class NearCache<K, V> {
-    /** The policy hears of one read in so many, less one. */
+    /** The sampling mask: the eviction policy records one read in 32. */
     private static final int SAMPLE = 31;
 
     private final Binding<K, V> binding;
     private final CacheStatistics statistics;
     private final NearMap<Object, Slot<V>> slots;
 
-    /** What is known of a key. */
+    /** The cached state of one key. */
     static final class Slot<V> extends DecodedValue<V> {
         private final Bytes key;
         private final Binding.@Nullable KeyForms forms;
@@ -44,7 +44,7 @@ public final class NearCache<K, V> {
 
         private final long heapBytes;
 
-        @SuppressWarnings("unchecked") // a template is of a value of this cache
+        @SuppressWarnings("unchecked") // the template was created from a value of this cache
         private Slot(Lookup<V> lookup, long revision, Entry entry, @Nullable ValueTemplate template, long heapBytes) {
             super(revision, entry, template == null ? null : (V) template.shared());
             this.key = lookup.bytes();
@@ -61,12 +61,12 @@ public final class NearCache<K, V> {
             this.heapBytes = before.heapBytes;
         }
 
-        /** The name under which the entry was found. */
+        /** Returns the key bytes under which the entry was found. */
         Bytes key() {
             return key;
         }
 
-        /** Null for a key that can have no other name. */
+        /** Returns null for a key that has only one possible encoding. */
         Binding.@Nullable KeyForms forms() {
             return forms;
         }
@@ -75,7 +75,7 @@ public final class NearCache<K, V> {
             return value() != null || template != null;
         }
 
-        /** The shared value or a new copy; null if the value must be decoded. */
+        /** Returns the shared value or a new copy; null if the value must be decoded. */
         @SuppressWarnings("unchecked") // as above
         @Nullable
         V instance() {
@@ -84,11 +84,11 @@ public final class NearCache<K, V> {
     }
 
     /**
-     * Where the entry of a key is, for one read.
+     * The location of a key's entry, valid for one read.
      *
-     * @param id null if nothing may be kept of the key
+     * @param id null if the key must not be cached
      * @param slot null if there is none for these bytes
-     * @param forms as {@link Slot#forms}
+     * @param forms see {@link Slot#forms}
      */
     record Lookup<V>(@Nullable Object id, @Nullable Slot<V> slot, Bytes bytes, Binding.@Nullable KeyForms forms) {}
 
@@ -98,7 +98,10 @@ public final class NearCache<K, V> {
         this.slots = new NearMap<>(pool, maxEntries, (key, slot) -> slot.heapBytes);
     }
 
-    /** An immutable object that is equal only for keys with equal bytes: the key itself, or its fingerprint. Null if there is none. */
+    /**
+     * Returns an immutable object that is equal only for keys with equal bytes: the key itself or its fingerprint. Null
+     * if there is none.
+     */
     @Nullable
     Object idOf(@Nullable Object key) {
         if (key == null
@@ -111,33 +114,37 @@ public final class NearCache<K, V> {
         return binding.hasCanonicalKeys() ? KeyFingerprint.of(key) : null;
     }
 
-    /** What is known of the key with this id, null for nothing; its type need not be checked any more. */
+    /** Returns the slot for this id, or null. The type of a key that has a slot has already been checked. */
     @Nullable
     Slot<V> slot(Object id) {
-        // Telling the policy of a read takes longer than all the rest, so it hears of a sample.
+        // Recording a read in the eviction policy costs more than the rest of a hit, so only a sample is recorded.
         return (ThreadLocalRandom.current().nextInt() & SAMPLE) == 0 ? slots.get(id) : slots.peek(id);
     }
 
-    /** Finds the bytes of a key, and marshals it only if it has no slot. May ask the store, as {@link Binding#key} does. */
+    /**
+     * Finds the bytes of a key, marshalling it only if it has no slot. May query the store, like {@link Binding#key}.
+     */
     Lookup<V> lookup(K key, @Nullable Object id, @Nullable Slot<V> slot) {
         if (!(id instanceof KeyFingerprint)) {
             return new Lookup<>(id, slot, slot == null ? binding.key(key) : slot.key, null);
         }
         Binding.KeyForms known = slot == null ? null : slot.forms;
         Binding.KeyForms forms = known == null ? binding.forms(key) : known;
-        // Another thread may have changed the key between its fingerprint and its bytes.
+        // Another thread may have mutated the key between fingerprinting and marshalling.
         boolean isUnchanged = known != null || id.equals(idOf(key));
         Bytes bytes = binding.locate(forms);
         return new Lookup<>(
                 isUnchanged ? id : null, slot != null && slot.key.equals(bytes) ? slot : null, bytes, forms);
     }
 
-    /** A slot's value was handed out. */
+    /** Counts a near-cache hit. */
     void hit() {
         statistics.near(true);
     }
 
-    /** The value of an entry just read, after {@code revision} was taken; null if it cannot be read here. */
+    /**
+     * Returns the value of an entry that was read after {@code revision} was taken; null if this node cannot decode it.
+     */
     @Nullable
     V value(Lookup<V> lookup, long revision, Entry entry) {
         Object id = lookup.id();
@@ -172,7 +179,7 @@ public final class NearCache<K, V> {
         slots.put(id, new Slot<>(lookup, revision, entry, template, heapBytes));
     }
 
-    /** There is no entry of this key, so there is no use for what was decoded of one. */
+    /** Removes the slot of a key that has no entry. */
     void absent(Lookup<V> lookup) {
         Object id = lookup.id();
         Slot<V> slot = lookup.slot();
@@ -181,12 +188,12 @@ public final class NearCache<K, V> {
         }
     }
 
-    /** How many keys something is known of; at most the bound once the work that is due was done. */
+    /** Returns the number of slots, which is within the bound once pending maintenance has run. */
     public long size() {
         return slots.size();
     }
 
-    /** Frees all slots, and keeps none from now on. */
+    /** Frees all slots and stops caching. */
     public void close() {
         slots.close();
     }

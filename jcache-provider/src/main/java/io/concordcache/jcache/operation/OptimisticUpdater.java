@@ -12,18 +12,18 @@ import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads an entry, lets the caller decide, and writes under the condition that nobody has changed it meanwhile; starts
- * again if somebody has. After some lost rounds it takes the lock of the key, so that everybody makes progress.
+ * Performs an optimistic read-modify-write: reads an entry, lets the caller decide, and writes only if the entry is
+ * unchanged; otherwise retries. After several conflicts it locks the key, so that every caller makes progress.
  */
 final class OptimisticUpdater {
     private static final int OPTIMISTIC_ROUNDS = 8;
 
     /**
-     * What the caller makes of an entry.
+     * The caller's decision about an entry.
      *
-     * @param mutation null to leave the entry as it is
-     * @param isLoad whether the mutation only caches what was read from elsewhere, so that the result stands without it
-     * @param writer to be run once before the mutation, by {@link WriteThrough}; null for none
+     * @param mutation null to leave the entry unchanged
+     * @param isLoad whether the mutation only caches a value read elsewhere, so that the result is valid without it
+     * @param writer run once by {@link WriteThrough} before the mutation; null for none
      */
     record Decision<R>(
             @Nullable Mutation mutation,
@@ -40,10 +40,10 @@ final class OptimisticUpdater {
     }
 
     /**
-     * What came of it.
+     * The result of an update.
      *
-     * @param outcome null if the decision was to leave the entry
-     * @param version of the entry that was left; 0 for none, and if something was written
+     * @param outcome null if the entry was left unchanged
+     * @param version the version of the unchanged entry; 0 if there is none or something was written
      */
     record Decided<R>(R result, @Nullable Outcome outcome, long version) {
         static <R> Decided<R> left(R result, @Nullable Seen seen) {
@@ -58,13 +58,13 @@ final class OptimisticUpdater {
             return outcome != null && outcome.held();
         }
 
-        /** Whether an entry is there afterwards. */
+        /** Returns whether the write left an entry. */
         boolean stored() {
             return outcome != null && outcome.afterVersion() != 0;
         }
     }
 
-    /** An entry as it was read, with only what a decision may depend on. */
+    /** A snapshot of an entry, with only the fields that a decision may depend on. */
     record Seen(long version, Bytes value) {
         static @Nullable Seen of(@Nullable Entry entry) {
             return entry == null ? null : new Seen(entry.version(), entry.value());
@@ -78,54 +78,60 @@ final class OptimisticUpdater {
 
     private final CacheClient client;
     private final KeyLocks locks;
-    private final ClusterLoadLocks turns;
+    private final ClusterLoadLocks clusterLocks;
     private final Contention contention = new Contention();
 
-    OptimisticUpdater(CacheClient client, KeyLocks locks, ClusterLoadLocks turns) {
+    OptimisticUpdater(CacheClient client, KeyLocks locks, ClusterLoadLocks clusterLocks) {
         this.client = client;
         this.locks = locks;
-        this.turns = turns;
+        this.clusterLocks = clusterLocks;
     }
 
-    /** Decides without a lock first. The decision may be asked several times, the last one counts. */
+    /**
+     * Updates the key, at first without a replicated lock. The function may be called several times; the last decision
+     * applies.
+     */
     <R> Decided<R> decide(Bytes key, Function<@Nullable Seen, Decision<R>> decision) {
         return locks.briefly(client.cacheId(), key, () -> decideFreely(key, token -> Stamp.ZERO, decision));
     }
 
-    /** As {@link #decide} for what may take long: one after the other, as {@link KeyLocks} and {@link ClusterLoadLocks} say. A value for a key without an entry is guarded as a load is. */
+    /**
+     * Like {@link #decide}, for slow functions, which are serialized by {@link KeyLocks} and {@link ClusterLoadLocks}.
+     * A value for an absent key is guarded like a load.
+     */
     <R> Decided<R> compute(Bytes key, Function<@Nullable Seen, Decision<R>> decision) {
         Function<@Nullable Seen, Decision<R>> timed = seen -> {
             long started = System.nanoTime();
             Decision<R> made = decision.apply(seen);
-            turns.took(System.nanoTime() - started);
+            clusterLocks.took(System.nanoTime() - started);
             return made;
         };
         try (KeyLocks.Visit visit = locks.visit(client.cacheId(), key)) {
             visit.enter();
-            Decided<R> decided = new PipelinedUpdate<>(client, turns, contention, visit, timed).decide();
+            Decided<R> decided = new PipelinedUpdate<>(client, clusterLocks, contention, visit, timed).decide();
             return decided != null
                     ? decided
                     : visit.answered(() -> {
-                        try (ClusterLoadLocks.Pass turn = turns.enter(key)) {
+                        try (ClusterLoadLocks.Pass clusterLock = clusterLocks.enter(key)) {
                             return decideFreely(key, client::loadStamp, timed);
                         }
                     });
         }
     }
 
-    /** @param stamps the load stamp for the token of a lock, or for 0; itself 0 for no guard */
+    /** @param stamps maps a lock token, or 0 for none, to the load timestamp, or to 0 for no guard */
     private <R> Decided<R> decideFreely(
             Bytes key, LongUnaryOperator stamps, Function<@Nullable Seen, Decision<R>> decision) {
         Seen seen = Seen.of(client.getFromReplica(key));
-        CacheClient.Patience patience = client.patience();
+        CacheClient.Patience deadline = client.patience();
         for (int round = 0; round < OPTIMISTIC_ROUNDS; round++) {
-            Round<R> played = play(key, seen, 0, stamps, patience, decision);
-            if (played.decided != null) {
-                return played.decided;
+            Round<R> attempt = play(key, seen, 0, stamps, deadline, decision);
+            if (attempt.decided != null) {
+                return attempt.decided;
             }
-            seen = played.seen;
+            seen = attempt.seen;
             if (round > 0) {
-                patience.pause("other clients keep changing the key");
+                deadline.pause("other clients keep changing the key");
             }
         }
         return decideLocked(key, stamps, decision);
@@ -138,16 +144,16 @@ final class OptimisticUpdater {
         boolean given = false;
         try {
             Seen seen = Seen.of(lock);
-            CacheClient.Patience patience = client.patience();
+            CacheClient.Patience deadline = client.patience();
             while (true) {
-                Round<R> played = play(key, seen, token, stamps, patience, decision);
-                if (played.decided != null) {
-                    given = played.decided.wrote();
-                    return played.decided;
+                Round<R> attempt = play(key, seen, token, stamps, deadline, decision);
+                if (attempt.decided != null) {
+                    given = attempt.decided.wrote();
+                    return attempt.decided;
                 }
-                // Expiry and clear pass a lock, and it ends by itself after a while.
-                seen = played.seen;
-                patience.pause("the key keeps changing under its lock");
+                // Expiry and clear bypass the lock, and the lock itself may expire.
+                seen = attempt.seen;
+                deadline.pause("the key keeps changing under its lock");
             }
         } finally {
             if (!given) {
@@ -156,7 +162,7 @@ final class OptimisticUpdater {
         }
     }
 
-    /** The end of a round: what was decided, or else the entry for the next one. */
+    /** The result of one attempt: either the final result, or the entry for the next attempt. */
     private record Round<R>(
             @Nullable Decided<R> decided, @Nullable Seen seen) {}
 
@@ -165,10 +171,10 @@ final class OptimisticUpdater {
             @Nullable Seen seen,
             long token,
             LongUnaryOperator stamps,
-            CacheClient.Patience patience,
+            CacheClient.Patience deadline,
             Function<@Nullable Seen, Decision<R>> decision) {
         Condition when = unchanged(seen, stamps.applyAsLong(token));
-        Decision<R> made = patience.excluding(() -> decision.apply(seen));
+        Decision<R> made = deadline.excluding(() -> decision.apply(seen));
         Mutation mutation = made.mutation();
         if (mutation == null) {
             return new Round<>(Decided.left(made.result(), seen), null);
@@ -186,18 +192,18 @@ final class OptimisticUpdater {
             return new Round<>(null, Seen.of(outcome));
         }
         client.loads().refused.increment();
-        // Only a read brings a client a newer stamp.
+        // A client learns a newer timestamp only from a read.
         return made.isLoad()
                 ? new Round<>(Decided.left(made.result(), null), null)
                 : new Round<>(null, Seen.of(client.getFromReplica(key)));
     }
 
-    /** Whether a write failed only because its absent key was written meanwhile. */
+    /** Returns whether a write failed only because its absent key was written meanwhile. */
     static boolean isRefusal(Condition when, Outcome outcome) {
         return when instanceof Condition.AbsentSince && outcome.status() == Outcome.Status.FAILED && !outcome.existed();
     }
 
-    /** @param stamp as {@link CacheClient#loadStamp}; 0 if any absence will do */
+    /** @param stamp see {@link CacheClient#loadStamp}; 0 to accept any absence */
     static Condition unchanged(@Nullable Seen seen, long stamp) {
         return seen == null ? CacheClient.absentSince(stamp) : new Condition.VersionIs(seen.version());
     }

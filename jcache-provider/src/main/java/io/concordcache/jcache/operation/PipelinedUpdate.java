@@ -22,72 +22,76 @@ import javax.cache.CacheException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A decision of one of many threads that change the same key. Each decides in its turn, on the value that the one before it has
- * sent, and waits for the outcome when the next one has the turn. So their writes go to the log together.
+ * Pipelines one thread's update of a key that many threads are changing. Each thread decides under the per-key lock,
+ * based on the value that its predecessor submitted, and releases the lock before awaiting the outcome. Their writes
+ * therefore reach the log together.
  *
- * <p>Of several JVMs that do so one wins, and goes on winning, since it knows the newest version first. Who has lost twice leaves
- * it alone for the time of some writes, and then takes the lock of the key to be the next. While it wins it does not read the key, but goes
- * on from what it has stored ({@link Contention}).
+ * <p>When several JVMs compete, one keeps winning because it learns the newest version first. A JVM that has lost twice
+ * backs off for the duration of a few writes, and then acquires the replicated lock of the key to take over. The
+ * winning JVM does not read the key, but continues from the value it stored last ({@link Contention}).
  *
- * <p>So a decision may be made on a value that never was there, or is no more. Whatever it brings, be it an exception, counts only when
- * that value has proved right. For one thread.
+ * <p>A decision may thus be based on a value that was never stored or has been replaced. Its result or exception takes
+ * effect only after that value has been confirmed. Not thread-safe.
  */
 final class PipelinedUpdate<R> {
-    private static final int ROUNDS_AT_ONCE = 2;
-    /** Much longer than a write takes, and short for those who wait when this JVM ends. Versions keep right who takes longer. */
+    private static final int IMMEDIATE_ATTEMPTS = 2;
+    /**
+     * Much longer than a write, yet short enough for the waiters if this JVM crashes. Version checks keep a slower
+     * update correct.
+     */
     private static final long LOCK_MILLIS = 1_000;
 
     private static final String CONTENDED = "other clients keep changing the key";
 
     private final CacheClient client;
-    private final ClusterLoadLocks turns;
+    private final ClusterLoadLocks clusterLocks;
     private final Contention contention;
     private final KeyLocks.Visit visit;
     private final Bytes key;
     private final Function<@Nullable Seen, Decision<R>> decision;
-    private final CacheClient.Patience patience;
-    /** Rounds that other JVMs have won. */
+    private final CacheClient.Patience deadline;
+    /** The number of attempts lost to other JVMs. */
     private int lost;
-    /** What the last round has brought, if it was lost: the entry is newer than this call. */
+    /** The outcome of the last attempt if it was lost; its entry is newer than this call. */
     private @Nullable Outcome newest;
-    /** What the last round has read in place of the value that it decided on; the next one decides on that. */
+    /** The entry that the last attempt read instead of the assumed value; the next attempt uses it. */
     private @Nullable Seen read;
-    /** Versions up to this one are known to be replaced, or were tried. */
+    /** Versions up to this one are known to be replaced, or have been tried. */
     private long outdated;
-    /** Whether it may take long to make the first value, so that the whole cluster is to take turns. */
+    /** Whether computing the first value may be slow, so that it needs the cluster-wide lock. */
     private boolean isLong;
 
     PipelinedUpdate(
             CacheClient client,
-            ClusterLoadLocks turns,
+            ClusterLoadLocks clusterLocks,
             Contention contention,
             KeyLocks.Visit visit,
             Function<@Nullable Seen, Decision<R>> decision) {
         this.client = client;
-        this.turns = turns;
+        this.clusterLocks = clusterLocks;
         this.visit = visit;
         this.contention = contention;
         this.key = visit.key();
         this.decision = decision;
-        this.patience = client.patience();
+        this.deadline = client.patience();
     }
 
     /**
-     * What a decision is made on.
+     * The value that a decision is based on.
      *
-     * @param before the write under way whose value it is, null for one that was there
-     * @param isGuess whether it may have been replaced before this call
-     * @param lock which the write gives back, 0 for none
+     * @param before the in-flight write that carries the value, or null for a stored value
+     * @param isGuess whether the value may have been replaced before this call
+     * @param lock the token of the lock that the write releases, or 0
      */
     private record Basis(@Nullable Seen seen, KeyLocks.@Nullable Sent before, boolean isGuess, long lock) {}
 
     /**
-     * What was decided in turn.
+     * A decision taken under the per-key lock.
      *
-     * @param result throws what the decision has thrown
-     * @param outcomes of what was sent, null if the entry is to be left
-     * @param put the value that was sent, null for none
-     * @param when the condition of what was sent
+     * @param result rethrows the decision's exception, if any
+     * @param outcomes the outcomes of the submitted write; null if the entry is left unchanged
+     * @param put the submitted value, or null
+     * @param when the condition of the submitted write
      * @param isLoad as in {@link Decision}
      */
     private record Made<R>(
@@ -104,10 +108,10 @@ final class PipelinedUpdate<R> {
     }
 
     /**
-     * Decides, and writes what was decided. The visit has entered.
+     * Decides and writes the result. The visit must have entered.
      *
-     * @return null if it is to be done in another way: without the turn of this JVM, or with that of the cluster, or because
-     *     there is no such cache, which may come back
+     * @return null if the caller must fall back to a plain update: the per-key lock was not acquired, the cluster-wide
+     *     lock is needed, or the cache is missing and may be recreated
      */
     @Nullable
     Decided<R> decide() {
@@ -123,8 +127,8 @@ final class PipelinedUpdate<R> {
                     return decided;
                 }
             }
-            patience.check(CONTENDED);
-            var unused = patience.excluding(() -> {
+            deadline.check(CONTENDED);
+            var unused = deadline.excluding(() -> {
                 visit.enter();
                 return true;
             });
@@ -136,8 +140,9 @@ final class PipelinedUpdate<R> {
     }
 
     /**
-     * No condition of a write proves the value right, so a read has to. It is not enough that the write before was stored: its answer may
-     * have been on the way while another JVM wrote the key, before this call began.
+     * Completes a decision that writes nothing. No write condition confirms its value, so a read must. It is not enough
+     * that the preceding write was stored: while its response was in flight, and before this call began, another JVM
+     * may have written the key.
      */
     private @Nullable Decided<R> left(Made<R> made) {
         Basis basis = made.basis();
@@ -150,7 +155,7 @@ final class PipelinedUpdate<R> {
         if (before != null && !awaitStored(before)) {
             return null;
         }
-        contention.forget(key, System.nanoTime()); // those after it may only read, too, as when a bucket is empty
+        contention.forget(key, System.nanoTime()); // later updates may be read-only too, as with an empty token bucket
         read = Seen.of(visit.remembered(() -> Optional.ofNullable(client.getFromReplica(key)))
                 .orElse(null));
         return read != null && read.value().equals(seen.value())
@@ -162,13 +167,13 @@ final class PipelinedUpdate<R> {
         try {
             return client.await(before.outcomes()).held();
         } catch (CacheException e) {
-            return false; // it was the write of another thread
+            return false; // the failed write was another thread's
         }
     }
 
     private @Nullable Decided<R> written(Made<R> made, CompletableFuture<List<Outcome>> outcomes) {
         Basis basis = made.basis();
-        boolean isGivenBack = basis.lock() == 0;
+        boolean isReleased = basis.lock() == 0;
         try {
             Supplier<Outcome> answer = () -> visit.remembered(() -> client.await(outcomes));
             Outcome outcome = made.isLoad() ? CacheClient.unlessFull(answer) : answer.get();
@@ -176,7 +181,7 @@ final class PipelinedUpdate<R> {
                 return Decided.left(made.result().get(), null);
             }
             if (outcome.held()) {
-                isGivenBack = true;
+                isReleased = true;
                 Seen stored = made.put() == null ? null : made.put().stored();
                 if (stored != null) {
                     contention.stored(key, stored, made.sentNanos(), System.nanoTime());
@@ -195,7 +200,7 @@ final class PipelinedUpdate<R> {
             Seen own = contention.guess(key, null, System.nanoTime());
             outdated = Math.max(outdated, Math.max(outcome.beforeVersion(), own == null ? 0 : own.version()));
             if (isLocked) {
-                lost = ROUNDS_AT_ONCE;
+                lost = IMMEDIATE_ATTEMPTS;
             } else if (before == null || !before.isStored()) {
                 lost++;
             }
@@ -204,13 +209,13 @@ final class PipelinedUpdate<R> {
                     : outcome;
             return null;
         } finally {
-            if (!isGivenBack) {
+            if (!isReleased) {
                 client.unlock(key, basis.lock());
             }
         }
     }
 
-    /** Null if there is nothing that was decided. */
+    /** Runs one attempt under the per-key lock. Returns null if nothing was decided. */
     private @Nullable Made<R> inTurn() {
         if (read != null) {
             Basis sure = new Basis(read, null, false, 0);
@@ -226,31 +231,32 @@ final class PipelinedUpdate<R> {
             outdated = guess.version();
             return made(new Basis(guess, null, true, 0));
         }
-        // A read would make all writes wait for this member for a second: docs/adr/0009-read-leases.md.
-        if (lost >= ROUNDS_AT_ONCE || (outdated != 0 && newest == null && contention.has(key, System.nanoTime()))) {
+        // A read would take a lease, which delays all writes for this member for a second:
+        // docs/adr/0009-read-leases.md.
+        if (lost >= IMMEDIATE_ATTEMPTS || (outdated != 0 && newest == null && contention.has(key, System.nanoTime()))) {
             return underLock();
         }
         Seen seen = newest != null ? Seen.of(newest) : Seen.of(client.getFromReplica(key));
-        isLong = seen == null && turns.areLong();
+        isLong = seen == null && clusterLocks.areLong();
         return isLong ? null : made(new Basis(seen, null, false, 0));
     }
 
-    /** What this JVM has stored last under a contended key; null if there is nothing that is worth a try. */
+    /** Returns the value that this JVM last stored under a contended key, or null if none is worth trying. */
     private @Nullable Seen guess(KeyLocks.@Nullable Sent before) {
-        // Who has sent that may not have woken up yet.
+        // The thread that submitted it may not have recorded its outcome yet.
         Seen guess = contention.guess(key, before == null ? null : before.stored(), System.nanoTime());
         return guess != null && guess.version() > outdated ? guess : null;
     }
 
     private @Nullable Made<R> underLock() {
         Outcome lock = lock();
-        boolean isGiven = false;
+        boolean isReleasedByWrite = false;
         try {
             Made<R> made = made(new Basis(Seen.of(lock), null, false, lock.afterVersion()));
-            isGiven = made != null && made.outcomes() != null;
+            isReleasedByWrite = made != null && made.outcomes() != null;
             return made;
         } finally {
-            if (!isGiven) {
+            if (!isReleasedByWrite) {
                 client.unlock(key, lock.afterVersion());
             }
         }
@@ -265,18 +271,18 @@ final class PipelinedUpdate<R> {
                 contention.locked(key, System.nanoTime());
                 return lock;
             }
-            patience.check(CONTENDED);
+            deadline.check(CONTENDED);
         }
     }
 
-    /** Null if the decision itself has written the key. */
+    /** Returns null if the decision function itself wrote the key. */
     private @Nullable Made<R> made(Basis basis) {
         long sendings = visit.sendings();
         Condition when = OptimisticUpdater.unchanged(
                 basis.seen(), basis.seen() == null ? client.loadStamp(basis.lock()) : Stamp.ZERO);
         Decision<R> made;
         try {
-            made = patience.excluding(() -> decision.apply(basis.seen()));
+            made = deadline.excluding(() -> decision.apply(basis.seen()));
         } catch (RuntimeException e) {
             if (basis.before() == null && !basis.isGuess()) {
                 throw e;
@@ -304,7 +310,7 @@ final class PipelinedUpdate<R> {
             visit.sent(new KeyLocks.Sent(put.value(), succession, outcomes));
         } else {
             visit.sent(null);
-            var unused = outcomes.handle((done, failure) -> true).join(); // there is no value to go on from
+            var unused = outcomes.handle((done, failure) -> true).join(); // no value for the next thread to build on
         }
         return new Made<>(made::result, basis, outcomes, visit.sent(), now, when, made.isLoad());
     }

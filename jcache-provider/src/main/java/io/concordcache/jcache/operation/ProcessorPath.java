@@ -14,8 +14,9 @@ import javax.cache.processor.EntryProcessorException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs entry processors (JSR-107 chapter 7) in this JVM: on a copy of the value, whose net effect is then written if
- * nobody has changed the entry meanwhile. Else it runs again, so a processor should have no effect but on its entry. A writer is called once.
+ * Runs entry processors (JSR-107 chapter 7) in this JVM on a copy of the value, and writes their net effect if the
+ * entry has not changed meanwhile. Otherwise the processor runs again, so it should have no side effects. A writer is
+ * called once.
  */
 public final class ProcessorPath<K, V> {
     private final Binding<K, V> binding;
@@ -38,12 +39,12 @@ public final class ProcessorPath<K, V> {
     }
 
     /**
-     * What a processor did.
+     * The result of a processor.
      *
      * @param existed whether there was an entry
-     * @param stored whether it stored a value of its own
+     * @param stored whether it stored a value, other than a loaded one
      * @param removed whether it removed an entry
-     * @param nanos how long it ran, loading included
+     * @param nanos its running time, including loading
      */
     public record Processed<T>(@Nullable T result, boolean existed, boolean stored, boolean removed, long nanos) {}
 
@@ -51,9 +52,9 @@ public final class ProcessorPath<K, V> {
             @Nullable T result, Action action, @Nullable Seen seen) {}
 
     /**
-     * Runs the processor on the entry of a key, after those of this JVM that run on it.
+     * Runs the processor on a key, after earlier processors for that key in this JVM.
      *
-     * @throws EntryProcessorException whatever the processor throws, but for errors of the virtual machine
+     * @throws EntryProcessorException wrapping anything that the processor throws, except a {@link VirtualMachineError}
      */
     public <T> Processed<T> invoke(K key, EntryProcessor<K, V, T> processor, Object... arguments) {
         Bytes bytes = binding.key(key);
@@ -87,10 +88,10 @@ public final class ProcessorPath<K, V> {
             case LOAD -> new Mutation.Put(binding.value(entry.newValue()), expiry.forCreation());
             case CREATE, UPDATE -> {
                 Bytes value = binding.value(entry.newValue());
-                Expiry life = seen == null
+                Expiry ttl = seen == null
                         ? expiry.forCreation()
                         : entry.wasRead() ? expiry.forUpdateAfterAccess() : expiry.forUpdate();
-                yield new Mutation.Put(value, life);
+                yield new Mutation.Put(value, ttl);
             }
             case REMOVE -> Mutation.REMOVE;
         };
@@ -113,7 +114,7 @@ public final class ProcessorPath<K, V> {
         } catch (EntryProcessorException e) {
             throw e;
         } catch (Throwable e) {
-            throw new EntryProcessorException("the entry processor failed; the entry is as it was", Failures.ofUser(e));
+            throw new EntryProcessorException("the entry processor failed; the entry is unchanged", Failures.ofUser(e));
         }
     }
 }

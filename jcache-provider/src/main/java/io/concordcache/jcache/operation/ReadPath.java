@@ -16,15 +16,15 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/** Reads of one cache: entries and access expiry (JSR-107 chapter 6). Counts nothing. */
+/** Performs the reads of one cache, including access expiry (JSR-107 chapter 6). The caller records the statistics. */
 public final class ReadPath<K, V> {
     private final CacheClient client;
     private final Binding<K, V> binding;
     private final ExpiryDecisions expiry;
     private final LoaderAndWriter<K, V> loaderAndWriter;
-    private final ClusterLoadLocks turns;
+    private final ClusterLoadLocks clusterLocks;
     private final @Nullable NearCache<K, V> near;
-    /** Keys whose deadline is being moved: one message for all reads meanwhile. */
+    /** Keys with an in-flight TTL extension, so that concurrent reads share one message. */
     private final Set<Bytes> touching = ConcurrentHashMap.newKeySet();
 
     public ReadPath(
@@ -38,26 +38,26 @@ public final class ReadPath<K, V> {
         this.binding = binding;
         this.expiry = expiry;
         this.loaderAndWriter = loaderAndWriter;
-        this.turns = new ClusterLoadLocks(client, locks);
+        this.clusterLocks = new ClusterLoadLocks(client, locks);
         this.near = near;
     }
 
-    /** Hears of the entries that a read finds. */
+    /** Notified of each entry that a read finds. */
     public interface HitListener<K> {
         void hit(K key, Bytes bytes, long version);
     }
 
-    /** Whether a read may store what it loads. */
+    /** Returns whether read-through is enabled. */
     public boolean mayLoad() {
         return loaderAndWriter.mayLoad();
     }
 
-    /** The turns of this cache, for all that computes. */
+    /** Returns the cluster-wide locks that this cache's loads and processors share. */
     ClusterLoadLocks turns() {
-        return turns;
+        return clusterLocks;
     }
 
-    /** The value of a key, null if there is none; at the level of the cache if that is null. Loads nothing. */
+    /** Returns the value of a key, or null, without loading. A null level means the cache's default. */
     public @Nullable V find(K key, @Nullable ReadLevel level, @Nullable HitListener<K> hits) {
         Object id = near == null ? null : near.idOf(key);
         NearCache.Slot<V> slot = near == null || id == null ? null : near.slot(id);
@@ -100,7 +100,10 @@ public final class ReadPath<K, V> {
         return forms == null || (forms.all().size() == 1 && !binding.hasMetOtherNames());
     }
 
-    /** Spares a client the message of {@link Binding#locate}: under its lease it also knows which names have no entry. */
+    /**
+     * Saves a client the message of {@link Binding#locate}: under its lease it also knows which encodings have no
+     * entry.
+     */
     private boolean areOtherNamesAbsent(NearCache.Slot<V> slot, @Nullable ReadLevel level) {
         Binding.KeyForms forms = slot.forms();
         if (forms == null || binding.hasMetOtherNames() || client.revision(slot.key()) == EntryReader.NO_REVISION) {
@@ -123,7 +126,7 @@ public final class ReadPath<K, V> {
         return value;
     }
 
-    /** As {@link #find}, if a near cache has the answer; else null, and it was no access. */
+    /** Like {@link #find}, but uses only the near cache. A miss returns null and is not an access. */
     public @Nullable V near(K key, @Nullable ReadLevel level, @Nullable HitListener<K> hits) {
         Object id = near == null ? null : near.idOf(key);
         NearCache.Slot<V> slot = near == null || id == null ? null : near.slot(id);
@@ -149,17 +152,20 @@ public final class ReadPath<K, V> {
         }
     }
 
-    /** Whether there is an entry; no access. */
+    /** Returns whether there is an entry, without counting as an access. */
     public boolean contains(K key) {
         return peek(key) != null;
     }
 
-    /** The entry as it is; no access, nothing loaded. */
+    /** Returns the entry or null, without loading or counting as an access. */
     public @Nullable Entry peek(K key) {
         return client.get(lookup(key).bytes(), null);
     }
 
-    /** The value of an entry, null for none. One that another version of its class wrote is dropped, and so can be written anew. */
+    /**
+     * Decodes an entry; null if there is none. Evicts an entry written by another version of its class, so that it can
+     * be rewritten.
+     */
     @Nullable
     V present(Bytes key, @Nullable Entry entry) {
         V value = entry == null ? null : binding.readValue(entry.value());
@@ -169,16 +175,19 @@ public final class ReadPath<K, V> {
         return value;
     }
 
-    /** Drops the entry if another version of its class wrote it, and says whether. Asks only if there has been such a value. */
+    /**
+     * Evicts the entry if it was written by another version of its class, and returns whether it was. Queries the store
+     * only if such a value has been seen.
+     */
     boolean dropOfOtherVersion(Bytes key) {
         Entry there = binding.hasMetOtherVersions() ? client.look(List.of(key)).get(0) : null;
         return there != null && present(key, there) == null;
     }
 
-    /** Entries by key, and the keys without one. */
+    /** The values found, and the keys without an entry. */
     public record FoundAll<K, V>(Map<K, V> values, List<K> missing) {}
 
-    /** The values of several keys; a {@code putAll} is seen whole or not at all. Loads nothing. */
+    /** Reads several keys without loading. A {@code putAll} is seen completely or not at all. */
     public FoundAll<K, V> getAll(Set<? extends K> keys, @Nullable HitListener<K> hits) {
         List<K> order = new ArrayList<>(keys.size());
         List<Bytes> bytes = new ArrayList<>(keys.size());
@@ -208,10 +217,7 @@ public final class ReadPath<K, V> {
         return new FoundAll<>(values, missing);
     }
 
-    /**
-     * The value of an entry that was read, after the deadline has been moved as the policy says; null if it cannot be read
-     * here.
-     */
+    /** Applies the access expiry to an entry and returns its value; null if this node cannot decode it. */
     public @Nullable V accessed(Bytes bytes, Entry entry) {
         touched(bytes, entry.version(), entry.expiresAtMillis());
         return binding.readValue(entry.value());
@@ -225,10 +231,7 @@ public final class ReadPath<K, V> {
         return near.value(lookup, revision, entry);
     }
 
-    /**
-     * Moves the deadline as the policy says for an access. One that shortens the life of the entry is there when this
-     * returns; others follow soon.
-     */
+    /** Applies the access expiry: synchronously if it shortens the TTL, otherwise asynchronously. */
     void touched(Bytes key, long version, long deadlineMillis) {
         if (!expiry.accessCounts()) {
             return;
@@ -237,7 +240,7 @@ public final class ReadPath<K, V> {
         if (access.equals(Expiry.UNCHANGED)) {
             return;
         }
-        // By the rule of the cache, who may read may also keep alive.
+        // Extending the TTL by the cache's own rule needs only read permission.
         Mutation moved = new Mutation.Touch(expiry.isAsked() ? access : Expiry.BY_RULE);
         Command.Write touch = new Command.Write(client.cacheId(), key, new Condition.VersionIs(version), moved);
         if (isShorter(access, deadlineMillis)) {
@@ -252,7 +255,7 @@ public final class ReadPath<K, V> {
                 && (deadlineMillis == Expiry.NEVER || client.nowMillis() + access.millis() < deadlineMillis);
     }
 
-    /** As {@link #touched} when only the version is known. */
+    /** Like {@link #touched}, when the deadline is unknown. */
     void touched(Bytes key, long version) {
         touched(key, version, Expiry.NEVER);
     }

@@ -23,13 +23,14 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Refresh-ahead for one cache: reloads old entries in the background when they are hit. A result is guarded as a load is,
- * or at feature level 1 by the version that was hit, so it can neither resurrect a removed key nor overwrite a newer value. Thread-safe.
+ * Refresh-ahead for one cache: reloads old entries in the background when they are hit. The result is guarded like a
+ * load, or at feature level 1 by the version that was hit, so it can neither resurrect a removed key nor overwrite a
+ * newer value. Thread-safe.
  */
 public final class Refresher<K, V> {
     private static final Logger LOG = Log.of(Refresher.class);
 
-    /** Hits beyond that start no refresh; a later one does. */
+    /** The maximum number of concurrent refreshes. Further hits start none; a later hit will. */
     private static final int MAX_RUNNING = 16;
 
     private static final Duration LONGEST_BACKOFF = Duration.ofSeconds(10);
@@ -42,7 +43,7 @@ public final class Refresher<K, V> {
     private final Executor executor;
     private final Set<Bytes> running = ConcurrentHashMap.newKeySet();
 
-    /** The version of each key whose refresh failed a moment ago, or was left to another node. */
+    /** The version of each key whose refresh recently failed or was left to another node. */
     private final Map<Bytes, Long> backedOff;
 
     private volatile boolean isFailing;
@@ -63,12 +64,12 @@ public final class Refresher<K, V> {
                 .asMap();
     }
 
-    /** Refreshes with the cache's loader. */
+    /** Returns a listener that refreshes with the cache's loader. */
     public ReadPath.HitListener<K> with(LoaderAndWriter<K, V> loader) {
         return with(loader::load);
     }
 
-    /** Refreshes with this loader. */
+    /** Returns a listener that refreshes with the given loader. */
     public ReadPath.HitListener<K> with(Function<? super K, ? extends @Nullable V> loader) {
         return (key, bytes, version) -> {
             if (client.nowMillis() - Stamp.millis(version) >= afterMillis) {
@@ -130,7 +131,7 @@ public final class Refresher<K, V> {
     private void reload(K key, Bytes bytes, Condition when, Function<? super K, ? extends @Nullable V> loader) {
         V value = LoaderAndWriter.<K, V>load(key, loader);
         if (!binding.key(key).equals(bytes)) {
-            return; // the caller has changed the key object since
+            return; // the caller has since mutated the key
         }
         Mutation result = value == null ? Mutation.REMOVE : new Mutation.Put(binding.value(value), expiry.forRefresh());
         Command.Write write = new Command.Write(client.cacheId(), bytes, when, result);

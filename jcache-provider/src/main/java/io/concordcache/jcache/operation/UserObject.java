@@ -11,8 +11,8 @@ import java.util.function.Function;
 import org.slf4j.Logger;
 
 /**
- * An object of the user's that a cache calls: loader, writer, listener, filter or expiry policy. It is closed with the
- * cache, when no call into it runs any more, and no call begins after that.
+ * Wraps a user-supplied callback: a loader, writer, listener, filter or expiry policy. It is closed with the cache,
+ * after running calls have finished; no call starts after that.
  */
 public final class UserObject<T> {
     private static final Logger LOG = Log.of(UserObject.class);
@@ -25,7 +25,7 @@ public final class UserObject<T> {
         this.object = object;
     }
 
-    /** The object, to be looked at, not to be called. */
+    /** Returns the object for inspection; invoke it only through {@link #call}. */
     public T object() {
         return object;
     }
@@ -39,7 +39,7 @@ public final class UserObject<T> {
         lock.readLock().lock();
         try {
             if (closed) {
-                throw new IllegalStateException("the cache is closed, and with it " + object);
+                throw new IllegalStateException("the cache is closed, so it cannot call " + object);
             }
             return call.apply(object);
         } finally {
@@ -47,7 +47,7 @@ public final class UserObject<T> {
         }
     }
 
-    /** As {@link #call}, without a result. */
+    /** Like {@link #call}, without a result. */
     public void run(Consumer<? super T> call) {
         var unused = call(called -> {
             call.accept(called);
@@ -55,25 +55,25 @@ public final class UserObject<T> {
         });
     }
 
-    /** Closes them one after the other, also if one fails; waits for the calls of each, at most so long. */
-    public static void closeAll(Iterator<UserObject<?>> parts, Duration patience) {
+    /** Closes the objects in order, even if one fails. Waits up to the timeout for the running calls of each. */
+    public static void closeAll(Iterator<UserObject<?>> parts, Duration timeout) {
         if (parts.hasNext()) {
             try {
-                parts.next().close(patience);
+                parts.next().close(timeout);
             } finally {
-                closeAll(parts, patience);
+                closeAll(parts, timeout);
             }
         }
     }
 
     /**
-     * Lets no more calls begin, waits for those that run, at most so long, and closes the object if it can be. Does not
-     * wait for a call of its own thread.
+     * Waits up to the timeout for running calls, rejects new ones, and closes the object if it is {@link Closeable}.
+     * Does not wait when invoked from within such a call.
      */
-    public void close(Duration patience) {
-        boolean alone = false;
+    public void close(Duration timeout) {
+        boolean locked = false;
         try {
-            alone = lock.getReadHoldCount() == 0 && lock.writeLock().tryLock(patience.toNanos(), TimeUnit.NANOSECONDS);
+            locked = lock.getReadHoldCount() == 0 && lock.writeLock().tryLock(timeout.toNanos(), TimeUnit.NANOSECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
@@ -85,7 +85,7 @@ public final class UserObject<T> {
         } catch (Throwable e) {
             LOG.warn("{} did not close cleanly", object, Failures.ofUser(e));
         } finally {
-            if (alone) {
+            if (locked) {
                 lock.writeLock().unlock();
             }
         }

@@ -7,8 +7,8 @@ import javax.cache.CacheException;
 import javax.cache.configuration.Factory;
 
 /**
- * Has the factories of the user's make what a cache calls. All or nothing: what was made is closed again at the end, unless
- * it is {@link #done}. For one thread.
+ * Instantiates user-supplied callbacks from their factories. All or nothing: closing this factory closes the created
+ * objects unless {@link #done} was called. Not thread-safe.
  */
 public final class UserObjectFactory implements AutoCloseable {
     private final String cacheName;
@@ -19,10 +19,10 @@ public final class UserObjectFactory implements AutoCloseable {
     }
 
     /**
-     * Makes one thing.
+     * Creates one callback.
      *
-     * @param what it is, in words
-     * @throws CacheException if the factory throws whatever it be, which is the cause, or makes nothing
+     * @param what its kind, for error messages
+     * @throws CacheException if the factory returns null, or throws; its exception is then the cause
      */
     public <T> UserObject<T> make(Factory<? extends T> factory, String what) {
         T object;
@@ -35,14 +35,14 @@ public final class UserObjectFactory implements AutoCloseable {
         }
         if (object == null) {
             throw new CacheException(
-                    "cache '" + cacheName + "': the factory of the " + what + " made none: " + factory);
+                    "cache '" + cacheName + "': the factory of the " + what + " returned null:" + factory);
         }
         UserObject<T> userObject = new UserObject<>(object);
         made.add(userObject);
         return userObject;
     }
 
-    /** All is in use, and whoever uses it closes it. */
+    /** Transfers ownership of the created objects to the caller, which must close them. */
     public void done() {
         made.clear();
     }

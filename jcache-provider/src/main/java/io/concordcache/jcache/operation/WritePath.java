@@ -29,10 +29,11 @@ import javax.cache.integration.CacheWriterException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes of one cache: conditions × mutations, expiry, write-through (JSR-107 chapters 5 and 6). Counts nothing.
+ * Performs the writes of one cache as conditions and mutations, with expiry and write-through (JSR-107 chapters 5 and
+ * 6). The caller records the statistics.
  *
- * <p>Without a writer and with a standard expiry policy each is one command. With a writer it goes by {@link WriteThrough}; a failure of the writer leaves the
- * cache as it was.
+ * <p>Without a writer and with a standard expiry policy, a write that compares no value or version is a single command.
+ * With a writer it goes through {@link WriteThrough}; a writer failure leaves the cache unchanged.
  */
 public final class WritePath<K, V> {
     private static final int CHUNK = 10_000;
@@ -41,7 +42,7 @@ public final class WritePath<K, V> {
     private final Binding<K, V> binding;
     private final ExpiryDecisions expiry;
     private final LoaderAndWriter<K, V> loaderAndWriter;
-    private final OptimisticUpdater decider;
+    private final OptimisticUpdater updater;
     private final WriteThrough writeThrough;
     private final KeyLocks locks;
     private final ReadPath<K, V> reads;
@@ -57,19 +58,19 @@ public final class WritePath<K, V> {
         this.binding = binding;
         this.expiry = expiry;
         this.loaderAndWriter = loaderAndWriter;
-        this.decider = new OptimisticUpdater(client, locks, reads.turns());
+        this.updater = new OptimisticUpdater(client, locks, reads.turns());
         this.writeThrough = new WriteThrough(client, expiry);
         this.locks = locks;
         this.reads = reads;
     }
 
     /**
-     * What a write did.
+     * The result of a write.
      *
      * @param existed whether there was an entry before
      * @param applied whether its condition held
-     * @param stored whether there is an entry after it
-     * @param before the value before, null for none, or if nobody asked for it
+     * @param stored whether there is an entry afterwards
+     * @param before the previous value; null if there was none or it was not requested
      */
     public record Written(
             boolean existed,
@@ -80,7 +81,7 @@ public final class WritePath<K, V> {
             return new Written(outcome.existed(), outcome.held(), outcome.afterVersion() != 0, outcome.beforeValue());
         }
 
-        /** Whether a value was put in place of another, or of none, even if it ended at once. */
+        /** Returns whether the write is counted as a put. An update is, even if the entry expired immediately. */
         public boolean isPut() {
             return applied && (stored || existed);
         }
@@ -90,7 +91,10 @@ public final class WritePath<K, V> {
         }
     }
 
-    /** One command. What it does not ask for does not travel, and needs no role. */
+    /**
+     * Sends a single command. The previous value is transferred, and requires a role, only if {@code returning}
+     * requests it.
+     */
     private Written write(Bytes key, Condition when, Mutation then, Returning returning) {
         return Written.of(client.write(new Command.Write(client.cacheId(), key, when, then, returning, 0)));
     }
@@ -100,29 +104,29 @@ public final class WritePath<K, V> {
         return put(key, value, null, returning);
     }
 
-    /** Stores a value that lives for the given time whatever the policy says. */
-    public Written put(K key, V value, Expiry life) {
-        return put(key, value, life, Returning.NOTHING);
+    /** Stores a value with the given expiry, overriding the policy. */
+    public Written put(K key, V value, Expiry ttl) {
+        return put(key, value, ttl, Returning.NOTHING);
     }
 
-    private Written put(K key, V value, @Nullable Expiry life, Returning returning) {
+    private Written put(K key, V value, @Nullable Expiry ttl, Returning returning) {
         Bytes bytes = binding.key(key);
         Bytes stored = binding.value(value);
         if (loaderAndWriter.writesThrough()) {
             return exclusively(bytes, seen -> {
                 loaderAndWriter.write(new ConcordEntry<>(key, value));
-                return put(seen, stored, life);
+                return put(seen, stored, ttl);
             });
         }
-        if (life != null || !expiry.isAsked()) {
-            Expiry expires = life == null ? expiry.forAny() : life;
+        if (ttl != null || !expiry.isAsked()) {
+            Expiry expires = ttl == null ? expiry.forAny() : ttl;
             return write(bytes, Condition.ANY, new Mutation.Put(stored, expires), returning);
         }
         return optimistically(bytes, seen -> put(seen, stored, null));
     }
 
-    private @Nullable Mutation put(@Nullable Seen seen, Bytes value, @Nullable Expiry life) {
-        Expiry chosen = life != null ? life : seen == null ? expiry.forCreation() : expiry.forUpdate();
+    private @Nullable Mutation put(@Nullable Seen seen, Bytes value, @Nullable Expiry ttl) {
+        Expiry chosen = ttl != null ? ttl : seen == null ? expiry.forCreation() : expiry.forUpdate();
         return new Mutation.Put(value, chosen);
     }
 
@@ -166,7 +170,7 @@ public final class WritePath<K, V> {
         });
     }
 
-    /** Stores a value if the present one equals the given; one that does not has been accessed. */
+    /** Stores a value if the current one equals {@code oldValue}. A mismatch counts as an access. */
     public Written replace(K key, V oldValue, V newValue) {
         Bytes bytes = binding.key(key);
         binding.checkValue(oldValue);
@@ -177,7 +181,7 @@ public final class WritePath<K, V> {
         });
     }
 
-    /** Stores a value if the present one has this version. */
+    /** Stores a value if the entry has this version. */
     public Written replace(K key, long version, V value) {
         Bytes bytes = binding.key(key);
         Bytes stored = binding.value(value);
@@ -190,7 +194,7 @@ public final class WritePath<K, V> {
         });
     }
 
-    /** Removes an entry; the writer is told even if there is none. */
+    /** Removes an entry. The writer is called even if there is none. */
     public Written remove(K key, Returning returning) {
         Bytes bytes = binding.key(key);
         if (!loaderAndWriter.writesThrough()) {
@@ -202,7 +206,7 @@ public final class WritePath<K, V> {
         });
     }
 
-    /** Removes an entry if its value equals the given; one that does not has been accessed. */
+    /** Removes an entry if its value equals {@code oldValue}. A mismatch counts as an access. */
     public Written remove(K key, V oldValue) {
         Bytes bytes = binding.key(key);
         binding.checkValue(oldValue);
@@ -212,13 +216,13 @@ public final class WritePath<K, V> {
         });
     }
 
-    /** Removes an entry without the writer; returns whether there was one. */
+    /** Removes an entry without calling the writer; returns whether there was one. */
     public boolean invalidate(K key) {
         return write(binding.key(key), Condition.ANY, Mutation.REMOVE, Returning.NOTHING)
                 .existed();
     }
 
-    /** As {@link #invalidate} for several keys, some at a time. */
+    /** Like {@link #invalidate} for several keys, in chunks. */
     public void invalidateAll(Collection<?> keys) {
         List<Bytes> all = keys.stream().map(binding::key).toList();
         for (int from = 0; from < all.size(); from += CHUNK) {
@@ -230,14 +234,16 @@ public final class WritePath<K, V> {
         return loaderAndWriter.writesThrough();
     }
 
-    /** Gives the writer a value that the caller has loaded, and stores it, unless the key was written after the stamp. */
+    /**
+     * Passes a value loaded by the caller to the writer and stores it, unless the key was written after the timestamp.
+     */
     public boolean writeLoaded(K key, V value, Bytes stored, long stamp) {
         return writeThrough.putLoaded(binding.key(key), stored, stamp, () -> writeThrough(key, value));
     }
 
-    /** Moves the deadline of an entry. */
-    public Written touch(K key, Expiry life) {
-        return write(binding.key(key), Condition.PRESENT, new Mutation.Touch(life), Returning.NOTHING);
+    /** Changes the expiry of an entry. */
+    public Written touch(K key, Expiry ttl) {
+        return write(binding.key(key), Condition.PRESENT, new Mutation.Touch(ttl), Returning.NOTHING);
     }
 
     private void writeThrough(K key, V value) {
@@ -272,13 +278,13 @@ public final class WritePath<K, V> {
         return written;
     }
 
-    /** Under the lock of the key if the writer takes part. */
+    /** Runs under the replicated key lock with write-through, and optimistically otherwise. */
     private Written change(Bytes key, Function<@Nullable Seen, @Nullable Mutation> then) {
         return loaderAndWriter.writesThrough() ? exclusively(key, then) : optimistically(key, then);
     }
 
     private Written optimistically(Bytes key, Function<@Nullable Seen, @Nullable Mutation> then) {
-        return written(decider.decide(key, seen -> new Decision<>(then.apply(seen), seen)));
+        return written(updater.decide(key, seen -> new Decision<>(then.apply(seen), seen)));
     }
 
     private Written exclusively(Bytes key, Function<@Nullable Seen, @Nullable Mutation> then) {
@@ -290,16 +296,16 @@ public final class WritePath<K, V> {
         return decided.outcome() == null ? Written.left(decided.result()) : Written.of(decided.outcome());
     }
 
-    /** Lets a decision run that may take long, under the lock of the key if the writer may take part. */
+    /** Runs a possibly slow decision; under the replicated key lock with write-through. */
     <R> Decided<R> compute(Bytes key, Function<@Nullable Seen, Decision<R>> decision) {
         return loaderAndWriter.writesThrough()
                 ? locks.inTurn(client.cacheId(), key, () -> writeThrough.decide(key, decision))
-                : decider.compute(key, decision);
+                : updater.compute(key, decision);
     }
 
     /**
-     * Stores several values as one change; returns how many were put. If the writer fails with some of them, the others
-     * are stored and its failure is thrown.
+     * Stores several values as one change; returns how many were put. If the writer fails for some of them, the others
+     * are stored and its exception is thrown.
      */
     public int putAll(Map<? extends K, ? extends V> map) {
         Map<K, Command.Write> writes = new LinkedHashMap<>();
@@ -332,8 +338,8 @@ public final class WritePath<K, V> {
     private int putAll(WriteThrough.Locks held, Collection<Command.Write> writes) {
         Map<Bytes, Mutation> puts = new LinkedHashMap<>();
         for (Command.Write write : writes) {
-            Expiry life = held.existed(write.key()) ? expiry.forUpdate() : expiry.forCreation();
-            puts.put(write.key(), new Mutation.Put(((Mutation.Put) write.then()).value(), life));
+            Expiry ttl = held.existed(write.key()) ? expiry.forUpdate() : expiry.forCreation();
+            puts.put(write.key(), new Mutation.Put(((Mutation.Put) write.then()).value(), ttl));
         }
         return stored(held.commit(puts));
     }
@@ -356,7 +362,7 @@ public final class WritePath<K, V> {
         int stored = stored(outcomes);
         for (int i = 0; i < outcomes.size(); i++) {
             if (!outcomes.get(i).held()) {
-                // Changed between read and write: decided anew, alone.
+                // Changed between the read and the write: retry this key separately.
                 Bytes value = ((Mutation.Put) writes.get(i).then()).value();
                 Written written = optimistically(writes.get(i).key(), seen -> put(seen, value, null));
                 stored += written.isPut() ? 1 : 0;
@@ -371,8 +377,8 @@ public final class WritePath<K, V> {
     }
 
     /**
-     * Removes several entries as one change; returns how many there were. If the writer fails with some of them, the
-     * others are removed and its failure is thrown.
+     * Removes several entries as one change; returns how many existed. If the writer fails for some of them, the others
+     * are removed and its exception is thrown.
      */
     public int removeAll(Set<? extends K> keys) {
         Map<K, Bytes> bytes = new LinkedHashMap<>();
@@ -408,14 +414,14 @@ public final class WritePath<K, V> {
                 .count();
     }
 
-    /** Refuses the loads that are under way, whose keys a sweep cannot find. */
+    /** Invalidates all in-flight loads, whose keys an iteration cannot find. */
     public void fenceLoads() {
         if (client.loadStamp() != Stamp.ZERO) {
             var unused = client.execute(new Command.FenceLoads(client.cacheId()));
         }
     }
 
-    /** Gives a removal all keys there are, some at a time. Entries whose key cannot be read here are removed at once. */
+    /** Passes all keys to {@code removal} in chunks. Entries whose key this node cannot decode are removed directly. */
     public void forChunksOfKeys(Consumer<Set<K>> removal) {
         Set<K> chunk = new HashSet<>();
         for (Iterator<Bytes> keys = client.keys(); keys.hasNext(); ) {
@@ -434,7 +440,7 @@ public final class WritePath<K, V> {
         removal.accept(chunk);
     }
 
-    /** Drops everything without events and without the writer. */
+    /** Removes all entries without events and without calling the writer. */
     public void clear() {
         Outcome outcome = client.execute(new Command.Clear(client.cacheId()));
         if (outcome.status() == Outcome.Status.NO_CACHE) {

@@ -28,11 +28,12 @@ import javax.cache.CacheException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Changes that go to a writer first. Each runs once, under the replicated locks of its keys, so that writer and cache change in the
- * same order for everybody. Once the writer has succeeded the change counts, and the cache holds its value or none.
+ * Performs changes that go to a cache writer first. Each runs once, under the replicated locks of its keys, so the
+ * writer and the cache see changes in the same order on all nodes. Once the writer has succeeded, the change has taken
+ * effect, and the cache holds either its value or none.
  */
 final class WriteThrough {
-    /** So many locks are requested at a time. */
+    /** The number of locks requested at a time. */
     private static final int LOCK_CHUNK = 256;
 
     private static final int MAX_RUNS = 3;
@@ -46,10 +47,11 @@ final class WriteThrough {
     }
 
     /**
-     * The lock of a key.
+     * A replicated key lock.
      *
-     * @param version of the entry when it was locked, 0 for none
-     * @param stamp after which nobody else may have written the key; 0 if the feature level cannot tell
+     * @param version the entry's version when it was locked, or 0 if there was none
+     * @param stamp the timestamp after which no other node may have written the key; 0 if the feature level does not
+     *     support this check
      */
     record Lock(Bytes key, long token, long version, long stamp) {}
 
@@ -58,8 +60,9 @@ final class WriteThrough {
     }
 
     /**
-     * Lets a decision run that calls the writer, or names it, if it changes the entry. One that has used up half of its lock takes it
-     * again before the writer that it names, and runs again if the entry has changed.
+     * Runs a decision under the key lock. To change the entry, the decision either calls the writer or returns it in
+     * {@link Decision#writer}. In the latter case, if half of the lock's TTL has elapsed, the lock is reacquired before
+     * the writer runs, and the decision runs again if the entry has changed.
      */
     <R> Decided<R> decide(Bytes key, Function<@Nullable Seen, Decision<R>> decision) {
         try (Locks held = new Locks()) {
@@ -106,7 +109,10 @@ final class WriteThrough {
         }
     }
 
-    /** Calls the writer and puts a loaded value, unless the key was written after the stamp. Returns whether it did. */
+    /**
+     * Calls the writer and stores a loaded value, unless the key was written after the timestamp. Returns whether it
+     * did.
+     */
     boolean putLoaded(Bytes key, Bytes value, long stamp, Runnable writer) {
         try (Locks held = new Locks()) {
             long version = held.lock(key).beforeVersion();
@@ -121,7 +127,7 @@ final class WriteThrough {
         }
     }
 
-    /** Locks keys in ascending order, so that nobody waits in a circle. */
+    /** Locks the keys in ascending order, to avoid deadlocks. */
     Locks lockAll(Collection<Bytes> keys) {
         List<Bytes> sorted = List.copyOf(new TreeSet<>(keys));
         long millis = client.lockMillis() + sorted.size();
@@ -138,11 +144,11 @@ final class WriteThrough {
         }
     }
 
-    /** Locks that one thread holds; closing releases those that no write has. */
+    /** The locks held by one thread. Closing releases those that no write has released. */
     final class Locks implements AutoCloseable {
         private final Map<Bytes, Lock> locks = new HashMap<>();
 
-        /** Takes the locks up to the first that somebody else holds, and waits for that one. */
+        /** Acquires the locks up to the first that another holder has, and waits for that one. */
         private void lockPrefix(List<Bytes> keys, long millis) {
             List<CompletableFuture<List<Outcome>>> asked = keys.stream()
                     .map(key -> client.submit(new Command.LockKey(client.cacheId(), key, millis)))
@@ -172,7 +178,10 @@ final class WriteThrough {
             return outcome;
         }
 
-        /** Whether a locked key still has this version; if that is 0, whether it has had none since the stamp. */
+        /**
+         * Returns whether a locked key still has this version; for version 0, whether it has been absent since the
+         * timestamp.
+         */
         private boolean isUnwrittenSince(Bytes key, long version, long stamp) {
             Lock lock = of(key);
             return lock.version == version
@@ -205,10 +214,11 @@ final class WriteThrough {
         }
 
         /**
-         * Applies what the writer has done, as one change. All outcomes are held, as of the time of the locks. In a full
-         * store the entries are removed instead.
+         * Applies the writer's changes to the cache as one change. All returned outcomes are {@code HELD}, as of the
+         * time of locking. In a full store the entries are removed instead.
          *
-         * @throws CacheOutcomeUnknownException if the store fails; the caller must not take the change for undone
+         * @throws CacheOutcomeUnknownException if the store fails; the caller must not assume that the change was not
+         *     applied
          */
         List<Outcome> commit(Map<Bytes, Mutation> changes) {
             List<Command.Write> writes = new ArrayList<>();
@@ -248,14 +258,15 @@ final class WriteThrough {
         }
 
         /**
-         * A put failed because expiry, eviction or a clear passed the lock, or the lock ran out. Stores the value if only its entry
-         * has left; otherwise the order of the changes is unknown, and no value is the only safe one. Returns a version.
+         * Handles a put that failed because expiry, eviction or a clear bypassed the lock, or the lock expired. Stores
+         * the value if the entry merely disappeared; otherwise the order of the changes is unknown, and removing the
+         * entry is the only safe choice. Returns a version.
          */
         private long repair(Lock lock, Command.Write failed) {
             if (lock.version != 0 && failed.then() instanceof Mutation.Put put) {
-                Expiry life = put.expiry().equals(Expiry.UNCHANGED) ? expiry.forCreation() : put.expiry();
+                Expiry ttl = put.expiry().equals(Expiry.UNCHANGED) ? expiry.forCreation() : put.expiry();
                 Outcome created = CacheClient.unlessFull(() -> client.write(
-                        write(new Lock(lock.key, lock.token, 0, lock.stamp), new Mutation.Put(put.value(), life))));
+                        write(new Lock(lock.key, lock.token, 0, lock.stamp), new Mutation.Put(put.value(), ttl))));
                 if (created != null && created.held()) {
                     return created.afterVersion();
                 }

@@ -1,6 +1,6 @@
 /**
- * The only routes from a cache to the store: reads, and writes as conditions × mutations, with expiry, read-through and
- * write-through. User code (policies, loaders, writers, processors) runs here, in the JVM that called.
+ * The read and write paths from a cache to the store, including expiry, read-through and write-through. User code
+ * (policies, loaders, writers, processors) runs here, in the calling JVM. Internal: not part of the public API.
  */
 @NullMarked
 package io.concordcache.jcache.operation;
