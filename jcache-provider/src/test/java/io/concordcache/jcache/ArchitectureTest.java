@@ -1,28 +1,42 @@
 package io.concordcache.jcache;
 
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 
-/** Who may see what in this module. */
+/** The dependency rules of this module. */
 @AnalyzeClasses(packages = "io.concordcache.jcache", importOptions = ImportOption.DoNotIncludeTests.class)
 class ArchitectureTest {
+    /** The root package is excluded: {@code operation} uses its public exceptions and entry type, which are API and cannot move. */
     @ArchTest
-    static final ArchRule NOBODY_SEES_RATIS =
+    static final ArchRule NO_CYCLES_BETWEEN_INTERNAL_PACKAGES =
+            slices().matching("io.concordcache.jcache.(*)..").should().beFreeOfCycles();
+
+    @ArchTest
+    static final ArchRule INTERNAL_PACKAGES_USE_ONLY_EXCEPTIONS_AND_ENTRIES_OF_THE_ROOT = noClasses()
+            .that()
+            .resideOutsideOfPackage("io.concordcache.jcache")
+            .should()
+            .dependOnClassesThat()
+            .haveNameMatching("io\\.concordcache\\.jcache\\.(?!Cache\\w+Exception$|ConcordEntry$)[A-Z].*");
+
+    @ArchTest
+    static final ArchRule NO_DEPENDENCY_ON_RATIS =
             noClasses().should().dependOnClassesThat().resideInAPackage("org.apache.ratis..");
 
     @ArchTest
-    static final ArchRule NOBODY_KNOWS_THE_ADAPTER = noClasses()
+    static final ArchRule NO_DEPENDENCY_ON_STORE_IMPLEMENTATIONS = noClasses()
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage(
                     "io.concordcache.raft.ratis..", "io.concordcache.raft.member..", "io.concordcache.raft.client..");
 
     @ArchTest
-    static final ArchRule ONLY_OPERATIONS_AND_EVENTS_MEET_THE_STORE = noClasses()
+    static final ArchRule MANAGEMENT_AND_PROCESSOR_DO_NOT_USE_THE_STORE = noClasses()
             .that()
             .resideInAnyPackage("io.concordcache.jcache.management", "io.concordcache.jcache.processor")
             .should()
