@@ -237,7 +237,7 @@ final class OpenCache<K, V> {
             if (isDestroyed()) {
                 closeSoon();
             }
-        } else if (store.defined(now.definition()) && !DefinitionTranslator.follow(expiry, now.definition())) {
+        } else if (store.updateDefinition(now.definition()) && !DefinitionTranslator.follow(expiry, now.definition())) {
             LOG.warn(
                     "the entries of cache '{}' expire {} now, but this node lacks that policy; its writes keep the previous expiry",
                     name,

@@ -36,9 +36,9 @@ class StoreViewTest {
             CacheDefinition definition = CacheDefinition.named("c");
             long id = store.execute(new Command.CreateCache(definition)).afterVersion();
             StoreView view = new StoreView(ofClient, "c", id);
-            assertThat(view.defined(definition)).isTrue();
+            assertThat(view.updateDefinition(definition)).isTrue();
             store.execute(new Command.DestroyCache(id)); // as if the servers had lost it: nobody is told
-            meanwhile.set(() -> assertThat(view.isMadeAgain(id)).isTrue());
+            meanwhile.set(() -> assertThat(view.recreateIfLost(id)).isTrue());
             assertThat(view.isGone(ReadLevel.LINEARIZABLE)).isFalse();
         }
     }

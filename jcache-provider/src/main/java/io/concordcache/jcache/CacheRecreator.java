@@ -1,0 +1,80 @@
+package io.concordcache.jcache;
+
+import io.concordcache.raft.core.Amendment;
+import io.concordcache.raft.core.CacheDefinition;
+import io.concordcache.raft.core.Command;
+import io.concordcache.raft.core.Outcome;
+import io.concordcache.raft.log.Log;
+import io.concordcache.raft.store.CacheStore;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/**
+ * Tracks the id of one open cache, and recreates the cache if the store has lost it, as when non-persistent servers restart or members
+ * form a new, empty cluster. The recreated cache is empty and has a new id. A destroyed cache is never recreated. Thread-safe.
+ */
+final class CacheRecreator {
+    private static final Logger LOG = Log.of(CacheRecreator.class);
+
+    private final CacheStore store;
+    private final String name;
+    private final WeakSubscriptions subscriptions;
+    private final boolean canBeLost;
+    private volatile long id;
+    private volatile @Nullable CacheDefinition definition;
+
+    CacheRecreator(CacheStore store, String name, long cacheId, WeakSubscriptions subscriptions) {
+        this.store = store;
+        this.name = name;
+        this.subscriptions = subscriptions;
+        this.id = cacheId;
+        this.canBeLost = store.canLoseCaches();
+    }
+
+    /** Returns the current id of the cache. */
+    long id() {
+        return id;
+    }
+
+    /** Returns whether the store can lose its caches while they are open here. */
+    boolean canBeLost() {
+        return canBeLost;
+    }
+
+    /** Sets the definition with which the cache would be recreated; returns whether it has changed. */
+    synchronized boolean updateDefinition(CacheDefinition now) {
+        boolean isNew = !now.equals(definition);
+        definition = now;
+        return isNew;
+    }
+
+    /**
+     * Handles the store's response that no cache has this id. Returns true if the cache was lost and now exists again, and false if it
+     * was destroyed.
+     */
+    boolean recreateIfLost(long lostId) {
+        return canBeLost && recreate(lostId);
+    }
+
+    private synchronized boolean recreate(long lostId) {
+        CacheDefinition last = definition;
+        if (id != lostId) {
+            return true; // another thread has already recreated it
+        }
+        if (subscriptions.sawDestroyed() || last == null) {
+            return false;
+        }
+        // A tick is a barrier: it returns after all earlier events were delivered, including the cache's destruction.
+        var unused = store.execute(new Command.Tick());
+        if (subscriptions.sawDestroyed() || store.caches().stream().anyMatch(info -> info.id() <= lostId)) {
+            return false; // a cache at least as old still exists, so the store lost nothing
+        }
+        Outcome created = store.execute(new Command.CreateCache(Amendment.plain(last)));
+        long now = created.afterVersion(); // also if another client recreated it first
+        store.beganAnew();
+        id = now;
+        subscriptions.resubscribeAll(now);
+        LOG.warn("the cache '{}' was lost because the members restarted without data; it was recreated empty", name);
+        return true;
+    }
+}

@@ -1,0 +1,163 @@
+package io.concordcache.jcache;
+
+import io.concordcache.raft.core.Change;
+import io.concordcache.raft.log.Log;
+import io.concordcache.raft.store.CacheStore;
+import io.concordcache.raft.store.CacheStore.Subscription;
+import io.concordcache.raft.store.CacheUse;
+import io.concordcache.raft.store.ChangeListener;
+import io.concordcache.raft.store.StoreException;
+import java.lang.ref.WeakReference;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/**
+ * Subscribes one open cache to the store through weak references, so that an application that does not close its caches can still be
+ * unloaded. Thread-safe.
+ */
+final class WeakSubscriptions {
+    private static final Logger LOG = Log.of(WeakSubscriptions.class);
+
+    private final CacheStore store;
+    private final String name;
+    private final List<HeldListener> listeners = new CopyOnWriteArrayList<>();
+    private volatile boolean destroyed;
+
+    WeakSubscriptions(CacheStore store, String name) {
+        this.store = store;
+        this.name = name;
+    }
+
+    /** Keeps a listener reachable until it is closed; the store references it only weakly. */
+    private final class HeldListener implements Subscription {
+        private final ChangeListener listener;
+        private @Nullable Subscription subscription;
+        private boolean closed;
+
+        HeldListener(ChangeListener listener) {
+            this.listener = listener;
+        }
+
+        synchronized void start(LongSupplier cacheId) {
+            subscription = store.subscribe(cacheId.getAsLong(), new WeakListener(this));
+        }
+
+        /** Moves the subscription to the recreated cache, and notifies the listener that it has missed changes. */
+        synchronized void resubscribe(long cacheId) {
+            if (closed) {
+                return;
+            }
+            if (subscription != null) {
+                subscription.close();
+            }
+            try {
+                subscription = store.subscribe(cacheId, new WeakListener(this));
+                listener.missed();
+            } catch (StoreException e) {
+                LOG.warn("a listener of cache '{}' could not resubscribe, and receives no events until the cache is reopened", name, e);
+            }
+        }
+
+        void changed(Change change) {
+            if (change.kind() == Change.Kind.DESTROYED) {
+                destroyed = true;
+            }
+            listener.changed(change);
+        }
+
+        void missed() {
+            listener.missed();
+        }
+
+        @Override
+        public void close() {
+            listeners.remove(this);
+            Subscription current;
+            synchronized (this) {
+                closed = true;
+                current = subscription;
+            }
+            if (current != null) {
+                current.close();
+            }
+        }
+    }
+
+    private static final class WeakListener implements ChangeListener {
+        private final WeakReference<HeldListener> listener;
+        private final boolean isAwaited;
+        private final boolean needsValues;
+
+        WeakListener(HeldListener listener) {
+            this.listener = new WeakReference<>(listener);
+            this.isAwaited = listener.listener.isAwaited();
+            this.needsValues = listener.listener.needsValues();
+        }
+
+        @Override
+        public boolean needsValues() {
+            return needsValues;
+        }
+
+        @Override
+        public boolean isAwaited() {
+            return isAwaited;
+        }
+
+        @Override
+        public void changed(Change change) {
+            HeldListener held = listener.get();
+            if (held != null) {
+                held.changed(change);
+            }
+        }
+
+        @Override
+        public void missed() {
+            HeldListener held = listener.get();
+            if (held != null) {
+                held.missed();
+            }
+        }
+    }
+
+    /** @param cacheId supplies the current id of the cache */
+    Subscription subscribe(LongSupplier cacheId, ChangeListener listener) {
+        HeldListener held = new HeldListener(listener);
+        held.start(cacheId);
+        listeners.add(held);
+        return held;
+    }
+
+    /** Moves all listeners to the recreated cache. */
+    void resubscribeAll(long cacheId) {
+        listeners.forEach(listener -> listener.resubscribe(cacheId));
+    }
+
+    /** Returns whether a listener has been notified that the cache was destroyed. */
+    boolean sawDestroyed() {
+        return destroyed;
+    }
+
+    /** Like {@link CacheStore#countUse}, but only the returned subscription keeps the supplier reachable. */
+    Subscription countUse(String cache, Supplier<CacheUse> counts) {
+        WeakReference<Supplier<CacheUse>> weak = new WeakReference<>(counts);
+        Subscription subscription = store.countUse(cache, () -> {
+            Supplier<CacheUse> known = weak.get();
+            return known == null ? CacheUse.NONE : known.get();
+        });
+        return new HeldCounts(subscription, counts);
+    }
+
+    /** Keeps the supplier reachable for as long as the cache keeps its subscription. */
+    private record HeldCounts(Subscription subscription, Supplier<CacheUse> counts) implements Subscription {
+        @Override
+        public void close() {
+            subscription.close();
+        }
+    }
+}
