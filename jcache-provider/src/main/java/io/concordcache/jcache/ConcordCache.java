@@ -684,7 +684,7 @@ public sealed class ConcordCache<K, V> implements Cache<K, V> permits TracedCach
         if (type.isInstance(mutable)) {
             return type.cast(mutable);
         }
-        throw new IllegalArgumentException("the configuration of a Concord cache is not an instance of" + type.getName());
+        throw new IllegalArgumentException("the configuration of a Concord cache is not an instance of " + type.getName());
     }
 
     @Override

@@ -34,7 +34,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Applications that are clients with roles. */
+/** Applications that connect as clients with restricted roles. */
 @Timeout(120)
 class AccessTest {
     private static final Authority AUTHORITY = new Authority("authority");

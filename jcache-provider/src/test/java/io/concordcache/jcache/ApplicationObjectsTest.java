@@ -35,7 +35,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.springframework.cache.interceptor.SimpleKey;
 
-/** Keys and values that are objects of the application, on a single node, a member of three and a client. */
+/** Application objects as keys and values, on a single node, a member of three and a client. */
 @Timeout(60)
 class ApplicationObjectsTest {
     private static final String JSON = "&caches.json-*.marshaller=json";
@@ -202,7 +202,7 @@ class ApplicationObjectsTest {
         });
     }
 
-    /** Does more than compute while it is read. */
+    /** Has side effects during deserialization. */
     static final class Active implements Serializable {
         static int reads;
 

@@ -62,14 +62,14 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Bad keys, values, names and times, given to a member and to a client of it, and what others wrote into a cache past any
- * filter. Nothing changes, nobody runs foreign code, and both go on.
+ * Bad keys, values, names and durations passed to a member and to its client, and malicious entries written past the
+ * class filter. Nothing changes, no foreign code runs, and both nodes keep working.
  */
 @Timeout(120)
 class BadInputTest {
     private static final ConcordCachingProvider PROVIDER = new ConcordCachingProvider();
     private static final AtomicInteger NAMES = new AtomicInteger();
-    /** A refusal takes milliseconds; the machine may be busy. */
+    /** A rejection takes milliseconds, but the machine may be busy. */
     private static final Duration SOON = Duration.ofSeconds(5);
 
     @TempDir
@@ -79,7 +79,7 @@ class BadInputTest {
     private static CacheManager client;
     private static ClientStore raw;
 
-    /** Who is asked. */
+    /** The node under test. */
     enum At {
         MEMBER,
         CLIENT
@@ -120,7 +120,7 @@ class BadInputTest {
         Gadget.hasRun = false;
     }
 
-    /** Whatever came: member and client answer, and the entry is as it was. */
+    /** After every test, member and client still respond and the entry is unchanged. */
     @AfterEach
     void bothGoOn() {
         assertThat(atMember.get("k")).isEqualTo("v");
@@ -146,7 +146,7 @@ class BadInputTest {
         assertThat(Duration.ofNanos(System.nanoTime() - begun)).isLessThan(SOON);
     }
 
-    // What an application gives
+    // Input from the application
 
     @ParameterizedTest
     @EnumSource
@@ -193,7 +193,7 @@ class BadInputTest {
         refused(CacheRejectedException.class, () -> cache.replace("k", value), "limits.value");
         assertThat(cache.containsKey("a")).isFalse();
         assertThat(cache.get(key)).isNull();
-        assertThat(cache.remove(key)).isFalse(); // as an application forgets what it could not store
+        assertThat(cache.remove(key)).isFalse(); // as an application would after a failed put
         cache.removeAll(several.keySet());
     }
 
@@ -247,7 +247,7 @@ class BadInputTest {
             manager.destroyCache(bad);
         }
         List<Path> before = files();
-        for (String odd : List.of("../x", "/etc/passwd", "C:\\x", "..")) { // names, and nothing but names
+        for (String odd : List.of("../x", "/etc/passwd", "C:\\x", "..")) { // names are never interpreted
             Cache<String, String> cache = manager.createCache(odd, new MutableConfiguration<>());
             cache.put("k", odd);
             assertThat(cache.get("k")).isEqualTo(odd);
@@ -256,7 +256,7 @@ class BadInputTest {
         assertThat(files()).isEqualTo(before);
     }
 
-    /** Names of files; the log may begin a new one, of the same form. */
+    /** Returns the file name patterns; the log may start a new segment with the same pattern. */
     private static List<Path> files() throws IOException {
         try (Stream<Path> all = Files.walk(directory)) {
             return all.filter(path -> !path.getFileName().toString().startsWith("log_"))
@@ -283,9 +283,9 @@ class BadInputTest {
         manager.destroyCache("typed-" + at);
     }
 
-    // What others wrote
+    // Entries written by others
 
-    /** Runs code when it is read. */
+    /** Runs code when it is deserialized. */
     private static final class Gadget implements Serializable {
         private static final long serialVersionUID = 1;
         private static volatile boolean hasRun;
@@ -306,7 +306,7 @@ class BadInputTest {
         }
     }
 
-    /** What no filter has seen: the tag of serialized objects and a stream. */
+    /** Returns bytes that bypassed the filter: the tag for serialized objects, then a stream. */
     private static Bytes crafted(Object value) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         bytes.write(56);
@@ -426,7 +426,7 @@ class BadInputTest {
     @EnumSource
     @DisplayName("Row 22: a few bytes that say they were very many before compression")
     void compressionBomb(At at) {
-        for (byte tag : new byte[] {64, 65}) { // of LZ4 and Zstandard
+        for (byte tag : new byte[] {64, 65}) { // the LZ4 and Zstandard tags
             for (byte[] length : new byte[][] {
                 {-1, -1, -1, -1, 7}, {-1, -1, -1, -1, -1, -1, -1, -1, 127}, {-1, -1, -1, -1, -1, -1, -1, -1, -1, 1}
             }) {
@@ -439,7 +439,7 @@ class BadInputTest {
         }
     }
 
-    /** Hears of entries that were created. */
+    /** Records created entries. */
     private static final class Heard implements CacheEntryCreatedListener<Object, Object> {
         private final Queue<Object> keys = new ConcurrentLinkedQueue<>();
 
@@ -449,7 +449,7 @@ class BadInputTest {
         }
     }
 
-    /** What is logged meanwhile about events. */
+    /** Captures log records about events. */
     private static final class Log extends Handler {
         private final Queue<LogRecord> records = new ConcurrentLinkedQueue<>();
 
@@ -484,7 +484,7 @@ class BadInputTest {
             cache(at).put("good", 1);
             await().atMost(Duration.ofSeconds(60)).until(() -> heard.keys.contains("good"));
             assertThat(heard.keys).noneMatch(key -> key.toString().startsWith("bad"));
-            // One line now and one each ten seconds: fewer than these if it takes minutes.
+            // One line immediately and one every ten seconds, so fewer than this even in a slow run.
             assertThat(log.records).hasSizeBetween(1, 12).allMatch(record -> record.getThrown() == null);
         } finally {
             logger.removeHandler(log);

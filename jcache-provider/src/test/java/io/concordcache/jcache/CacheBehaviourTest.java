@@ -47,7 +47,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** What the TCK leaves open: concurrency, life cycle, limits, and what is beyond the standard. */
+/** Behaviour that the TCK does not cover: concurrency, lifecycle, limits and extensions. */
 @Timeout(60)
 class CacheBehaviourTest extends JCacheFixture {
     private static void together(int threads, Callable<?> work) throws Exception {
@@ -258,7 +258,7 @@ class CacheBehaviourTest extends JCacheFixture {
         assertThat(cache.get("copy")).isEqualTo(1);
     }
 
-    // Expiry and what is beyond the standard
+    // Expiry and extensions
 
     @Test
     void anAccessKeepsAnEntryAlive() {
@@ -273,7 +273,7 @@ class CacheBehaviourTest extends JCacheFixture {
                         assertThat(ours.remainingTtl("k").orElseThrow()).isGreaterThan(Duration.ofMillis(50_000)));
     }
 
-    @SuppressWarnings("unchecked") // it is what the test created
+    @SuppressWarnings("unchecked") // the test created it with these types
     private static ConcordCache<String, Integer> ours(Cache<String, Integer> cache) {
         return cache.unwrap(ConcordCache.class);
     }
@@ -309,7 +309,7 @@ class CacheBehaviourTest extends JCacheFixture {
         assertThat(cache.getVersioned("k")).isEmpty();
     }
 
-    // Life cycle
+    // Lifecycle
 
     @Test
     void managersOfOneUriShareTheirData() {
@@ -338,7 +338,7 @@ class CacheBehaviourTest extends JCacheFixture {
                                 .maxEntries(8)
                                 .build()))
                 .isInstanceOf(CacheException.class)
-                .hasMessageContaining("value-type is java.lang.Integer, asked for is java.lang.Long");
+                .hasMessageContaining("value-type is java.lang.Integer, but the requested type is java.lang.Long");
         assertThat(other.createCache(name, types().maxEntries(8).build())).isNotNull();
         other.close();
     }
@@ -497,7 +497,7 @@ class CacheBehaviourTest extends JCacheFixture {
         impatient.close();
     }
 
-    /** Says whether it was called after it had been closed, or closed while it was called. */
+    /** Records whether it was called after being closed, or closed during a call. */
     private static final class SlowLoader implements CacheLoader<String, Integer>, Closeable {
         final CountDownLatch called = new CountDownLatch(1);
         final CountDownLatch mayReturn = new CountDownLatch(1);

@@ -18,7 +18,7 @@ import javax.cache.configuration.FactoryBuilder.SingletonFactory;
 import javax.cache.integration.CacheLoader;
 import org.junit.jupiter.api.Test;
 
-/** How long calls took is told to those who observe the store, as the meters do. */
+/** Call latencies are reported to store observers, such as the meters. */
 class CallTimesTest extends JCacheFixture {
     private final List<StoreObserver.Use> uses = new CopyOnWriteArrayList<>();
     private final LongAdder told = new LongAdder();
@@ -80,7 +80,7 @@ class CallTimesTest extends JCacheFixture {
         assertThat(uses).isEmpty();
     }
 
-    /** Times what it does; in nanoseconds. */
+    /** Measures its own running time in nanoseconds. */
     private static final class TimedLoader implements CacheLoader<String, Integer> {
         private final AtomicLong nanos = new AtomicLong();
 

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Applications in one JVM, each with a class loader of its own. */
+/** Applications in one JVM, each with its own class loader. */
 @Timeout(120)
 class ClassLoadersTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
@@ -31,7 +31,7 @@ class ClassLoadersTest {
 
     private final MBeanServer beans = ManagementFactory.getPlatformMBeanServer();
 
-    /** Loads the classes of the application itself; the library too if it is not the server's. */
+    /** Loads the application's classes itself, and the library too unless the server provides it. */
     private static final class Loader extends URLClassLoader {
         private final String own;
 
@@ -60,7 +60,7 @@ class ClassLoadersTest {
         }
     }
 
-    /** An application that runs; only its class loader knows what its class is. */
+    /** A running application, whose class is visible only to its own class loader. */
     private record Running(UnaryOperator<String> application, Loader loader) implements AutoCloseable {
         String store(String name) {
             return application.apply(name);
@@ -72,12 +72,12 @@ class ClassLoadersTest {
         }
     }
 
-    /** An application on a server that has the library. */
+    /** Starts an application on a server that provides the library. */
     private static Running start(String uri) throws Exception {
         return start(uri, new Loader(Application.class.getPackageName()));
     }
 
-    @SuppressWarnings("unchecked") // it is that of another class loader
+    @SuppressWarnings("unchecked") // the class belongs to another class loader
     private static Running start(String uri, Loader loader) throws Exception {
         Thread thread = Thread.currentThread();
         ClassLoader before = thread.getContextClassLoader();

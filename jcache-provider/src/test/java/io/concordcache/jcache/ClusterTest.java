@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Cache managers that are members of one cluster; one that is left alone comes last. */
+/** Cache managers that are members of one cluster. The test that loses the quorum runs last. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class ClusterTest {
     private static final Duration PATIENCE = Duration.ofSeconds(20);
@@ -159,7 +159,7 @@ class ClusterTest {
         await().atMost(PATIENCE)
                 .untilAsserted(
                         () -> assertThatThrownBy(() -> cache.get("a")).isInstanceOf(CacheUnavailableException.class));
-        // A leader that has not noticed yet takes the write, and nobody knows then what comes of it.
+        // A leader that has not noticed yet accepts the write, and its outcome is then unknown.
         await().untilAsserted(() ->
                 assertThatThrownBy(() -> cache.put("a", 2)).isInstanceOf(CacheUnavailableException.class));
     }

@@ -17,7 +17,7 @@ import javax.cache.configuration.MutableConfiguration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The setting compression makes stored values smaller and changes nothing else. */
+/** The {@code compression} setting makes stored values smaller and changes nothing else. */
 class CompressionTest {
     private static final String LARGE = "{\"name\":\"anna\"},".repeat(500);
 
@@ -67,7 +67,7 @@ class CompressionTest {
         }
     }
 
-    /** The tests of this module have the library of lz4 alone. */
+    /** This module's tests have only the LZ4 library on the class path. */
     @Test
     void aMissingLibraryIsNamedBeforeTheCacheIsMade() {
         try (CacheManager manager = manager("zstd")) {

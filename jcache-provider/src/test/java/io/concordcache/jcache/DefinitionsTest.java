@@ -16,7 +16,7 @@ import javax.cache.configuration.MutableConfiguration;
 import javax.cache.integration.CacheLoader;
 import org.junit.jupiter.api.Test;
 
-/** Caches that nodes define in different ways: each manager here has settings of its own, as a node has its file. */
+/** Caches that nodes define differently. Each manager has its own settings, as each node has its own file. */
 class DefinitionsTest extends JCacheFixture {
     private static final Duration PATIENCE = Duration.ofSeconds(20);
     private static final String TIME_TO_LIVE = "caches.default.time-to-live";

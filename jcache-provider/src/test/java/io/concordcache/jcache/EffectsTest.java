@@ -19,9 +19,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** What each method does to statistics, loader, writer and listeners, by key absent or present: the effects table. */
+/** A table of each method's effects on statistics, loader, writer and listeners, for an absent and a present key. */
 class EffectsTest extends JCacheFixture {
-    /** One day, asked each time: not one of the standard's policies. */
+    /** A custom policy with a TTL of one day, called on each operation. */
     private static final class Asked implements ExpiryPolicy {
         @Override
         public Duration getExpiryForCreation() {

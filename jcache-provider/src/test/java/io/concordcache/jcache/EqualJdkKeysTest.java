@@ -27,7 +27,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.springframework.cache.interceptor.SimpleKey;
 
-/** Values of the JDK that are equal though they are of different classes, or know more. */
+/** JDK values that are equal although they differ in class or in state that {@code equals} ignores. */
 class EqualJdkKeysTest extends JCacheFixture {
     private static InetAddress address(String name) throws UnknownHostException {
         return InetAddress.getByAddress(name, new byte[] {127, 0, 0, 1});

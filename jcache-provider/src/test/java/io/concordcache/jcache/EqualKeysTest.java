@@ -37,8 +37,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * Keys that are equal and were made in different ways, also where entries were stored by 0.1, which gave some of them
- * different bytes. {@link StandardMarshaller} still writes what 0.1 wrote; that of raft-backend's tests holds bytes.
+ * Equal keys that were constructed differently, including entries stored by 0.1, which gave some of them different
+ * bytes. {@link StandardMarshaller} still writes the 0.1 format; its test in raft-backend pins the bytes.
  */
 class EqualKeysTest extends JCacheFixture {
     private static final LocalDate DAY = LocalDate.of(2026, 1, 2);
@@ -107,7 +107,7 @@ class EqualKeysTest extends JCacheFixture {
         return manager.createCache(called, configuration.allow(Stay.class).build());
     }
 
-    /** As an application of 0.1 does with this key. */
+    /** Puts the key as a 0.1 application would. */
     private void putBefore(Bytes key, String value, Expiry life) {
         Mutation put = new Mutation.Put(Bytes.wrap(before.marshal(value)), life);
         assertThat(store.execute(new Command.Write(cacheId, key, Condition.ANY, put))
@@ -169,7 +169,10 @@ class EqualKeysTest extends JCacheFixture {
         }
     }
 
-    /** Each operation on an entry that 0.1 stored, by a key that was made otherwise; afterwards one entry, or none. */
+    /**
+     * Runs each operation on an entry stored by 0.1, using an equal but differently constructed key. At most one entry
+     * remains.
+     */
     @Test
     void everyOperationKnowsWhatWasStored() {
         Stay key = Stay.ofOneDate();
@@ -233,7 +236,7 @@ class EqualKeysTest extends JCacheFixture {
         });
     }
 
-    /** 0.1 took them for two entries. */
+    /** 0.1 treated them as two entries. */
     @Test
     void ofTwoEntriesOfEqualKeysTheNewerIsLeft() {
         for (boolean arrayListLast : new boolean[] {true, false}) {
@@ -248,7 +251,7 @@ class EqualKeysTest extends JCacheFixture {
         }
     }
 
-    /** Sets have had more forms than can be told from a key; whoever has met one knows it. */
+    /** Sets had more encodings than can be derived from a key; a node remembers those that it has seen. */
     @Test
     void entriesOfRareFormsAreMetOnceAndRemoved() {
         Set<String> roomy = new LinkedHashSet<>(1_000);
@@ -271,7 +274,7 @@ class EqualKeysTest extends JCacheFixture {
         assertThat(values()).containsExactly("new");
     }
 
-    /** While applications of 0.1 use the cache, too. */
+    /** While 0.1 applications share the cache. */
     @Test
     void applicationsOfBothReleasesSeeTheNewestValue() {
         Stay key = Stay.ofTwoDates();
@@ -290,7 +293,7 @@ class EqualKeysTest extends JCacheFixture {
         assertThat(store.size(cacheId)).isZero();
     }
 
-    /** The way for a cache whose new entries applications of 0.1 must find and remove. */
+    /** The configuration for a cache whose new entries 0.1 applications must find and remove. */
     @Test
     void aStandardMarshallerStoresAsBeforeAndFindsBoth() {
         manager.destroyCache(name);

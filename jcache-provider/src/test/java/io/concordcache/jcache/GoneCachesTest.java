@@ -16,7 +16,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What a client has of caches that others end, or that end with a server that keeps nothing. */
+/** How a client sees caches that others destroy, or that a non-persistent server loses. */
 class GoneCachesTest {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
 

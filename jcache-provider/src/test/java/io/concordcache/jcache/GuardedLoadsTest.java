@@ -101,7 +101,7 @@ class GuardedLoadsTest extends RolesFixture {
         assertThat(cached("k")).isEqualTo(2);
     }
 
-    /** The canary. */
+    /** Shows that these tests can detect a stale value. */
     @Test
     void atFeatureLevel1TheStaleValueStays() {
         try (ConcordCachingProvider provider = new ConcordCachingProvider()) {
@@ -260,7 +260,7 @@ class GuardedLoadsTest extends RolesFixture {
 
         assertThat(compute(here, () -> here.get("k", outer -> here.get("k", inner -> 5))))
                 .isEqualTo(5);
-        // Waiting for its own lock, the thread would ask for it about 20 times at each level.
+        // If it waited for its own lock, the thread would request it about 20 times at each level.
         assertThat(store.metrics().commit().commands() - before).isLessThan(15);
     }
 

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeEach;
 
-/** A cache manager on the embedded member, shared by the tests of a class, each with a cache name of its own. */
+/** A cache manager on an embedded member, shared by the tests of a class; each test has its own cache name. */
 abstract class JCacheFixture {
     private static final AtomicInteger COUNTER = new AtomicInteger();
     private static final ConcordCachingProvider PROVIDER = new ConcordCachingProvider();
@@ -47,7 +47,7 @@ abstract class JCacheFixture {
         return PROVIDER.getCacheManager(URI.create(uri), null);
     }
 
-    /** With what settings the tests run; managers of all class loaders share what it names. */
+    /** Returns the URI with the tests' settings; managers of all class loaders share its store. */
     URI uri() {
         return URI.create("concord:local?cluster.name=tests");
     }
@@ -72,7 +72,7 @@ abstract class JCacheFixture {
         return manager.createCache(name, configuration.build());
     }
 
-    /** Writes down every event as "kind key old->new". */
+    /** Records every event as "kind key old->new". */
     static final class Recorder
             implements CacheEntryCreatedListener<String, Integer>,
                     CacheEntryUpdatedListener<String, Integer>,
@@ -133,7 +133,7 @@ abstract class JCacheFixture {
         }
     }
 
-    /** Writes down what it is told; fails for keys that begin with "bad". */
+    /** Records its calls; fails for keys that begin with "bad". */
     static final class Writer implements CacheWriter<String, Integer> {
         final Set<String> calls = java.util.concurrent.ConcurrentHashMap.newKeySet();
         final List<String> order = new CopyOnWriteArrayList<>();

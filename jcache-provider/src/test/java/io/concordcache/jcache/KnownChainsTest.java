@@ -32,17 +32,17 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Objects of common libraries that call a method of the attacker's choice while they are read. Here the method only counts. Each
- * works where the filter is off, so that it is the filter that stops it.
+ * Known gadget chains: objects of common libraries that call an arbitrary method during deserialization. Here the
+ * method only counts calls. Each chain works with the filter off, which proves that the filter is what stops it.
  */
 class KnownChainsTest {
     private static final String UNSAFE = "org.apache.commons.collections.enableUnsafeSerialization";
 
-    /** What is to be called; reading it calls nothing. */
+    /** The target of the chains; deserializing it alone calls nothing. */
     public static final class Target implements Serializable {
         private static int calls;
 
-        /** Stands for what would do harm. */
+        /** Stands in for a harmful method. */
         public String getHarm() {
             calls++;
             return "";
@@ -93,7 +93,7 @@ class KnownChainsTest {
         return queue;
     }
 
-    /** What an attacker would send: the tag of serialized objects and a stream that no filter has seen. */
+    /** Returns a payload that bypassed the filter: the tag for serialized objects, then a stream. */
     private static byte[] crafted(Object value) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         bytes.write(56);
@@ -129,7 +129,7 @@ class KnownChainsTest {
         assertThat(Target.calls).isZero();
     }
 
-    /** Declares more than is wise: the types that parts of the chains have. */
+    /** Unwisely declares the types that the chains consist of. */
     static class Holder implements Serializable {
         Transformer transformer = new ConstantTransformer("");
         Map<String, Target> targets = Map.of();

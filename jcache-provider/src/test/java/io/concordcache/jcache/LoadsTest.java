@@ -31,14 +31,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What is expensive to compute is computed once, however many ask for it meanwhile. */
+/** An expensive value is computed once, however many callers request it concurrently. */
 @Timeout(60)
 class LoadsTest extends JCacheFixture {
     private static final int THREADS = 8;
-    /** Longer than anybody used to wait for another. */
+    /** Longer than a plain write waits for a per-key lock. */
     private static final long LONG_MILLIS = 700;
 
-    /** Goes on as soon as a second one begins beside it, and after a while if none does. */
+    /** Blocks until a second call runs concurrently, or for a while if none does. */
     private static final class Slow {
         final AtomicInteger begun = new AtomicInteger();
         private final CountDownLatch second = new CountDownLatch(2);
@@ -55,7 +55,7 @@ class LoadsTest extends JCacheFixture {
         }
     }
 
-    /** Takes long for each call; finds the length of a key, nothing for those that begin with "no", fails for "bad". */
+    /** A slow loader. Returns the length of a key, null for keys that begin with "no", and fails for "bad". */
     private static final class SlowLoader implements CacheLoader<String, Integer> {
         private volatile Slow slow = new Slow();
         private final List<String> together = new CopyOnWriteArrayList<>();
@@ -182,7 +182,7 @@ class LoadsTest extends JCacheFixture {
         }
     }
 
-    /** As Spring does it for {@code @Cacheable(sync = true)}. */
+    /** As Spring does for {@code @Cacheable(sync = true)}. */
     @Test
     void aSlowProcessorRunsOnceForAllThatWantItsValue() throws Exception {
         Slow slow = new Slow();
@@ -281,7 +281,7 @@ class LoadsTest extends JCacheFixture {
     }
 
     @Test
-    @Timeout(20) // less than anybody waits for another
+    @Timeout(20) // shorter than the wait for a per-key lock
     void aLoaderMayReadItsCache() throws Exception {
         Reading loader = new Reading();
         Cache<String, Integer> cache = create(types().readThrough(new SingletonFactory<>(loader)));

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** An application that runs on while most members of its cluster lose what they have. */
+/** An application that keeps running while a majority of its cluster's members lose their data. */
 @Tag("slow")
 class LostMajorityTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);

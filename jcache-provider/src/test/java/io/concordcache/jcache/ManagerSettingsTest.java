@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a cache manager is asked for with, and what it tells of that. */
+/** The URI and properties that a cache manager is requested with, and how it reports them. */
 @Timeout(120)
 class ManagerSettingsTest {
     private static final URI WITH_SETTINGS =

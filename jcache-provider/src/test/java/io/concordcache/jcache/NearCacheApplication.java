@@ -20,7 +20,9 @@ import java.util.function.IntFunction;
 import javax.cache.Cache;
 import javax.cache.CacheManager;
 
-/** Fills near caches in a JVM of its own, for {@link NearCacheMemoryTest}. Arguments: a scenario and the URI of the store. */
+/**
+ * Fills near caches in a separate JVM, for {@link NearCacheMemoryTest}. Arguments: a scenario and the URI of the store.
+ */
 final class NearCacheApplication {
     private static final int BATCH = 100;
 
@@ -79,7 +81,7 @@ final class NearCacheApplication {
         System.out.println("near " + memory.use().nearCacheBytes() + " " + memory.nearCacheLimit());
     }
 
-    /** Prints for each shape what the near caches counted, and what the heap lost when they were closed. */
+    /** Prints, for each shape, the bytes that the near caches counted and the heap freed by closing them. */
     private void measure() {
         measure("warm-up", 200, i -> "value" + i);
         measure("number", 6_000, i -> 1_000L * i);

@@ -23,7 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The near caches of a store stay within its memory budget, and count what they cost. */
+/** The near caches of a store stay within its memory budget, and account for their heap use. */
 @Tag("slow")
 @Timeout(600)
 class NearCacheMemoryTest {
@@ -75,7 +75,7 @@ class NearCacheMemoryTest {
         return manager.unwrap(StoreHolder.class).store().memory();
     }
 
-    /** Compressed, the values take little room in the replica and much in a near cache. */
+    /** Compressed values are small in the replica but large in a near cache. */
     @ParameterizedTest
     @EnumSource(RolesFixture.Role.class)
     void nearCachesShareTheLimitAndClosingFreesThem(RolesFixture.Role role) throws IOException {

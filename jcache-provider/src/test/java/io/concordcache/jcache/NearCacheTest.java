@@ -27,7 +27,7 @@ import javax.cache.expiry.AccessedExpiryPolicy;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** What a near cache saves, and that nobody can tell but by the clock. */
+/** A near cache saves decoding, and is observable only through latency. */
 @Timeout(60)
 class NearCacheTest extends JCacheFixture {
     private static final int KEYS = 3;
@@ -44,7 +44,7 @@ class NearCacheTest extends JCacheFixture {
         return cache.unwrap(ConcordCache.class).nearCacheStatistics();
     }
 
-    // What is saved
+    // Savings
 
     @Test
     void theStoreShowsWhatItsUsersCountUntilTheyClose() {
@@ -118,7 +118,7 @@ class NearCacheTest extends JCacheFixture {
         assertThat(near(cache).entries()).isZero();
     }
 
-    // What nobody notices
+    // Transparency
 
     @Test
     void aChangeOfWhateverKindIsSeenAtOnce() {
@@ -179,7 +179,7 @@ class NearCacheTest extends JCacheFixture {
             if (System.nanoTime() - last < life) {
                 assertThat(value).isEqualTo("value");
                 last = access;
-            } else { // nobody came for so long
+            } else { // not accessed for the whole TTL
                 began = System.nanoTime();
                 cache.put("k", "value");
                 last = began;
@@ -219,7 +219,7 @@ class NearCacheTest extends JCacheFixture {
         }
     }
 
-    /** Equal to whatever has the same letters, in the view of its author. */
+    /** Its custom {@code equals} compares only the letters. */
     record Label(String text) implements Serializable {
         @Override
         public boolean equals(Object other) {
@@ -263,10 +263,10 @@ class NearCacheTest extends JCacheFixture {
 
     // Class loaders
 
-    /** A value of the application. */
+    /** An application value. */
     public record Point(int x, int y) implements Serializable {}
 
-    /** Has a copy of the class for itself. */
+    /** Loads its own copy of the class. */
     private static final class OwnLoader extends ClassLoader {
         OwnLoader() {
             super(NearCacheTest.class.getClassLoader());
@@ -309,8 +309,8 @@ class NearCacheTest extends JCacheFixture {
     // Linearizability
 
     /**
-     * Each key has one writer, which counts up. Nobody reads less than what was acknowledged before the read began, or less
-     * than what he himself read before, through either of two caches.
+     * Each key has one writer, which counts up. Through either of two caches, no reader sees less than was acknowledged
+     * before its read began, or less than it has read before.
      */
     @Test
     void readsAreLinearizableUnderWrites() throws Exception {

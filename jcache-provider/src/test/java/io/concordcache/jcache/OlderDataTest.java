@@ -28,11 +28,11 @@ import org.springframework.data.domain.Pageable;
 import org.springframework.data.domain.Sort;
 
 /**
- * What an application has stored with an older commit, in a directory and in a backup of it, is there with today's code.
+ * Data stored by an older commit, in a directory and in a backup of it, is readable by the current code.
  *
- * <p>{@code older/9c78921.zip} was made so: the classes of that commit, {@link OlderEntries}, and a program that put {@link
- * OlderEntries#all} and what {@link #checkWhatEnds} looks for into a store with {@code
- * durability=disk&snapshot.entries=50}, called {@code Backup.take} and ended. It is never made anew.
+ * <p>{@code older/9c78921.zip} was created with the classes of that commit, {@link OlderEntries}, and a program that
+ * put {@link OlderEntries#all} and the entries that {@link #checkWhatEnds} expects into a store with
+ * {@code durability=disk&snapshot.entries=50}, called {@code Backup.take} and exited. Never regenerate it.
  *
  * <p>{@code older/09af6111.zip} was written the same way by release 0.2.0, with {@code snapshot.entries=120} and the
  * caches that {@link #checkAlteredDefinitions} and {@link #checkNewValueForms} describe. The directory was copied while
@@ -76,7 +76,7 @@ class OlderDataTest {
                         .build());
     }
 
-    /** Looks for each entry by a key that was made as the one that stored it. */
+    /** Looks up each entry with a key constructed like the one that stored it. */
     private static void checkAll(CacheManager manager) {
         List<String> wrong = new ArrayList<>();
         for (OlderEntries.Filled filled : OlderEntries.all()) {

@@ -42,8 +42,8 @@ import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What an application of an older release has stored, see {@link OlderDataTest}. Made by the same code then and now, so it
- * uses nothing but the JDK, and what it says once stays as it is: there can only be more.
+ * The entries that an older release stored; see {@link OlderDataTest}. The same code runs against old and current
+ * releases, so it uses only the JDK. Add entries, but never change existing ones.
  */
 final class OlderEntries {
     private static final LocalDate DAY = LocalDate.of(2026, 1, 2);
@@ -64,7 +64,7 @@ final class OlderEntries {
         }
     }
 
-    /** Has an encoding of its own. */
+    /** Has its own encoding. */
     record Stay(
             LocalDate from,
             LocalDate to,
@@ -118,7 +118,7 @@ final class OlderEntries {
         }
     }
 
-    /** The arguments of a method, as frameworks make keys of them. */
+    /** Method arguments, as frameworks use them for keys. */
     static final class Arguments implements Serializable {
         private static final long serialVersionUID = 1;
 
@@ -151,10 +151,10 @@ final class OlderEntries {
         }
     }
 
-    /** A cache and what it holds. */
+    /** A cache and its entries. */
     record Filled(String cache, Class<?> keyType, Class<?> valueType, Map<Object, Object> entries) {}
 
-    /** Those that have no bounds and in which nothing expires. */
+    /** Returns the caches without bounds or expiry. */
     static List<Filled> all() {
         return List.of(
                 filled(
@@ -184,7 +184,7 @@ final class OlderEntries {
         return LocalDate.ofEpochDay(DAY.toEpochDay());
     }
 
-    /** Of parts that are one instance where they are equal, and of the collections that are short to write. */
+    /** Keys whose equal components are the same instance, built with the collection factory methods. */
     static List<Object> keys() {
         String text = "text";
         Long number = 1_000L;
@@ -235,7 +235,7 @@ final class OlderEntries {
                 new Arguments(DAY, DAY, DAY));
     }
 
-    /** Equal to {@link #keys}, each to its own, and made of other parts and other collections. */
+    /** Pairwise equal to {@link #keys}, but built from other instances and collection classes. */
     static List<Object> otherKeys() {
         Map<String, Long> map = new HashMap<>(100);
         map.putAll(Map.of("c", 3L, "b", 2L, "a", 1L));
@@ -270,7 +270,7 @@ final class OlderEntries {
         return String.valueOf(text.toCharArray());
     }
 
-    /** Each with its own {@code equals}. */
+    /** Compares each value in the way that its type requires. */
     static List<Object> values() {
         List<Object> all = new ArrayList<>(keys());
         all.add("long ".repeat(1_000));

@@ -26,7 +26,7 @@ import org.springframework.security.core.userdetails.UserDetails;
 import org.springframework.security.oauth2.jwt.Jwt;
 import org.springframework.util.Assert;
 
-/** Values as applications write them, which no node may refuse. */
+/** Typical application values, which no node may reject. */
 final class OrdinaryData {
     private OrdinaryData() {}
 

@@ -46,7 +46,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.cache.interceptor.SimpleKey;
 
-/** What ordinary applications do, as users of other caches have reported it. */
+/** Typical usage patterns, taken from reports by users of other caches. */
 @Timeout(60)
 class OrdinaryUseTest extends JCacheFixture {
     private Cache<Object, Object> anything() {
@@ -102,7 +102,7 @@ class OrdinaryUseTest extends JCacheFixture {
         assertThat(cache.containsKey(other)).isFalse();
     }
 
-    /** Of each there is one. */
+    /** Has one instance per value. */
     private static final class Grade implements Serializable {
         private static final long serialVersionUID = 1;
         static final Grade FIRST = new Grade(1);

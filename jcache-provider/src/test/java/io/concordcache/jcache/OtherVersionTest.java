@@ -32,9 +32,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 
-/** Values that another version of their class wrote: for this application there are none. */
+/** Values written by another version of their class are treated as absent. */
 class OtherVersionTest extends JCacheFixture {
-    /** Without a serialVersionUID: whatever is added to it makes it another class for those who read. */
+    /** Has no serialVersionUID, so any added member makes it incompatible for readers. */
     @SuppressWarnings("serial")
     private static final class Quote implements Serializable {
         private final int price;
@@ -70,7 +70,7 @@ class OtherVersionTest extends JCacheFixture {
         return created;
     }
 
-    /** What a version of the application wrote that had another name for the class. */
+    /** Returns the bytes that an application version with another name for the class would have written. */
     private Bytes ofOldName(Quote quote) {
         byte[] bytes = marshaller.marshal(quote);
         int at = new String(bytes, StandardCharsets.ISO_8859_1).indexOf("$Quote");
@@ -78,7 +78,7 @@ class OtherVersionTest extends JCacheFixture {
         return Bytes.wrap(bytes);
     }
 
-    /** What a version of the class with one more field would have written. */
+    /** Returns the bytes that a version of the class with one more field would have written. */
     private Bytes older(Quote quote) {
         byte[] bytes = marshaller.marshal(quote);
         long version = ObjectStreamClass.lookup(Quote.class).getSerialVersionUID();
@@ -167,7 +167,7 @@ class OtherVersionTest extends JCacheFixture {
         assertThat(cache.get("k")).isEqualTo(new Quote(2));
     }
 
-    /** Brings a quote for each key. */
+    /** Returns a quote for each key. */
     private static final class Loader implements CacheLoader<String, Quote> {
         @Override
         public Quote load(String key) {

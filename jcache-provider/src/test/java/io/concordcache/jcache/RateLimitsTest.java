@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Buckets of Bucket4j that three members share, as its manual sets them up: no token is given away twice. */
+/** Bucket4j buckets shared by three members, set up as its manual describes: no token is granted twice. */
 @Timeout(120)
 @Tag("slow")
 class RateLimitsTest {
@@ -84,7 +84,7 @@ class RateLimitsTest {
                 "buckets", new MutableConfiguration<String, byte[]>().setTypes(String.class, byte[].class));
     }
 
-    /** A bucket for each request, as a filter of a web application makes it. */
+    /** Creates a bucket proxy per request, as a servlet filter would. */
     private void take(ProxyManager<String> buckets) {
         boolean more = true;
         while (more) {
@@ -92,7 +92,7 @@ class RateLimitsTest {
         }
     }
 
-    /** Whether there was a token, or no answer. */
+    /** Returns true if a token was granted or the outcome is unknown. */
     private boolean take(BucketProxy bucket) {
         try {
             if (!bucket.tryConsume(1)) {
@@ -131,7 +131,7 @@ class RateLimitsTest {
         }
     }
 
-    /** With no exception on the way. */
+    /** Also asserts that no call failed. */
     private void assertAllTaken() {
         assertThat(List.of(taken.get(), unknown.get(), unavailable.get())).containsExactly(TOKENS, 0, 0);
     }
@@ -154,7 +154,7 @@ class RateLimitsTest {
         assertThat(unknown).hasValueLessThanOrEqualTo(MEMBERS * THREADS);
     }
 
-    /** Processors that follow each other in one log entry are writes of their own for everybody. */
+    /** Processors pipelined into one log entry are still separate writes for every observer. */
     @Test
     void listenersHearOfEachWriteOfAHotKey() throws Exception {
         start();

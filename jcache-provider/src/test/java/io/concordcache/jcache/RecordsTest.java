@@ -29,7 +29,10 @@ import org.springframework.cache.interceptor.SimpleKey;
 import org.springframework.data.domain.PageImpl;
 import org.springframework.data.domain.PageRequest;
 
-/** Records as applications write them: few are {@code Serializable}. In a store with a port, which admits not every class. */
+/**
+ * Typical application records, few of which are {@code Serializable}. The store listens on a port, so its class filter
+ * is active.
+ */
 class RecordsTest {
     private static final ConcordCachingProvider PROVIDER = new ConcordCachingProvider();
     private static Cache<Object, Object> cache;
@@ -40,7 +43,7 @@ class RecordsTest {
 
     record Answer<T>(T content, int status) {}
 
-    /** Of collections that no other can stand for. */
+    /** Has components of concrete collection classes, which allow no substitute. */
     record Exact(LinkedList<Integer> list, TreeSet<String> set, java.sql.Date day) {}
 
     static class Order implements Serializable {
@@ -111,7 +114,7 @@ class RecordsTest {
         assertThat(read.all).containsExactly(item());
     }
 
-    /** As Spring makes keys of the parameters of a method. */
+    /** As Spring builds keys from method parameters. */
     @Test
     void arePartsOfKeys() {
         cache.put(new SimpleKey(cart(List.of(item())), 1), "cart");

@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 class RefreshAheadTest extends RolesFixture {
     private static final Duration AGE = Duration.ofMillis(50);
 
-    /** Hits the key on both nodes until a refresh has read the row, and holds that up. */
+    /** Hits the key on both nodes until a refresh has read the row, and blocks that refresh. */
     private Gate refreshIsHeldUp(Supplier<Integer> hit) {
         assertThat(hit.get()).isEqualTo(1);
         Gate gate = new Gate();

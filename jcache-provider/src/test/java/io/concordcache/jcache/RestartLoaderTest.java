@@ -17,8 +17,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * An application whose classes are in a child of the loader that has Concord, and in that one too: so Spring Boot's devtools
- * restart it. What it reads is of its own classes.
+ * An application whose classes are in both Concord's class loader and a child of it, as after a restart by Spring
+ * Boot's devtools. The values that it reads must be instances of the child's classes.
  */
 class RestartLoaderTest {
     private final ConcordCachingProvider provider = new ConcordCachingProvider();
@@ -28,12 +28,12 @@ class RestartLoaderTest {
         provider.close();
     }
 
-    /** A value of the application. */
+    /** An application value. */
     public static class Quote implements Serializable {
         final Author author = new Author();
     }
 
-    /** What it holds. */
+    /** A field of the value. */
     public static class Author implements Serializable {
         final String name = "Anna";
     }
@@ -49,7 +49,7 @@ class RestartLoaderTest {
         }
     }
 
-    /** The application with a cache that says nothing of its values. */
+    /** The application, with a cache that declares no value type. */
     public static class Undeclared implements Function<CacheManager, Object> {
         @Override
         public Object apply(CacheManager manager) {
@@ -59,7 +59,7 @@ class RestartLoaderTest {
         }
     }
 
-    /** Has the classes of this test anew. */
+    /** Reloads the classes of this test. */
     private static final class Restarted extends ClassLoader {
         Restarted() {
             super(RestartLoaderTest.class.getClassLoader());
@@ -109,8 +109,8 @@ class RestartLoaderTest {
         }
     }
 
-    /** Casts to its own classes, so that others fail it. */
-    @SuppressWarnings("unchecked") // the class is known, if not to this loader
+    /** Casts to its own classes, so that instances of other loaders fail. */
+    @SuppressWarnings("unchecked") // the class is known, but not to this loader
     private Object run(Class<?> application, String uri) throws Exception {
         ClassLoader context = Thread.currentThread().getContextClassLoader();
         ClassLoader loader = context instanceof Restarted ? context : new Restarted();

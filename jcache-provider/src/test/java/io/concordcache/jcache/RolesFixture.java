@@ -107,12 +107,12 @@ abstract class RolesFixture {
         there = far.createCache(name, configuration.build()).unwrap(ConcordCache.class);
     }
 
-    /** The entry, without a load. */
+    /** Returns the cached value without loading. */
     Integer cached(String key) {
         return there.getVersioned(key).map(Versioned::value).orElse(null);
     }
 
-    /** A call on a thread of its own. */
+    /** A call on a separate thread. */
     static final class Call<T> extends FutureTask<T> {
         final Thread thread = new Thread(this);
 
@@ -121,7 +121,7 @@ abstract class RolesFixture {
             thread.start();
         }
 
-        /** Returns once it waits for the replicated lock of a key, or has ended. */
+        /** Returns once the call waits for a replicated key lock, or has finished. */
         void awaitLockOrEnd() {
             await().pollInterval(Duration.ofMillis(2))
                     .until(() -> isDone()
@@ -139,7 +139,7 @@ abstract class RolesFixture {
         }
     }
 
-    /** Holds up a thread until the test releases it. */
+    /** Blocks a thread until the test releases it. */
     static final class Gate implements Runnable {
         private final CountDownLatch reached = new CountDownLatch(1);
         private final CountDownLatch released = new CountDownLatch(1);

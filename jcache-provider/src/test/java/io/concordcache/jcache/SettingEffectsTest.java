@@ -288,7 +288,7 @@ class SettingEffectsTest {
         return cache(manager, name).getConfiguration(CompleteConfiguration.class);
     }
 
-    /** Whether more than two values are kept. */
+    /** Returns whether more than two values are kept. */
     private static boolean nearEntries(ConcordCacheManager manager, String name) {
         ConcordCache<Object, Object> cache = filled(manager, name, 6);
         IntStream.range(0, 18).forEach(i -> cache.get(i % 6));

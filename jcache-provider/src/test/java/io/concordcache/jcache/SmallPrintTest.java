@@ -37,7 +37,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** What JSR-107 says in passing, and its TCK does not ask for. */
+/** Minor JSR-107 requirements that the TCK does not check. */
 @Timeout(60)
 class SmallPrintTest extends JCacheFixture {
     private static final javax.cache.expiry.Duration MINUTE = new javax.cache.expiry.Duration(TimeUnit.MINUTES, 1);
@@ -74,7 +74,7 @@ class SmallPrintTest extends JCacheFixture {
         assertThat(counted("CacheHits")).isEqualTo(1);
     }
 
-    /** An update ends the entry. */
+    /** Expires an entry on update. */
     private static final class Once implements ExpiryPolicy {
         @Override
         public javax.cache.expiry.Duration getExpiryForCreation() {
@@ -161,7 +161,7 @@ class SmallPrintTest extends JCacheFixture {
                 .isLessThanOrEqualTo(Duration.ofSeconds(30));
     }
 
-    @SuppressWarnings("unchecked") // it is what the test created
+    @SuppressWarnings("unchecked") // the test created it with these types
     private static ConcordCache<String, Integer> ours(Cache<String, Integer> cache) {
         return cache.unwrap(ConcordCache.class);
     }

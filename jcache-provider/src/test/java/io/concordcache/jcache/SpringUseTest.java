@@ -60,7 +60,7 @@ import org.springframework.transaction.support.AbstractPlatformTransactionManage
 import org.springframework.transaction.support.DefaultTransactionStatus;
 import org.springframework.transaction.support.TransactionTemplate;
 
-/** What ordinary applications do with Spring, as users of other caches have reported it. */
+/** Typical usage patterns with Spring, taken from reports by users of other caches. */
 @Timeout(120)
 class SpringUseTest {
     private static final ConcordCachingProvider PROVIDER = new ConcordCachingProvider();
@@ -191,7 +191,7 @@ class SpringUseTest {
         }
     }
 
-    /** Of nothing but what is synchronized with them. */
+    /** A transaction manager without resources, which only runs synchronizations. */
     private static final class Transactions extends AbstractPlatformTransactionManager {
         private static final long serialVersionUID = 1;
 

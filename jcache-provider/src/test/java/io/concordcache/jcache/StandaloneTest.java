@@ -23,7 +23,7 @@ import javax.cache.integration.CacheLoader;
 import javax.management.ObjectName;
 import org.junit.jupiter.api.Test;
 
-/** What a manager tells of a store that stands alone. */
+/** The status, health and statistics that a manager reports for a single node. */
 class StandaloneTest extends JCacheFixture {
     @Test
     void itsStatusIsThatOfOneMember() {
@@ -62,7 +62,7 @@ class StandaloneTest extends JCacheFixture {
         assertThat(Health.of(store).healthy()).isFalse();
     }
 
-    /** Takes 20 ms, and knows how long it took. */
+    /** Takes 20 ms, and measures its running time. */
     private static final class TimedLoader implements CacheLoader<String, Integer> {
         private final AtomicLong nanos = new AtomicLong();
 

@@ -13,7 +13,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 
 class StoreViewTest {
-    /** One looks whether the cache is there still, and another thread makes it again before the answer is there. */
+    /** One thread checks whether the cache still exists, and another recreates it before the response arrives. */
     @Test
     void aCacheThatIsMadeAgainMeanwhileIsNotGone() {
         AtomicReference<Runnable> meanwhile = new AtomicReference<>(() -> {});
@@ -37,7 +37,7 @@ class StoreViewTest {
             long id = store.execute(new Command.CreateCache(definition)).afterVersion();
             StoreView view = new StoreView(ofClient, "c", id);
             assertThat(view.updateDefinition(definition)).isTrue();
-            store.execute(new Command.DestroyCache(id)); // as if the servers had lost it: nobody is told
+            store.execute(new Command.DestroyCache(id)); // simulates a loss: there is no listener to notify
             meanwhile.set(() -> assertThat(view.recreateIfLost(id)).isTrue());
             assertThat(view.isGone(ReadLevel.LINEARIZABLE)).isFalse();
         }

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Applications in a Tomcat that has the library for all of them. */
+/** Applications in a Tomcat that provides the library to all of them. */
 @Timeout(180)
 class TomcatTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
@@ -97,7 +97,10 @@ class TomcatTest {
         assertThat(store("/shop", "milk")).isEqualTo("tea");
     }
 
-    /** The new one starts while the old one serves, which ends when nobody asks it any more, as in a parallel deployment. */
+    /**
+     * The new version starts while the old one serves, and the old one stops once it is idle, as in a parallel
+     * deployment.
+     */
     @Test
     void oneIsDeployedAnewUnderLoad() throws Exception {
         Context old = deploy("/first");

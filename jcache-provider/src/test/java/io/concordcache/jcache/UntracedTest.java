@@ -7,7 +7,7 @@ import javax.cache.configuration.MutableConfiguration;
 import javax.management.ObjectName;
 import org.junit.jupiter.api.Test;
 
-/** Where nobody traces, the virtual machine knows of no class but one to call for a cache. */
+/** Without tracing, the JVM loads only one cache class, so calls stay monomorphic. */
 class UntracedTest extends JCacheFixture {
     @Test
     void theTracedCacheIsNeverLoaded() throws Exception {

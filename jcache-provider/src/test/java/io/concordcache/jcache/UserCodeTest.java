@@ -43,10 +43,13 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Code of the user's that throws what no interface declares: the caller hears of it as JSR-107 says, and nobody else. */
+/**
+ * User code that throws undeclared exceptions: the caller gets the exception that JSR-107 specifies, and nothing else
+ * is affected.
+ */
 @Timeout(60)
 class UserCodeTest extends JCacheFixture {
-    /** Throws something, be it declared or not. */
+    /** Throws any throwable, declared or not. */
     private record Thrown(String name, Supplier<Throwable> make) {
         @SuppressWarnings("unchecked") // as Kotlin and others do
         private static <T extends Throwable> RuntimeException raise(Throwable any) throws T {
@@ -263,7 +266,7 @@ class UserCodeTest extends JCacheFixture {
         assertThat(cache.get("a")).isEqualTo(2);
     }
 
-    // Errors of the virtual machine
+    // VM errors
 
     @Test
     void anErrorOfTheMachineIsPassedOnByTheCaller() {
@@ -286,7 +289,7 @@ class UserCodeTest extends JCacheFixture {
                 .hasRootCauseInstanceOf(InternalError.class);
     }
 
-    /** The error ends a thread, which is as it should be. */
+    /** The error terminates a thread, as intended. */
     private static ConditionFactory quietly() {
         return await().dontCatchUncaughtExceptions();
     }
@@ -313,9 +316,9 @@ class UserCodeTest extends JCacheFixture {
         quietly().untilAsserted(() -> assertThat(asynchronous.events).hasSize(4));
     }
 
-    // The end
+    // Closing
 
-    /** Cannot be closed, or can. */
+    /** A callback whose {@code close} may fail. */
     private static final class Part
             implements CacheEntryCreatedListener<String, Integer>, CacheLoader<String, Integer>, Closeable {
         private final boolean fails;
@@ -360,7 +363,7 @@ class UserCodeTest extends JCacheFixture {
         assertThat(cache.isClosed()).isTrue();
     }
 
-    // What makes the rest
+    // Factories
 
     private static <T> Factory<T> broken(Thrown thrown) {
         return () -> {
@@ -408,14 +411,14 @@ class UserCodeTest extends JCacheFixture {
     }
 
     @Test
-    @SuppressWarnings("unchecked") // the standard has a class without types here
+    @SuppressWarnings("unchecked") // the JSR-107 API uses a raw type here
     void aListenerThatCannotBeMadeIsNotRegistered() {
         Part listener = new Part(false);
         Cache<String, Integer> cache = create(types());
         assertThatThrownBy(() -> cache.registerCacheEntryListener(new MutableCacheEntryListenerConfiguration<>(
                         new SingletonFactory<>(listener), () -> null, false, false)))
                 .isInstanceOf(CacheException.class)
-                .hasMessageContaining("made none");
+                .hasMessageContaining("returned null");
         assertThat(listener.closed).isTrue();
         assertThat(cache.getConfiguration(CompleteConfiguration.class).getCacheEntryListenerConfigurations())
                 .isEmpty();

@@ -64,7 +64,10 @@ import org.springframework.data.domain.PageRequest;
 import org.springframework.data.domain.Sort;
 import org.springframework.util.LinkedMultiValueMap;
 
-/** What applications store without a setting: in a store alone, and in one with a port, whose bytes may come from others. */
+/**
+ * Values that applications can store with default settings: on a single node, and on one that listens on a port and so
+ * may hold untrusted bytes.
+ */
 class ValuesByDefaultTest {
     private static final ConcordCachingProvider PROVIDER = new ConcordCachingProvider();
 
@@ -133,7 +136,7 @@ class ValuesByDefaultTest {
         assertThat(orders.get(1).payment.label()).isEqualTo("card 17");
     }
 
-    /** A class as Lombok or an editor writes it. */
+    /** A class as Lombok or an IDE generates it. */
     static class Product implements Serializable {
         private final String name;
         private final List<Payment> payments;
@@ -220,7 +223,7 @@ class ValuesByDefaultTest {
         assertThat(stored(At.MEMBER, value)).isEqualTo(value);
     }
 
-    /** Answers with stubs, zero and empty collections; the collections of Hibernate ask their session when they are made. */
+    /** Returns stubs, zero and empty collections; Hibernate's collections call their session when they are created. */
     private static <T> T stub(Class<T> type) {
         return type.cast(Proxy.newProxyInstance(
                 ValuesByDefaultTest.class.getClassLoader(),
@@ -284,7 +287,7 @@ class ValuesByDefaultTest {
         assertThat(read.since).isEqualTo(since);
     }
 
-    /** A message stands for itself in a stream by bytes and the name of its class, so it must be declared. */
+    /** A message is serialized as bytes plus its class name, so its class must be declared. */
     @ParameterizedTest
     @EnumSource
     void messagesOfProtobufThatAreDeclared(At at) {

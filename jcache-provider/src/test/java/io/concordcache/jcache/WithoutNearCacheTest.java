@@ -2,7 +2,7 @@ package io.concordcache.jcache;
 
 import java.net.URI;
 
-/** Everything is the same without a near cache. */
+/** Repeats the inherited tests without a near cache. */
 class WithoutNearCacheTest extends CacheBehaviourTest {
     @Override
     URI uri() {

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The meters of an application's member that stands alone. */
+/** The meters of an embedded single node. */
 @Timeout(120)
 class ConcordMetricsTest {
     private final MemberStore store = MemberStore.start(MemberSettings.memory());
@@ -96,7 +96,7 @@ class ConcordMetricsTest {
         assertThat(gauge("concord.raft.applied.index")).isPositive();
         assertThat(gauge("concord.raft.lag.entries")).isZero();
         assertThat(gauge("concord.raft.lag")).isZero();
-        assertThat(gauge("concord.log.size")).isZero(); // nothing is kept
+        assertThat(gauge("concord.log.size")).isZero(); // nothing is persisted
         assertThat(count("concord.raft.elections")).isEqualTo(1);
         assertThat(count("concord.commit.commands")).isGreaterThanOrEqualTo(3);
         assertThat(registry.get("concord.write").tag("result", "ok").timer().count())
@@ -212,7 +212,7 @@ class ConcordMetricsTest {
 
     @Test
     void tellsWhatRatisCounts(@TempDir Path directory) {
-        // Members of one cluster's name in one JVM share what Ratis counts, and who ends takes it along.
+        // Members with the same cluster name in one JVM share Ratis' metrics, and closing one removes them.
         URI other = URI.create("concord:local?cluster.name=other&durability=fsync&directory=" + directory);
         try (CacheStore onDisk = Nodes.store(new SettingsLoader(Map.of(), Map.of())
                         .load(other, getClass().getClassLoader(), null)
@@ -224,7 +224,7 @@ class ConcordMetricsTest {
                     .isPositive();
             assertThat(count("concord.ratis.count", "registry", "leader_election", "name", "electionCount"))
                     .isPositive();
-            // Ratis follows what was applied ten times a second.
+            // Ratis polls the applied index ten times a second.
             await().until(() -> gauge("concord.ratis.value", "registry", "state_machine", "name", "appliedIndex") > 0);
             assertThat(gauge("concord.log.size")).isPositive();
             assertThat(gauge("concord.ratis.time", "name", "appendEntryLatency", "quantile", "0.99"))
@@ -261,7 +261,7 @@ class ConcordMetricsTest {
 
     @Test
     void clientsHaveTheTagsOfMembers() {
-        // Prometheus wants the same tags in all meters of a name.
+        // Prometheus requires the same tag keys on all meters of a name.
         metrics.bindTo(registry);
         try (LocalStore client = new LocalStore(System::currentTimeMillis);
                 ConcordMetrics ofClient = new ConcordMetrics(client)) {

@@ -41,8 +41,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * What OpenFeature's specification asks of a provider: section 2, and the scenarios of its conformance suite (appendix F), on
- * flags that have the names and values of that suite.
+ * The provider requirements of the OpenFeature specification: section 2 and the scenarios of its conformance suite
+ * (appendix F), with that suite's flag names and values.
  */
 @Timeout(60)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)

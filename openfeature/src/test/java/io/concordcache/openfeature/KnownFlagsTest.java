@@ -7,7 +7,7 @@ import io.concordcache.openfeature.KnownFlags.State;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** A slow check or a late event does not bring an older value back. */
+/** A slow evaluation or a late event does not bring an older value back. */
 class KnownFlagsTest {
     private final KnownFlags known = new KnownFlags();
 

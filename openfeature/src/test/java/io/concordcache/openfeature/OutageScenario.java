@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import javax.cache.Cache;
 
-/** Flags that were on at their last check, and were switched off in different ways before an outage. */
+/** Flags that were on at their last evaluation, and were switched off in different ways before an outage. */
 final class OutageScenario {
     private final Client client;
     private final Cache<String, Object> flags;

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Flags and their events after the cache or the server was gone. */
+/** Flags and their events after the loss of the cache or the server. */
 @Tag("slow")
 @Timeout(120)
 class RecoveryTest {
@@ -64,7 +64,7 @@ class RecoveryTest {
         return provider.getCacheManager(URI.create(uri), null).unwrap(ConcordCacheManager.class);
     }
 
-    /** It keeps nothing across a restart. */
+    /** The server keeps no data across a restart. */
     private ConcordCacheManager startServer() {
         return manager("concord:local?members=" + address);
     }
@@ -137,7 +137,7 @@ class RecoveryTest {
         assertChangeIsReportedAndSeen(server, "dark");
 
         server.close();
-        eventually().until(() -> client.getProviderState() == ProviderState.STALE); // without a check
+        eventually().until(() -> client.getProviderState() == ProviderState.STALE); // without an evaluation
         long began = System.nanoTime();
         for (int i = 0; i < 20; i++) {
             FlagEvaluationDetails<Boolean> seen = client.getBooleanDetails("dark", false);

@@ -10,12 +10,12 @@ import java.util.stream.Stream;
 import javax.cache.CacheManager;
 import javax.cache.spi.CachingProvider;
 
-/** What an application is to a cluster of three. */
+/** The application's role in a cluster of three. */
 enum Role {
     MEMBER,
     CLIENT;
 
-    /** Starts the cluster, which ends with the provider. All nodes get the settings, a URI's query. */
+    /** Starts the cluster, which closes with the provider. All nodes get the settings, given as a URI query. */
     CacheManager start(CachingProvider provider, String settings) throws IOException {
         List<String> addresses = freeAddresses();
         String all = String.join(",", addresses);

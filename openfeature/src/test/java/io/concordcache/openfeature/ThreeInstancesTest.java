@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Three members, each with a provider of its own. */
+/** Three members, each with its own provider. */
 @Timeout(120)
 class ThreeInstancesTest {
     private static final Duration PATIENCE = Duration.ofSeconds(30);

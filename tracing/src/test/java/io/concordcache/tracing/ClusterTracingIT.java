@@ -31,7 +31,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Traces over three members and a client, each with an OpenTelemetry of its own, as processes have. */
+/**
+ * Traces across three members and a client, each with its own OpenTelemetry instance, as separate processes would have.
+ */
 @Timeout(600)
 class ClusterTracingIT {
     @TempDir
@@ -51,7 +53,7 @@ class ClusterTracingIT {
                 "m1=127.0.0.1:" + ports.get(0) + ",m2=127.0.0.1:" + ports.get(1) + ",m3=127.0.0.1:" + ports.get(2);
         Map<String, CompletableFuture<CacheManager>> starting = new TreeMap<>();
         for (String id : List.of("m1", "m2", "m3")) {
-            // Without leases, so that each linearizable read has to ask
+            // Without leases, so that each linearizable read needs a request.
             String uri = "concord:local?members=" + members + "&member=" + id
                     + "&read-lease=off&operation-timeout=20s&durability=disk&directory=" + directory.resolve(id);
             starting.put(
@@ -103,7 +105,7 @@ class ClusterTracingIT {
         PROCESSES.values().forEach(process -> process.recorded.close());
     }
 
-    /** Again if the lead changed meanwhile, or the machine was so slow that something was asked for twice. */
+    /** Retries if leadership changed meanwhile, or the machine was so slow that a request was repeated. */
     private static void eventually(ThrowingRunnable attempt) {
         await().atMost(PATIENCE).untilAsserted(() -> {
             PROCESSES.values().forEach(process -> process.recorded.forget());
@@ -126,7 +128,7 @@ class ClusterTracingIT {
         assertThat(child.getParentSpanId()).isEqualTo(parent.getSpanId());
     }
 
-    /** What the leader put into the log belongs to the call of the other process. */
+    /** The leader's append span belongs to the other process's call. */
     private static void assertAppendedFor(Process caller) {
         SpanData put = caller.recorded.one("cache.put");
         SpanData commit = caller.recorded.one("concord.commit");

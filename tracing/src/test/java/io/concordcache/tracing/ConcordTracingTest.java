@@ -43,7 +43,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** The spans of a member that stands alone. */
+/** The spans of a single node. */
 @Timeout(300)
 class ConcordTracingTest {
     private final Recorded recorded = Recorded.all();

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** What a store finds by itself. */
+/** A store discovers the global OpenTelemetry instance. */
 @Timeout(120)
 class GlobalTracingTest {
     private final Recorded recorded = Recorded.all();
@@ -34,7 +34,9 @@ class GlobalTracingTest {
                 .isEqualTo("orders");
     }
 
-    /** Asked too early, the API would settle for one that does nothing, and refuse what the application sets later. */
+    /**
+     * If queried too early, the API would install a no-op instance and reject the one that the application sets later.
+     */
     @Test
     void aStoreSetsNoneByLookingForOne() {
         CacheManager manager = provider.getCacheManager();

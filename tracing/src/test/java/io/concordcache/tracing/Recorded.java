@@ -15,7 +15,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
 
-/** The OpenTelemetry of one process, whose spans stay here. */
+/** The OpenTelemetry instance of one process, which records its spans in memory. */
 final class Recorded implements AutoCloseable {
     private static final Duration PATIENCE = Duration.ofSeconds(20);
 
@@ -51,7 +51,7 @@ final class Recorded implements AutoCloseable {
         exporter.reset();
     }
 
-    /** Runs within a span of the application; returns that. */
+    /** Runs the action within an application span, and returns that span. */
     Span within(Callable<?> task) throws Exception {
         Span span = sdk.getTracer("application").spanBuilder("request").startSpan();
         try (Scope scope = span.makeCurrent()) {
@@ -71,7 +71,7 @@ final class Recorded implements AutoCloseable {
         return spans().stream().filter(span -> span.getName().equals(name)).toList();
     }
 
-    /** The one span of this name, when it has ended: what a thread of the store ends may come a moment later. */
+    /** Waits for the only span with this name to end; a store thread may end it slightly later. */
     SpanData one(String name) {
         await().atMost(PATIENCE).until(() -> !named(name).isEmpty());
         assertThat(named(name)).hasSize(1);

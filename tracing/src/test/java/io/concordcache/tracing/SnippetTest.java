@@ -16,7 +16,7 @@ import javax.cache.configuration.MutableConfiguration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** What the guide shows is what runs here. */
+/** Runs the snippet that the guide shows. */
 @Timeout(120)
 class SnippetTest {
     private static final Path GUIDE = Path.of("..", "docs", "tracing.md");

@@ -52,7 +52,7 @@ public final class CacheBeans {
         try {
             return new ObjectName(name);
         } catch (JMException e) {
-            throw new CacheException("invalid MBean name:" + name, e);
+            throw new CacheException("invalid MBean name: " + name, e);
         }
     }
 

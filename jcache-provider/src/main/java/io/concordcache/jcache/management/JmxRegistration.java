@@ -56,7 +56,7 @@ final class JmxRegistration implements NotificationListener {
         try {
             return new ObjectName(name + ",number=" + number);
         } catch (JMException e) {
-            throw new CacheException("invalid MBean name:" + name + ",number=" + number, e);
+            throw new CacheException("invalid MBean name: " + name + ",number=" + number, e);
         }
     }
 

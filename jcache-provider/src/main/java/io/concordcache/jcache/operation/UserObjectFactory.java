@@ -35,7 +35,7 @@ public final class UserObjectFactory implements AutoCloseable {
         }
         if (object == null) {
             throw new CacheException(
-                    "cache '" + cacheName + "': the factory of the " + what + " returned null:" + factory);
+                    "cache '" + cacheName + "': the factory of the " + what + " returned null: " + factory);
         }
         UserObject<T> userObject = new UserObject<>(object);
         made.add(userObject);

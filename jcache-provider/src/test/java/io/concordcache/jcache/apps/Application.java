@@ -8,17 +8,17 @@ import javax.cache.Caching;
 import javax.cache.configuration.MutableConfiguration;
 import javax.cache.spi.CachingProvider;
 
-/** An application as a server loads it, with a class loader of its own. It has one cache, {@code products}. */
+/** An application that a server loads with its own class loader. It has one cache, {@code products}. */
 public final class Application implements UnaryOperator<String>, AutoCloseable {
     private static final String KEY = "newest";
 
     private final CacheManager manager;
     private final Cache<String, Product> cache;
 
-    /** What it stores. */
+    /** The cached value. */
     public record Product(String name) {}
 
-    /** @param uri of its cache manager; empty for none */
+    /** @param uri the URI of its cache manager; empty for the default */
     public Application(String uri) {
         CachingProvider provider = Caching.getCachingProvider();
         manager = uri.isEmpty()
@@ -32,7 +32,7 @@ public final class Application implements UnaryOperator<String>, AutoCloseable {
                         .setManagementEnabled(true));
     }
 
-    /** Stores a product of this name; returns the name of the one before, or "none". */
+    /** Stores a product with this name; returns the previous product's name, or "none". */
     @Override
     public String apply(String name) {
         Product before = cache.get(KEY);

@@ -5,7 +5,7 @@ import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 
-/** An {@link Application} as a Tomcat runs it: each request stores a product, and is answered with the one before. */
+/** Runs an {@link Application} in Tomcat: each request stores a product and returns the previous one. */
 public final class ShopServlet extends HttpServlet {
     private static final long serialVersionUID = 1;
 

@@ -1,4 +1,4 @@
-/** What tests load by class loaders of its own. */
+/** Applications that tests load with separate class loaders. */
 @NullMarked
 package io.concordcache.jcache.apps;
 

@@ -24,20 +24,20 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** What an application finds in its log, whatever it logs with: real processes, each with one library for logging. */
+/** Checks an application's log output in real processes, each with a different logging library. */
 @Tag("slow")
 class LogLinesIT {
     private static final int MOST = 5;
     private static final String LEADERLESS = "No member has led for";
     private static final Pattern LEVEL = Pattern.compile("\\b(INFO|WARN|WARNING|ERROR|SEVERE)\\b");
-    /** The first line of two, as the JDK writes them. */
+    /** The first of the two lines that the JDK writes per record. */
     private static final Pattern HEAD =
             Pattern.compile("[A-Z][a-z]{2} \\d.* (AM|PM) (io\\.concordcache|concord\\.audit).*");
 
     @TempDir
     Path directory;
 
-    /** What an application logs with; its libraries are in a folder of the same name. */
+    /** A logging library; its jars are in a folder of the same name. */
     enum Library {
         NOTHING("java.util.logging.config.file", "org.apache.ratis.level=INFO", """
                 handlers=java.util.logging.ConsoleHandler
@@ -76,7 +76,7 @@ class LogLinesIT {
             this.file = file;
         }
 
-        /** How a JVM is told to log at INFO, with a level of Ratis' own or without. */
+        /** Returns the JVM options for logging at INFO, optionally with a separate level for Ratis. */
         List<String> options(Path directory, boolean engineToo) throws IOException {
             if (file == null) {
                 return engineToo ? List.of("-D" + property + "=" + engineAtInfo) : List.of();
@@ -90,7 +90,7 @@ class LogLinesIT {
             return List.of("-D" + property + "=" + Files.writeString(to, written));
         }
 
-        /** That of these tests without their own library for logging, and with this one. */
+        /** Returns the test class path with its logging library replaced by this one. */
         String classPath() throws IOException {
             Path folder = Path.of("target", "logging", name().toLowerCase(Locale.ROOT));
             Stream<String> own = Arrays.stream(
@@ -113,7 +113,7 @@ class LogLinesIT {
         return new ProcessBuilder(command).redirectErrorStream(true).start();
     }
 
-    /** The output of each part. */
+    /** Returns the output of each phase. */
     private Map<String, List<String>> run(Library library, String... arguments) throws Exception {
         Map<String, List<String>> parts = new HashMap<>();
         Process application = start(library, false, arguments);

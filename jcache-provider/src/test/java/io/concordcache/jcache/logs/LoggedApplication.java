@@ -13,9 +13,9 @@ import javax.cache.Cache;
 import javax.cache.CacheManager;
 import javax.cache.configuration.MutableConfiguration;
 
-/** An application that starts, uses and ends stores of each kind, and logs to its console. */
+/** An application that starts, uses and closes stores of each kind, and logs to its console. */
 final class LoggedApplication {
-    /** Begins the output of a part, whose name follows. */
+    /** Marks the start of a phase in the output; the phase's name follows. */
     static final String PART = "### ";
 
     private LoggedApplication() {}
@@ -59,7 +59,7 @@ final class LoggedApplication {
         System.out.println(PART + name);
     }
 
-    /** The test has read what it waits for. */
+    /** Waits until the test has seen the output that it expects. */
     private static void awaitLine() throws IOException {
         if (System.in.read() < 0) {
             throw new IOException("the test is gone");

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Timeout;
 class DeadlockAwareLockTest {
     private static final long LONG = TimeUnit.MINUTES.toNanos(1);
 
-    /** Takes a turn, then waits for another. */
+    /** Acquires one lock, then waits for another. */
     private static final class Waiting {
         final AtomicReference<DeadlockAwareLock.Wait> came = new AtomicReference<>();
         private final Thread thread;

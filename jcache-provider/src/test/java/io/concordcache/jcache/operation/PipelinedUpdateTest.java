@@ -24,7 +24,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** An account, of which decisions see balances that never were there, or are no more. */
+/** Uses an account whose updates may see balances that were never stored or have been replaced. */
 @Timeout(60)
 class PipelinedUpdateTest {
     private static final Bytes KEY = Bytes.wrap(new byte[] {1});
@@ -35,10 +35,10 @@ class PipelinedUpdateTest {
     private final AtomicInteger reads = new AtomicInteger();
     private final List<Integer> seen = new CopyOnWriteArrayList<>();
     private final OptimisticUpdater decider = decider();
-    /** Writes of decisions are under way until it is complete. */
+    /** Writes stay in flight until this future completes. */
     private volatile CompletableFuture<Void> network = CompletableFuture.completedFuture(null);
 
-    /** And their answers until this is. */
+    /** Their responses stay in flight until this one completes. */
     private volatile CompletableFuture<Void> wayBack = CompletableFuture.completedFuture(null);
 
     private OptimisticUpdater decider() {
@@ -85,7 +85,7 @@ class PipelinedUpdateTest {
                 .result();
     }
 
-    /** Loses until it has the lock of the key. */
+    /** Loses conflicts until the updater has locked the key. */
     private void contend(int balance) {
         decider.compute(KEY, entry -> {
             setElsewhere(0);
@@ -93,7 +93,7 @@ class PipelinedUpdateTest {
         });
     }
 
-    /** Two withdraw 6 of 10, and the second sees what the first has sent. */
+    /** Two threads each withdraw 6 of 10, and the second sees the first one's in-flight value. */
     private List<CompletableFuture<Integer>> twoUnderWay() {
         setElsewhere(10);
         network = new CompletableFuture<>();
@@ -141,7 +141,7 @@ class PipelinedUpdateTest {
     @Test
     void whoWinsAContendedKeyDoesNotReadIt() {
         await().untilAsserted(
-                        () -> { // a key is contended for a moment only
+                        () -> { // a key is considered contended only briefly
                             contend(10);
                             reads.set(0);
                             assertThat(List.of(withdraw(1), withdraw(1))).containsExactly(9, 8);
