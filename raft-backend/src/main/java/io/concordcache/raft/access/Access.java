@@ -7,7 +7,10 @@ import java.nio.file.Path;
 import java.util.List;
 import org.slf4j.Logger;
 
-/** The grants of a member as its file has them now. Thread-safe, but for {@link #look}. */
+/**
+ * Holds a member's current grants, and reloads them when the access file changes. Thread-safe, except for
+ * {@link #look}.
+ */
 public final class Access {
     private static final Logger LOG = Log.of(Access.class);
 
@@ -24,7 +27,7 @@ public final class Access {
     /**
      * Reads the file.
      *
-     * @throws StartException that names file, line and what is wrong
+     * @throws StartException naming the file, the line and the problem
      */
     public static Access open(Path file) {
         return new Access(file);
@@ -34,17 +37,20 @@ public final class Access {
         return grants;
     }
 
-    /** Reads the file if it has changed, and keeps what it was if it is broken now. Whether something changed. */
+    /**
+     * Reloads the file if it has changed, and keeps the previous grants if it is invalid. Returns whether it was
+     * reloaded.
+     */
     public boolean look() {
         if (!watch.hasChanged()) {
             return false;
         }
         try {
             grants = AccessFile.read(file);
-            LOG.info("access: {} counts as it is now", file);
+            LOG.info("access: reloaded {}", file);
             return true;
         } catch (StartException e) {
-            LOG.warn("access: the new file is refused, and what was read before counts on: {}", e.getMessage());
+            LOG.warn("access: cannot load the changed file; keeping the previous grants: {}", e.getMessage());
             return false;
         }
     }

@@ -69,7 +69,7 @@ final class AccessFile {
     /**
      * Reads the file, and logs a warning for each line that may not mean what its author intended.
      *
-     * @throws StartException that names file, line and what is wrong
+     * @throws StartException naming the file, the line and the problem
      */
     static Grants read(Path file) {
         try {
@@ -79,12 +79,12 @@ final class AccessFile {
         }
     }
 
-    /** As {@link #read}, of a file with this content. */
+    /** As {@link #read}, for a file with this content. */
     static Grants parse(Path file, byte[] bytes, Consumer<String> warnings) {
         try {
             return new AccessFile(file, TextFile.decodeLeniently(bytes), warnings).grants();
         } catch (CharacterCodingException e) {
-            throw new StartException(file + " is no text in UTF-8 or UTF-16", e);
+            throw new StartException(file + " is not UTF-8 or UTF-16 text", e);
         }
     }
 
@@ -151,14 +151,14 @@ final class AccessFile {
     private void hash(String name, String text) {
         String[] hashAndRest = firstWord(text, SPACES);
         if (text.isEmpty() || !(hashAndRest[1].isEmpty() || hashAndRest[1].startsWith("#"))) {
-            throw new IllegalArgumentException("is no name with a hash");
+            throw new IllegalArgumentException("must have a token name and one hash");
         }
         Token token = Token.ofHash(hashAndRest[0]);
         if (tokens.containsKey(name)) {
             throw new IllegalArgumentException("names the token " + Escaped.of(name) + " for the second time");
         }
         if (tokens.values().stream().anyMatch(token::is)) {
-            throw new IllegalArgumentException("has the hash of a token that a line before has");
+            throw new IllegalArgumentException("repeats the hash of an earlier line");
         }
         tokens.put(name, token);
     }
@@ -180,7 +180,7 @@ final class AccessFile {
                         case "read" -> Role.READ;
                         case "write" -> Role.WRITE;
                         case "admin" -> Role.ADMIN;
-                        default -> throw new IllegalArgumentException("has the role '" + Escaped.of(strip(word)) + "'");
+                        default -> throw new IllegalArgumentException("has the unknown role '" + Escaped.of(strip(word)) + "'");
                     });
         }
         return roles;

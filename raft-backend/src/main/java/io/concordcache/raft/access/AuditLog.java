@@ -3,7 +3,7 @@ package io.concordcache.raft.access;
 import io.concordcache.raft.log.Log;
 import org.slf4j.Logger;
 
-/** The log of what administrators do, and of who is refused: a line for each. Thread-safe. */
+/** Logs administrative actions and denied requests, one line each. Thread-safe. */
 public final class AuditLog {
     /** Name of the logger. */
     public static final String NAME = "concord.audit";
@@ -15,9 +15,9 @@ public final class AuditLog {
     /**
      * Writes a line.
      *
-     * @param who the caller, as {@link Grants#name} has it
-     * @param from the address
-     * @param result "done", or "failed: " and why
+     * @param who the caller, as {@link Grants#name} returns it
+     * @param from the caller's address
+     * @param result "done", or "failed: " and the reason
      */
     public static void tell(String who, String from, String what, String result) {
         LOG.info(

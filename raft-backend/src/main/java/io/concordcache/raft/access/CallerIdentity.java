@@ -4,13 +4,13 @@ import io.concordcache.raft.tls.Peer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who asks.
+ * The credentials of a caller.
  *
- * @param peer by its certificate
- * @param token that it showed, null for none
+ * @param peer the identity from its certificate
+ * @param token the token that it presented, or null
  */
 public record CallerIdentity(Peer peer, @Nullable Token token) {
-    /** Whether it has shown nothing at all. */
+    /** Whether the caller presented neither a certificate nor a token. */
     boolean isUnknown() {
         return token == null && peer.equals(Peer.NOBODY);
     }

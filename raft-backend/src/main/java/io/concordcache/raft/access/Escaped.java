@@ -1,12 +1,12 @@
 package io.concordcache.raft.access;
 
-/** Foreign text for one line of a log. */
+/** Escapes untrusted text for a log line. */
 public final class Escaped {
     private static final int LONGEST = 500;
 
     private Escaped() {}
 
-    /** Without anything that could break or disguise a line, or end a text in quotes; of bounded length. */
+    /** Escapes characters that could break or disguise a line or close a quotation, and truncates long text. */
     public static String of(String text) {
         StringBuilder out = new StringBuilder();
         text.codePoints().limit(LONGEST).forEach(c -> append(out, c));

@@ -1,13 +1,13 @@
 package io.concordcache.raft.access;
 
-/** Names with {@code *} for any characters. */
+/** Matches names against patterns in which {@code *} is a wildcard. */
 public final class Glob {
-    /** Stands for any characters, also none. */
+    /** Matches any sequence of characters, including the empty one. */
     public static final char ANY = '*';
 
     private Glob() {}
 
-    /** Linear in memory and without recursion: on a mismatch the last star takes one character more. */
+    /** Matches without recursion or allocation: on a mismatch the last wildcard consumes one more character. */
     public static boolean matches(String pattern, String name) {
         int p = 0;
         int n = 0;

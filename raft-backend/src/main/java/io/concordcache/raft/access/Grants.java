@@ -20,11 +20,11 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What those who are no members may do. Pure: the same question has the same answer.
+ * The permissions of clients, and the access decisions that follow from them. Immutable and free of side effects.
  *
- * @param certificates by name, of a host or the common name of the subject, in lower case
- * @param tokens by their holder's name
- * @param toTokens by the same name
+ * @param certificates grants by host name or common name, in lower case
+ * @param tokens tokens by their holder's name
+ * @param toTokens grants by the token holder's name
  */
 public record Grants(
         Map<String, List<Grant>> certificates, Map<String, Token> tokens, Map<String, List<Grant>> toTokens) {
@@ -51,9 +51,9 @@ public record Grants(
     }
 
     /**
-     * Roles for caches.
+     * Roles on a set of caches.
      *
-     * @param pattern of their names, see {@link Glob}
+     * @param pattern matches the cache names, see {@link Glob}
      */
     public record Grant(Set<Role> roles, String pattern) {
         public Grant {
@@ -61,36 +61,36 @@ public record Grants(
         }
     }
 
-    /** What is known of the caches. */
+    /** Looks up the state that access decisions depend on. */
     public interface Caches {
-        /** Null if there is none of this id, or none is known. */
+        /** Returns the cache with this id, or null if none is known. */
         @Nullable
         CacheInfo cache(long cacheId);
 
-        /** What this part completes, null for nothing. */
+        /** Returns the command that this chunk completes, or null. */
         @Nullable
         Command completedBy(Command.Part last);
     }
 
-    /** The name by which this token is known, null if it is not. */
+    /** Returns the name of the token's holder, or null if the token is unknown. */
     private @Nullable String holder(Token shown) {
         String found = null;
         for (Map.Entry<String, Token> each : tokens.entrySet()) {
-            if (each.getValue().is(shown)) { // and look at the others, so that it takes as long
+            if (each.getValue().is(shown)) { // no early exit, so that timing reveals nothing
                 found = each.getKey();
             }
         }
         return found;
     }
 
-    /** How logs call them. */
+    /** Returns the caller's name for logs. */
     public String name(CallerIdentity who) {
         Token shown = who.token();
         String holder = shown == null ? null : holder(shown);
         return holder == null ? who.peer().toString() : "token " + holder;
     }
 
-    /** All that somebody is granted. */
+    /** Returns all grants of a caller. */
     public List<Grant> of(CallerIdentity who) {
         List<Grant> all = new ArrayList<>();
         for (String name : who.peer().identities()) {
@@ -111,27 +111,27 @@ public record Grants(
     }
 
     /**
-     * Lets a request pass.
+     * Authorizes a request.
      *
-     * @throws RequestRejectedException if it must not, or names a cache that is not known; the message says which role is
+     * @throws RequestRejectedException if it is denied or names an unknown cache; the message says which role is
      *     missing
-     * @throws RuntimeException of {@code caches}
+     * @throws RuntimeException if {@code caches} throws
      */
     public void require(CallerIdentity who, Request request, Caches caches) {
         request.needs(new Check(who, caches));
     }
 
     /**
-     * Lets pass what names caches by their names alone.
+     * Authorizes an operation that refers to caches only by name.
      *
-     * @param asked told what to say what it needs to
-     * @throws RequestRejectedException if it must not; the message says which role is missing
+     * @param asked declares the roles that the operation requires
+     * @throws RequestRejectedException if it is denied; the message says which role is missing
      */
     public void require(CallerIdentity who, Consumer<Needs> asked) {
         asked.accept(new Check(who, UNKNOWN));
     }
 
-    /** What somebody may do with the cache of this name. */
+    /** Returns the caller's roles on the cache of this name. */
     public Set<Role> roles(CallerIdentity who, String cacheName) {
         return new Check(who, UNKNOWN).roles(cacheName);
     }
@@ -186,7 +186,7 @@ public record Grants(
         }
 
         private String missing(Role role, String cacheName) {
-            return "has not the role '" + role.name().toLowerCase(Locale.ROOT) + "' for the cache '"
+            return "lacks role '" + role.name().toLowerCase(Locale.ROOT) + "' on cache '"
                     + Escaped.of(cacheName) + "'";
         }
 
@@ -201,13 +201,13 @@ public record Grants(
         public void cluster() {
             boolean granted = roles(grant -> grant.pattern().equals(ALL)).contains(Role.ADMIN);
             if (!granted) {
-                throw refused("has not the role 'admin' for all caches (*), which administers the cluster");
+                throw refused("lacks role 'admin' on all caches (*), which cluster administration requires");
             }
         }
 
         @Override
         public void membership() {
-            throw refused("is no member; only members may ask for this");
+            throw refused("is not a member; only members may send this request");
         }
 
         @Override
@@ -221,7 +221,7 @@ public record Grants(
         private RequestRejectedException refused(String why) {
             if (who.isUnknown()) {
                 return new RequestRejectedException(
-                        Reason.UNAUTHENTICATED, "who shows neither a certificate nor a token " + why);
+                        Reason.UNAUTHENTICATED, "a client without a certificate or token " + why);
             }
             Token shown = who.token();
             if (shown != null && holder(shown) == null) {
@@ -229,7 +229,7 @@ public record Grants(
                         Reason.UNAUTHENTICATED, "the token is not known to this member; without it the caller " + why);
             }
             return new RequestRejectedException(
-                    Reason.FORBIDDEN, Escaped.of(name(who)) + " " + why + " (file access.file of the member)");
+                    Reason.FORBIDDEN, Escaped.of(name(who)) + " " + why + " (see the member's access.file)");
         }
     }
 }

@@ -5,8 +5,8 @@ import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 
 /**
- * Lines of one kind that others can cause as often as they like: so many in a time at most, of which the next one says how
- * many were left out. Thread-safe.
+ * Limits the rate of log lines that remote peers can trigger at will. The next line written says how many were
+ * suppressed. Thread-safe.
  */
 public final class RateLimitedLogger {
     private final Logger log;
@@ -15,17 +15,17 @@ public final class RateLimitedLogger {
     private final LongSupplier nanoTime;
     private long began;
     private int written;
-    private long leftOut;
+    private long suppressed;
 
-    /** One line in ten seconds. */
+    /** Allows one line every ten seconds. */
     public RateLimitedLogger(Logger log) {
         this(log, 1, Duration.ofSeconds(10), System::nanoTime);
     }
 
     /**
-     * So many lines in that time.
+     * Allows {@code most} lines per interval.
      *
-     * @param pause counts from the first of them
+     * @param pause the interval, which starts with its first line
      */
     public RateLimitedLogger(Logger log, int most, Duration pause) {
         this(log, most, pause, System::nanoTime);
@@ -38,7 +38,7 @@ public final class RateLimitedLogger {
         this.nanoTime = nanoTime;
     }
 
-    /** Whether a line may be written now; else it is counted. */
+    /** Returns whether a line may be written now; otherwise counts it as suppressed. */
     public synchronized boolean isDue() {
         long now = nanoTime.getAsLong();
         if (written == 0 || now - began >= pauseNanos) {
@@ -49,14 +49,14 @@ public final class RateLimitedLogger {
             written++;
             return true;
         }
-        leftOut++;
+        suppressed++;
         return false;
     }
 
-    /** What a line that is due says of those that were left out. */
+    /** Returns the suffix that reports the suppressed lines, and resets their count. */
     public synchronized String others() {
-        long count = leftOut;
-        leftOut = 0;
+        long count = suppressed;
+        suppressed = 0;
         return count == 0 ? "" : " (and " + count + " more of this kind since the last such line)";
     }
 

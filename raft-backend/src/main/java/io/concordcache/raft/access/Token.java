@@ -12,8 +12,8 @@ import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 
 /**
- * A bearer token as a member knows it: the SHA-256 of its text. Tokens are drawn at random and long, so nothing is gained by
- * salt or a slow hash.
+ * A bearer token as a member stores it: the SHA-256 of its text. Tokens are long and random, so a salt or a slow hash
+ * would add nothing.
  */
 public final class Token {
     /** A shorter text could be guessed. */
@@ -27,12 +27,12 @@ public final class Token {
         this.hash = hash;
     }
 
-    /** The token of this text. */
+    /** Hashes the text of a token. */
     public static Token of(String text) {
         try {
             return new Token(MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8)));
         } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException(e); // each JDK has it
+            throw new IllegalStateException(e); // every JDK has SHA-256
         }
     }
 
@@ -42,16 +42,16 @@ public final class Token {
         try {
             hash = HexFormat.of().parseHex(hex);
         } catch (IllegalArgumentException e) {
-            throw new IllegalArgumentException("is no SHA-256, which has 64 hexadecimal digits", e);
+            throw new IllegalArgumentException("is not a SHA-256 hash of 64 hexadecimal digits", e);
         }
         if (hash.length != HASH_BYTES) {
-            throw new IllegalArgumentException("is no SHA-256, which has 64 hexadecimal digits");
+            throw new IllegalArgumentException("is not a SHA-256 hash of 64 hexadecimal digits");
         }
         return new Token(hash);
     }
 
     /**
-     * Reads the text of a client's token: the first line of a file.
+     * Reads a client's token from the first line of a file.
      *
      * @throws StartException if there is none, or it is too short
      */
@@ -70,20 +70,19 @@ public final class Token {
     }
 
     /**
-     * Returns the text of a client's token if it may be one.
+     * Validates and returns the text of a client's token.
      *
-     * @param where it stands, for the message
-     * @throws StartException if it is too short, or is not of visible ASCII
+     * @param where its source, for the error message
+     * @throws StartException if it is too short, or is not visible ASCII
      */
     public static Secret check(Secret text, String where) {
         if (text.value().length() < MIN_LENGTH || !text.value().chars().allMatch(c -> c > ' ' && c < 0x7f)) {
-            throw new StartException(where + " holds no token: at least " + MIN_LENGTH
-                    + " letters, digits and signs without blanks, for example what 'openssl rand -hex 32' prints");
+            throw new StartException(where + " holds no valid token: use at least " + MIN_LENGTH + " printable ASCII characters without spaces, for example from 'openssl rand -hex 32'");
         }
         return text;
     }
 
-    /** Whether it is the same; takes as long wherever they differ. */
+    /** Compares two tokens in constant time. */
     boolean is(Token other) {
         return MessageDigest.isEqual(hash, other.hash);
     }

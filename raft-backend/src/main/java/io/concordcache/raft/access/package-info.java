@@ -1,6 +1,6 @@
 /**
- * Who may do what with which cache: grants from a file, and the decision by them, pure. Knows requests and commands, but no
- * connection.
+ * Authorization: parses grants from the access file and checks requests and commands against them, independent of
+ * connections. Internal: not part of the public API.
  */
 @NullMarked
 package io.concordcache.raft.access;

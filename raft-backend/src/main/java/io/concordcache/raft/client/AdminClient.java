@@ -15,8 +15,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A connection to one server for administration. Unlike {@link ClientStore} it needs no quorum, and it talks to a server that the
- * settings name, not to another member that this server knows.
+ * An administrative connection to one server. Unlike {@link ClientStore} it needs no quorum, and it talks only to a
+ * configured server, not to other members that this server knows.
  */
 public final class AdminClient implements AutoCloseable {
     private final @Nullable Tls tls;
@@ -27,7 +27,7 @@ public final class AdminClient implements AutoCloseable {
     /**
      * Connects to the server that {@link ServerSelector} chooses.
      *
-     * @throws StartException if no server answers within the operation timeout, or all refuse this client
+     * @throws StartException if no server responds within the operation timeout, or all reject this client
      */
     public static AdminClient connect(ClientSettings settings) {
         RatisVersion.warnOnMismatch();
@@ -49,12 +49,12 @@ public final class AdminClient implements AutoCloseable {
                 new Servers(List.of(member), channels, () -> {}), channels, settings.operationTimeout());
     }
 
-    /** The server, by the id that it reports and the address in the settings. */
+    /** Returns the server, with the id that it reports and its configured address. */
     public Member member() {
         return member;
     }
 
-    /** The cluster as that server sees it. */
+    /** Returns the cluster administration, as seen from that server. */
     public ClusterAdmin admin() {
         return admin;
     }

@@ -27,22 +27,22 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
-/** The streams of changes that this client hears, one for each listener. Thread-safe. */
+/** Manages a client's change streams, one per listener. Thread-safe. */
 final class ChangeFeeds {
     private static final Logger LOG = Log.of(ChangeFeeds.class);
-    private static final long LOOK_MILLIS = 200;
+    private static final long CHECK_MILLIS = 200;
 
     private static final long FIRST_ANSWER_NANOS = TimeUnit.MILLISECONDS.toNanos(Servers.ATTEMPT_MILLIS);
 
-    /** Between attempts to reconnect in an outage; there is a feed for each open cache. */
+    /** The delay between reconnect attempts in an outage; there is one feed per open cache. */
     private static final long OUTAGE_PAUSE_MILLIS = 200;
 
     private final Servers servers;
     private final Channels channels;
     private final Reads reads;
     private final ScheduledExecutorService scheduler;
-    /** A feed that is behind for so long is taken from another member. */
-    private final long patienceNanos;
+    /** A feed that lags without progress for this long fails over to another member. */
+    private final long maxLagNanos;
 
     private final Set<Feed> all = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean looking = new AtomicBoolean();
@@ -57,15 +57,15 @@ final class ChangeFeeds {
         this.channels = channels;
         this.reads = reads;
         this.scheduler = scheduler;
-        this.patienceNanos =
+        this.maxLagNanos =
                 Math.min(TimeUnit.MILLISECONDS.toNanos(Servers.ATTEMPT_MILLIS), operationTimeout.toNanos() / 2);
     }
 
-    /** Looks whether the members that are heard stand still, as long as any is. */
+    /** Schedules the next check for stalled feeds, as long as any feed is open. */
     private void lookLater() {
         if (!all.isEmpty() && looking.compareAndSet(false, true)) {
             try {
-                var unused = scheduler.schedule(this::look, LOOK_MILLIS, TimeUnit.MILLISECONDS);
+                var unused = scheduler.schedule(this::look, CHECK_MILLIS, TimeUnit.MILLISECONDS);
             } catch (RejectedExecutionException e) {
                 // the store is closing
             }
@@ -81,7 +81,7 @@ final class ChangeFeeds {
         }
     }
 
-    /** @param near the listener, if it is these: they want to know of indexes too */
+    /** @param near the listener again if it is a near cache, which also needs log indexes; otherwise null */
     Feed open(long cacheId, ChangeListener listener, @Nullable NearCopies near) {
         Feed feed = new Feed(cacheId, listener, near);
         all.add(feed);
@@ -90,7 +90,10 @@ final class ChangeFeeds {
         return feed;
     }
 
-    /** Completes when the feeds of the caches that these commands may have changed have told what happened up to there. */
+    /**
+     * Completes when the feeds of the caches that these commands may have changed have delivered all changes up to this
+     * log index.
+     */
     CompletableFuture<?> heardOf(long index, List<Command> commands) {
         reads.seen(index);
         if (all.isEmpty()) {
@@ -104,15 +107,15 @@ final class ChangeFeeds {
                 .toArray(CompletableFuture<?>[]::new));
     }
 
-    /** Which caches some commands may have changed. */
+    /** Collects the caches that some commands may have changed. */
     private static final class Changed implements Command.Touched {
         private final Set<Long> caches = new HashSet<>();
         private boolean any;
-        private boolean asksForAll;
+        private boolean isBarrier;
 
         private void by(Command command) {
-            any |= command instanceof Command.Part; // nothing is known of what it belongs to
-            asksForAll |= command instanceof Command.Tick;
+            any |= command instanceof Command.Part; // a chunk does not reveal which cache it belongs to
+            isBarrier |= command instanceof Command.Tick;
             command.touches(this);
         }
 
@@ -126,9 +129,9 @@ final class ChangeFeeds {
             caches.add(cacheId);
         }
 
-        /** Who writes a tick changes nothing by it: he wants to have heard all that was before. */
+        /** A tick is a barrier: it changes nothing, and awaits all earlier events of every feed. */
         private boolean isAwaitedBy(Feed feed) {
-            return asksForAll || (feed.isAwaited && (any || caches.contains(feed.cacheId)));
+            return isBarrier || (feed.isAwaited && (any || caches.contains(feed.cacheId)));
         }
     }
 
@@ -136,7 +139,10 @@ final class ChangeFeeds {
         List.copyOf(all).forEach(Feed::close);
     }
 
-    /** The changes of one cache, from one member after another; between two of them some are missed, and that is told. */
+    /**
+     * The change stream of one cache. It fails over between members, and notifies the listener that changes may have
+     * been missed.
+     */
     final class Feed implements CacheStore.Subscription {
         private final long cacheId;
         private final ChangeListener listener;
@@ -146,21 +152,23 @@ final class ChangeFeeds {
         private final AppliedIndex told = new AppliedIndex();
         private final CompletableFuture<Void> opened = new CompletableFuture<>();
         private volatile Channels.@Nullable Stream stream;
-        /** Whether the listener is at work: then it is not the member that is silent. */
+        /** Whether the listener is running, in which case a lag is not the member's fault. */
         private volatile boolean busy;
-        /** When the stream was opened, while it has not answered; else null. */
+        /** When the stream was opened, until its first response; null afterwards. */
         private volatile @Nullable Long unansweredSince;
 
-        /** Guarded by the watching thread: the stream that lagged at the last look, since when, and how far it was. */
+        /**
+         * Confined to the checking thread: the stream that lagged at the last check, since when, and at which index.
+         */
         private Channels.@Nullable Stream behind;
 
         private long behindSince;
-        private long toldBefore;
+        private long deliveredBefore;
         private boolean ended;
         private boolean interruptedBefore;
-        private long heardStamp;
+        private long deliveredStamp;
 
-        /** @param near the listener, if it is these: they want to know of indexes too */
+        /** @param near the listener again if it is a near cache, which also needs log indexes; otherwise null */
         Feed(long cacheId, ChangeListener listener, @Nullable NearCopies near) {
             this.cacheId = cacheId;
             this.listener = listener;
@@ -169,7 +177,7 @@ final class ChangeFeeds {
             this.needsValues = listener.needsValues();
         }
 
-        /** Completes with the first that is heard; fails if the subscription is refused. */
+        /** Completes with the first response; fails if the subscription is rejected. */
         CompletableFuture<Void> opened() {
             return opened;
         }
@@ -185,8 +193,8 @@ final class ChangeFeeds {
         }
 
         /**
-         * Fails over if this member never answers, or lags behind the log index that the client has seen, as when it is paused or
-         * partitioned. The writes of this client wait for it.
+         * Fails over if the member never responds, or lags behind the log index that the client has seen, as when it is
+         * paused or partitioned. This client's writes wait for the feed.
          */
         private void look() {
             Channels.Stream now = stream;
@@ -197,11 +205,11 @@ final class ChangeFeeds {
                 now.abandon();
             } else if (now == null || busy || upTo >= reads.seenIndex()) {
                 behind = null;
-            } else if (now != behind || upTo != toldBefore) {
+            } else if (now != behind || upTo != deliveredBefore) {
                 behind = now;
                 behindSince = System.nanoTime();
-                toldBefore = upTo;
-            } else if (System.nanoTime() - behindSince > patienceNanos) {
+                deliveredBefore = upTo;
+            } else if (System.nanoTime() - behindSince > maxLagNanos) {
                 behind = null;
                 now.close();
             }
@@ -240,12 +248,13 @@ final class ChangeFeeds {
                 if (near != null) {
                     near.beginChanges(changes.index());
                 }
-                long heardBefore = heardStamp;
+                long stampBefore = deliveredStamp;
                 for (Change change : changes.changes()) {
-                    // A member that is behind tells again what the one before has told; copies may come from it too.
-                    if (near != null || change.stamp() > heardBefore) {
+                    // A lagging member repeats changes that its predecessor delivered. A near cache needs them again,
+                    // because it may load entries from that member.
+                    if (near != null || change.stamp() > stampBefore) {
                         listener.changed(change);
-                        heardStamp = Math.max(heardStamp, change.stamp());
+                        deliveredStamp = Math.max(deliveredStamp, change.stamp());
                     }
                 }
                 if (near != null) {
@@ -262,7 +271,7 @@ final class ChangeFeeds {
             if (ended) {
                 return;
             }
-            LOG.debug("the changes of cache {} do not come any more from {}", cacheId, asked, failure);
+            LOG.debug("lost the change stream of cache {} from {}", cacheId, asked, failure);
             interruptedBefore = opened.isDone();
             try {
                 scheduler.execute(

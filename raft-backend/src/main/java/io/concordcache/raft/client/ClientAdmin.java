@@ -20,7 +20,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
-/** Hands administration to a member. */
+/** Forwards a client's administrative requests to a member. */
 final class ClientAdmin implements ClusterAdmin {
     private static final Duration ADMIN_TIMEOUT = Duration.ofSeconds(80);
     private static final Duration RECOVERY_TIMEOUT = Duration.ofSeconds(30);
@@ -46,7 +46,7 @@ final class ClientAdmin implements ClusterAdmin {
         if (servers.ask(new Request.Status(true), timeout) instanceof Response.Status status) {
             return status.status();
         }
-        throw new StoreUnavailableException("a member did not answer as it should");
+        throw new StoreUnavailableException("a member sent an unexpected response");
     }
 
     @Override
@@ -72,7 +72,7 @@ final class ClientAdmin implements ClusterAdmin {
         servers.refresh(operationTimeout);
     }
 
-    /** @throws OutcomeUnknownException the one given, if no leader appears in time */
+    /** @throws OutcomeUnknownException the given one, if no leader is elected within the timeout */
     private void awaitLeader(OutcomeUnknownException unanswered) {
         long deadline = System.nanoTime() + RECOVERY_TIMEOUT.toNanos();
         while (System.nanoTime() - deadline < 0 && !Thread.currentThread().isInterrupted()) {
@@ -97,7 +97,7 @@ final class ClientAdmin implements ClusterAdmin {
                     ? e
                     : new RequestRejectedException(
                             RequestRejectedException.Reason.NO_CLUSTER,
-                            "not finalized: the member that was asked runs an older release; upgrade all members first");
+                            "not finalized: the contacted member runs an older release; upgrade all members first");
         }
         servers.refresh(operationTimeout);
     }
@@ -112,7 +112,7 @@ final class ClientAdmin implements ClusterAdmin {
         change(new Request.Snapshot(id == null ? "" : id));
     }
 
-    /** Asked once: what happened to a change that is not answered must be looked at. */
+    /** Sends the request only once: without a response, the operator must check whether the change took effect. */
     private void change(Request request) {
         Member asked = servers.current();
         try {
@@ -125,11 +125,11 @@ final class ClientAdmin implements ClusterAdmin {
         } catch (ExecutionException | TimeoutException e) {
             servers.next(asked);
             throw e.getCause() instanceof NotSentException
-                    ? new StoreUnavailableException("not done: " + asked + " cannot be reached; call again", e)
-                    : new OutcomeUnknownException("no answer from " + asked + "; look at the status", e);
+                    ? new StoreUnavailableException("not done: " + asked + " cannot be reached; retry", e)
+                    : new OutcomeUnknownException("no response from " + asked + "; check the cluster status", e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new OutcomeUnknownException("interrupted; look at the status", e);
+            throw new OutcomeUnknownException("interrupted; check the cluster status", e);
         }
     }
 }

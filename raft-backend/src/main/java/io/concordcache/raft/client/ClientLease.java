@@ -21,14 +21,17 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The clock and the messages for {@link LeasedCopies}: asks the member that this client talks to for a lease while linearizable
- * reads come, and drops what that member says. Thread-safe; nothing here waits.
+ * Drives {@link LeasedCopies} with a clock and messages: requests and renews a lease from the current member while
+ * linearizable reads arrive, and applies that member's invalidations. Thread-safe and non-blocking.
  */
 final class ClientLease implements Channels.Listener {
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
-    /** A member that knows no leases is asked again after so long. */
+    /** How long to wait before retrying with a member that does not support leases. */
     private static final long UNKNOWN_NANOS = TimeUnit.MINUTES.toNanos(1);
-    /** If wall clock and elapsed time differ by more between two questions, the machine may have been suspended. */
+    /**
+     * If the wall clock and the monotonic clock drift apart by more between two requests, the machine may have been
+     * suspended.
+     */
     private static final long CLOCK_GAP_MILLIS = 200;
 
     private final Servers servers;
@@ -37,7 +40,7 @@ final class ClientLease implements Channels.Listener {
     private final NearCachePool pool;
     private final String name = UUID.randomUUID().toString();
     private final LeasedCopies copies;
-    /** Who was asked last, null for nobody. */
+    /** The member that received the last lease request; null if there was none. */
     private final AtomicReference<@Nullable Member> grantor = new AtomicReference<>();
 
     /** Guarded by this. */
@@ -56,7 +59,7 @@ final class ClientLease implements Channels.Listener {
         }
     }
 
-    /** @param longest how long it may count on a lease at most; not zero */
+    /** @param longest the maximum lease duration; not zero */
     ClientLease(Servers servers, Channels channels, Duration longest, NearCachePool pool) {
         this.pool = pool;
         this.servers = servers;
@@ -65,7 +68,9 @@ final class ClientLease implements Channels.Listener {
         this.copies = new LeasedCopies(TIMEOUT.toNanos());
     }
 
-    /** The copies of one cache, which all its readers share; each has to {@link #close(long)} them. */
+    /**
+     * Returns the leased entries of one cache, which all its readers share; each reader must call {@link #close(long)}.
+     */
     synchronized LeasedCopies.Copies<Entry> open(long cacheId, long maxEntries) {
         Shared shared = caches.computeIfAbsent(cacheId, id -> {
             NearMap<Bytes, LeasedCopies.Copy<Entry>> map =
@@ -89,7 +94,7 @@ final class ClientLease implements Channels.Listener {
         return System.currentTimeMillis() - TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
     }
 
-    /** A read is about to begin: asks for the lease, or for more time, if that is due. */
+    /** Requests or renews the lease if that is due. Called before each read. */
     void reads(long now) {
         LeasedCopies.Ask ask = copies.ask(now);
         if (ask != null) {
@@ -105,13 +110,13 @@ final class ClientLease implements Channels.Listener {
         wallGap = gap;
         if (isLate || (before != null && !before.equals(asked))) {
             end(before);
-            return; // the next read asks anew
+            return; // the next read requests a new lease
         }
         var unused = channels.call(asked, new Request.Lease(name, ask.lease()), TIMEOUT)
                 .whenComplete((response, failure) -> answered(asked, ask, response));
     }
 
-    /** Serves nothing more from before, and tells the member that granted it. */
+    /** Stops serving entries under the current lease, and notifies the member that granted it. */
     private void end(@Nullable Member before) {
         long ended = copies.lost();
         if (before != null && ended != SubLeases.NONE) {
@@ -150,12 +155,12 @@ final class ClientLease implements Channels.Listener {
     @Override
     public void lost(Member member) {
         Member asked = grantor.get();
-        if (asked != null && asked.address().equals(member.address())) { // its id may have been learnt since
+        if (asked != null && asked.address().equals(member.address())) { // by address: its id may have been discovered since
             var unused = copies.lost();
         }
     }
 
-    /** Ends the lease, so that no write waits for it. */
+    /** Releases the lease, so that no write waits for it. */
     void close() {
         end(grantor.get());
     }

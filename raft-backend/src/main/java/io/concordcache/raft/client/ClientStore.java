@@ -68,15 +68,17 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The caches of a cluster whose members run elsewhere. Writes go to the leader under a session of its own, through
- * another member if the leader cannot be reached; reads to one
- * member, another when that fails; changes come as a stream from it.
+ * The store of a client of a remote cluster. Writes go to the leader under the client's own session, through another
+ * member if the leader is unreachable. Reads and change streams use one member, and fail over to another.
  */
 public final class ClientStore implements CacheStore {
     private static final Duration APPEND_TIMEOUT = Duration.ofSeconds(2);
-    /** So many chunks of a copy may be on their way. */
+    /** How many chunks of a backup may be in flight. */
     private static final int AHEAD = 8;
-    /** Until the first chunk comes, for which the member writes its whole state; and until the next. */
+    /**
+     * The timeouts for the first chunk of a backup, before which the member writes its whole state, and for each later
+     * one.
+     */
     private static final long COPY_SECONDS = 600;
 
     private static final long CHUNK_SECONDS = 60;
@@ -95,7 +97,7 @@ public final class ClientStore implements CacheStore {
     private final ChangeFeeds feeds;
     private final ReadBatcher joined;
     private final NearReader.Context readerContext;
-    /** Null if linearizable reads ask a member each time. */
+    /** Null if every linearizable read goes to a member. */
     private final @Nullable ClientLease lease;
 
     private final Observers observers = new Observers();
@@ -106,10 +108,11 @@ public final class ClientStore implements CacheStore {
     private final LifecycleLogger log = new LifecycleLogger(System::nanoTime);
 
     /**
-     * Connects to a cluster and waits until it serves. With {@link ClientSettings#startWithoutServers} it returns after the operation
-     * timeout in any case, in an {@link #outage}.
+     * Connects to a cluster and waits until it is available. With {@link ClientSettings#startWithoutServers} it returns
+     * after the operation timeout in any case, in an {@link #outage}.
      *
-     * @throws StartException if no server answers in time, or they are of another cluster or refuse this client
+     * @throws StartException if no server responds within the timeout, or the servers belong to another cluster or
+     *     reject this client
      */
     public static ClientStore connect(ClientSettings settings) {
         RatisVersion.warnOnMismatch();
@@ -123,7 +126,7 @@ public final class ClientStore implements CacheStore {
             store.log.serves(
                     "a client of cluster '" + settings.clusterName() + "'",
                     store.servers.leader(),
-                    "members " + store.servers.advertised() + ", asks "
+                    "members " + store.servers.advertised() + ", connected to "
                             + store.servers.current().id());
             return store;
         } catch (RequestRejectedException e) {
@@ -217,7 +220,7 @@ public final class ClientStore implements CacheStore {
     }
 
     private void learnEachMember() {
-        long each = Servers.LEARN_EACH.toMillis();
+        long each = Servers.REFRESH_INTERVAL.toMillis();
         var unused = scheduler.scheduleWithFixedDelay(servers::learn, each, each, TimeUnit.MILLISECONDS);
     }
 
@@ -294,7 +297,10 @@ public final class ClientStore implements CacheStore {
         return near == null ? CacheStore.super.reader(cacheId, null) : new NearReader(cacheId, near, readerContext);
     }
 
-    /** Checks that a read of this level may begin, and returns the same check for while it waits. */
+    /**
+     * Checks that a read of this level may begin, and returns the check so that it can be repeated while the read
+     * waits.
+     */
     private Runnable availability(ReadLevel level) {
         long began = System.nanoTime();
         servers.checkAvailable(level, began);
@@ -325,7 +331,7 @@ public final class ClientStore implements CacheStore {
                 failure -> end.complete(
                         failure == null
                                 ? null
-                                : new StoreUnavailableException("not read: " + asked + " does not answer", failure)));
+                                : new StoreUnavailableException("not read: " + asked + " does not respond", failure)));
         stream[0].more(2);
         StoreException failure;
         try {
@@ -334,7 +340,7 @@ public final class ClientStore implements CacheStore {
         } catch (StoreUnavailableException e) {
             failure = e;
         } catch (TimeoutException | ExecutionException e) {
-            failure = new StoreUnavailableException("not read: the keys did not come in time from " + asked, e);
+            failure = new StoreUnavailableException("not read: timed out waiting for the keys from " + asked, e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             failure = new StoreUnavailableException("not read: interrupted", e);
@@ -353,7 +359,7 @@ public final class ClientStore implements CacheStore {
     public void copyTo(OutputStream out) throws IOException {
         checkOpen();
         Member asked = servers.current();
-        // A response, or at the end an Optional of the failure.
+        // Holds responses, and finally an Optional of the failure.
         BlockingQueue<Object> answers = new LinkedBlockingQueue<>();
         try (Channels.Stream stream = channels.stream(
                 asked, new Request.Backup(), answers::add, failure -> answers.add(Optional.ofNullable(failure)))) {
@@ -372,7 +378,7 @@ public final class ClientStore implements CacheStore {
             }
             if (answer instanceof Optional<?> failure && failure.isPresent()) {
                 throw new StoreUnavailableException(
-                        "not copied: " + asked + " does not answer any more", (Throwable) failure.get());
+                        "backup failed: " + asked + " stopped responding", (Throwable) failure.get());
             }
         } catch (StoreUnavailableException e) {
             servers.streamFailed(asked);
@@ -384,12 +390,12 @@ public final class ClientStore implements CacheStore {
         try {
             Object answer = answers.poll(seconds, TimeUnit.SECONDS);
             if (answer == null) {
-                throw new StoreUnavailableException("not copied: nothing came for " + seconds + " s from " + asked);
+                throw new StoreUnavailableException("backup failed: no data for " + seconds + " s from " + asked);
             }
             return answer;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new StoreUnavailableException("not copied: interrupted", e);
+            throw new StoreUnavailableException("backup failed: interrupted", e);
         }
     }
 
@@ -400,7 +406,7 @@ public final class ClientStore implements CacheStore {
             reads.clock().observed(list.nowMillis());
             return list.caches();
         }
-        throw new StoreUnavailableException("not read: a member did not answer as it should");
+        throw new StoreUnavailableException("not read: a member sent an unexpected response");
     }
 
     @Override
@@ -433,7 +439,7 @@ public final class ClientStore implements CacheStore {
                 throw e;
             }
         }
-        return CacheDefinition.named(name); // the server is of 0.2.0
+        return CacheDefinition.named(name); // the server runs 0.2.0
     }
 
     @Override
@@ -489,7 +495,7 @@ public final class ClientStore implements CacheStore {
             feed.close();
             throw e.getCause() instanceof StoreException failure
                     ? Answers.rethrown(failure)
-                    : new StoreUnavailableException("not subscribed: no member answers", e);
+                    : new StoreUnavailableException("not subscribed: no member responds", e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             feed.close();

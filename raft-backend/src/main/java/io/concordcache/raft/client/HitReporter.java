@@ -32,10 +32,10 @@ final class HitReporter {
     /** A miss usually leads to a write and an eviction, so the hits before it are more urgent. */
     private static final long DELAY_AFTER_MISS_MILLIS = 10;
 
-    /** Of keys in one report; more hits are sampled. */
+    /** The maximum size of the keys in one report; further hits are sampled. */
     private static final int MAX_BYTES = 32 << 10;
 
-    /** Of the blocks of hits that {@link ReadKeys} announces: as many as fill its ring. */
+    /** The maximum number of blocks of hits that {@link ReadKeys} announces per report: enough to fill its ring. */
     private static final int MAX_BLOCKS = 4;
 
     private static final int KEY_OVERHEAD = 8;
@@ -48,7 +48,7 @@ final class HitReporter {
     private final AtomicBoolean scheduled = new AtomicBoolean();
     private final AtomicBoolean scheduledSoon = new AtomicBoolean();
 
-    /** Of the scheduler's thread. */
+    /** Confined to the scheduler's thread. */
     private CompletableFuture<?> inFlight = CompletableFuture.completedFuture(null);
 
     /** The scheduler must have one thread. */
@@ -58,7 +58,7 @@ final class HitReporter {
         this.scheduler = scheduler;
     }
 
-    /** Starts to record for one reader of a cache; to be closed. */
+    /** Starts recording for one reader of a cache. The caller must close the recorder. */
     Recorder open(long cacheId) {
         Recorder recorder = new Recorder(cacheId);
         recorders.add(recorder);

@@ -20,8 +20,8 @@ import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads of one cache, those below {@link ReadLevel#LINEARIZABLE} from copies as far as there are some. Hears of changes
- * from the first such read on.
+ * Reads one cache through the client's near cache. Linearizable reads use leased entries; weaker reads use entries of
+ * bounded staleness, and the first of them subscribes to the cache's changes.
  */
 final class NearReader implements EntryReader {
     private static final Duration FENCE_TIMEOUT = Duration.ofSeconds(2);
@@ -45,7 +45,7 @@ final class NearReader implements EntryReader {
     private volatile boolean ended;
 
     /**
-     * The parts of a client that all its readers share.
+     * The components of a client that all its readers share.
      *
      * @param lease null if the client takes no leases
      */
@@ -127,13 +127,15 @@ final class NearReader implements EntryReader {
         return copy;
     }
 
-    /** What the log has not ended yet the clock may have. */
+    /** An entry may have expired by the clock before the log has removed it. */
     private boolean mayHaveEnded(long expiresAtMillis) {
         return expiresAtMillis != Expiry.NEVER
                 && expiresAtMillis <= reads.clock().latest();
     }
 
-    /** The version of the copy, so that one which is read twice need not be decoded the third time. */
+    /**
+     * Returns the version of the near-cache entry, so that a value that is read twice need not be decoded a third time.
+     */
     @Override
     public long revision(Bytes key) {
         LeasedCopies.Copy<Entry> copy = leased == null || ended ? null : leased.get(key, System.nanoTime());

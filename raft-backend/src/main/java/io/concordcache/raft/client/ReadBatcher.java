@@ -21,18 +21,19 @@ import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Linearizable reads of single keys. Those of many threads leave in few messages: while some are under way, others wait and leave
- * together. Each begins before its message leaves, so it sees all that was acknowledged before. Thread-safe.
+ * Batches linearizable single-key reads: while enough requests are in flight, further reads queue and are sent
+ * together. Each read begins before its request is sent, so it sees every write that was acknowledged before it.
+ * Thread-safe.
  */
 final class ReadBatcher {
-    private static final int MOST_KEYS = 256;
-    private static final int MOST_UNDER_WAY = 2;
+    private static final int MAX_KEYS = 256;
+    private static final int MAX_IN_FLIGHT = 2;
 
     /**
-     * What was read.
+     * The result of a read.
      *
      * @param entry null if there is none
-     * @param kept whether it may be kept under the lease
+     * @param kept whether it may be cached under the lease
      */
     record Found(@Nullable Entry entry, boolean kept) {}
 
@@ -56,16 +57,16 @@ final class ReadBatcher {
     private final Channels channels;
     private final Reads reads;
     private final Duration operationTimeout;
-    /** For an answer to those that left together. */
-    private final Duration patience;
+    /** The timeout of one batch. */
+    private final Duration batchTimeout;
 
     private final Queue<Wanted> waiting = new ArrayDeque<>();
-    private int underWay;
+    private int inFlight;
 
     ReadBatcher(Servers servers, Channels channels, Reads reads, Duration operationTimeout) {
         this.operationTimeout = operationTimeout;
-        // A member without a majority answers late. Who gives up ends the connection, and what else is under way on it.
-        this.patience = operationTimeout.dividedBy(2);
+        // A member without a quorum responds late, and a timeout closes the connection, failing all other calls on it.
+        this.batchTimeout = operationTimeout.dividedBy(2);
         this.servers = servers;
         this.channels = channels;
         this.reads = reads;
@@ -74,7 +75,7 @@ final class ReadBatcher {
     /**
      * Reads a key; blocks.
      *
-     * @param lease under which it is to be kept; {@link SubLeases#NONE} if it is not
+     * @param lease the lease under which to cache the entry, or {@link SubLeases#NONE}
      */
     Found read(long cacheId, Bytes key, long lease) {
         servers.checkOpen();
@@ -90,7 +91,7 @@ final class ReadBatcher {
         if (found != null) {
             return found;
         }
-        // Alone, at whichever member answers, with an error that says what is wrong.
+        // Retry without batching, with failover and with an error that names the cause.
         Duration left = operationTimeout.minusNanos(System.nanoTime() - began);
         return new Found(
                 reads.read(cacheId, List.of(key), ReadLevel.LINEARIZABLE, left)
@@ -101,7 +102,7 @@ final class ReadBatcher {
 
     private @Nullable Found await(Wanted wanted, Runnable checkAvailable) {
         try {
-            return CircuitBreaker.<@Nullable Found>poll(wanted, patience.toNanos(), checkAvailable);
+            return CircuitBreaker.<@Nullable Found>poll(wanted, batchTimeout.toNanos(), checkAvailable);
         } catch (ExecutionException | TimeoutException e) {
             return null;
         } catch (InterruptedException e) {
@@ -116,17 +117,17 @@ final class ReadBatcher {
         }
     }
 
-    /** Those that leave together now; none if enough are under way. */
+    /** Returns the next batch; empty if enough requests are in flight. */
     private List<Wanted> next() {
         synchronized (waiting) {
-            Wanted first = underWay >= MOST_UNDER_WAY ? null : waiting.poll();
+            Wanted first = inFlight >= MAX_IN_FLIGHT ? null : waiting.poll();
             if (first == null) {
                 return List.of();
             }
-            underWay++;
+            inFlight++;
             List<Wanted> together = new ArrayList<>();
             together.add(first);
-            for (int left = waiting.size(); left > 0 && together.size() < MOST_KEYS; left--) {
+            for (int left = waiting.size(); left > 0 && together.size() < MAX_KEYS; left--) {
                 Wanted each = waiting.remove();
                 if (each.goesWith(first)) {
                     together.add(each);
@@ -146,13 +147,13 @@ final class ReadBatcher {
         Member asked = servers.current();
         CompletableFuture<Response> answer;
         try {
-            answer = channels.call(asked, request, patience);
+            answer = channels.call(asked, request, batchTimeout);
         } catch (RuntimeException e) {
             answer = CompletableFuture.failedFuture(e);
         }
         var unused = answer.whenComplete((response, failure) -> {
             synchronized (waiting) {
-                underWay--;
+                inFlight--;
             }
             if (failure != null) {
                 servers.next(asked);

@@ -11,17 +11,17 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Reads at one member, and what this client has seen of the log by whatever way. Thread-safe. */
+/** Reads from a member, and tracks the highest log index and timestamps that this client has seen. Thread-safe. */
 final class Reads {
     private final Servers servers;
     private final Duration operationTimeout;
     private final LeaderClock clock = new LeaderClock(System::currentTimeMillis, System::nanoTime);
-    /** The newest index of the log that this client has seen anything of. */
+    /** The highest log index that this client has seen. */
     private final AtomicLong newest = new AtomicLong();
-    /** The newest version of an entry that was read. */
+    /** The highest version of any entry that was read. */
     private final AtomicLong lastStamp = new AtomicLong();
 
-    /** The newest load stamp that a member of this cluster has sent. */
+    /** The highest load timestamp that a member of this cluster has sent. */
     private final AtomicLong loadStamp = new AtomicLong();
 
     Reads(Servers servers, Duration operationTimeout) {
@@ -29,17 +29,17 @@ final class Reads {
         this.operationTimeout = operationTimeout;
     }
 
-    /** A session goes on where it was, whichever member answers. */
+    /** Returns the log index that a member must have applied, so that session reads stay monotonic across members. */
     long minIndex(ReadLevel level) {
         return level == ReadLevel.SESSION ? seenIndex() : 0;
     }
 
-    /** An entry or null for each key; an answer that has them all. */
+    /** Returns a response with an entry or null for each key. */
     Response.Entries read(long cacheId, List<Bytes> keys, ReadLevel level) {
         return read(cacheId, keys, level, operationTimeout);
     }
 
-    /** As well, in this time. */
+    /** As {@link #read(long, List, ReadLevel)}, with this timeout. */
     Response.Entries read(long cacheId, List<Bytes> keys, ReadLevel level, Duration timeout) {
         return answered(
                 servers.read(new Request.Read(cacheId, keys, level, minIndex(level)), level, timeout), keys.size());
@@ -47,13 +47,13 @@ final class Reads {
 
     private Response.Entries answered(Response response, int keys) {
         if (!(response instanceof Response.Entries entries) || entries.entries().size() != keys) {
-            throw new StoreUnavailableException("not read: a member answered " + response);
+            throw new StoreUnavailableException("not read: unexpected response " + response);
         }
         answered(entries);
         return entries;
     }
 
-    /** Learns from an answer how far the log and its clock are. */
+    /** Records the log index, the leader's time and the timestamps of a response. */
     void answered(Response.Entries entries) {
         seen(entries.upTo());
         clock.observed(entries.nowMillis());
@@ -65,7 +65,7 @@ final class Reads {
         }
     }
 
-    /** The client knows of this index now, and so of all before it. */
+    /** Records that the client has seen the log up to this index. */
     void seen(long index) {
         if (index > newest.get()) {
             newest.accumulateAndGet(index, Math::max);
@@ -76,7 +76,7 @@ final class Reads {
         return newest.get();
     }
 
-    /** Sessions need not go on where they were. */
+    /** Forgets the session's position, because a new cluster has replaced the old one. */
     void beganAnew() {
         newest.set(0);
         lastStamp.set(0);

@@ -19,7 +19,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** A client's probe for a quorum: asks all known members in parallel for a linearizable read, so that a silent one delays nothing. */
+/**
+ * A client's probe for a quorum: sends a linearizable read to all known members in parallel, so that an unresponsive
+ * one delays nothing.
+ */
 final class ServerProbe implements CircuitBreaker.Probe {
     private static final long ROUND_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
@@ -31,7 +34,10 @@ final class ServerProbe implements CircuitBreaker.Probe {
     private final Map<Member, String> failures = new ConcurrentHashMap<>();
     private long nextRound = System.nanoTime();
 
-    /** @param attempt no shorter than that of other calls, because a timeout closes the connection that they share */
+    /**
+     * @param attempt the timeout per member; no shorter than that of other calls, because a timeout closes their shared
+     *     connection
+     */
     ServerProbe(Servers servers, Channels channels, Duration attempt) {
         this.servers = servers;
         this.channels = channels;
@@ -48,13 +54,13 @@ final class ServerProbe implements CircuitBreaker.Probe {
         try {
             return answered.await(nanos, TimeUnit.NANOSECONDS);
         } catch (InterruptedException e) {
-            return false; // only the breaker ends its probe
+            return false; // only the breaker stops its probe
         }
     }
 
     private void round() {
         if (!asked.isEmpty()) {
-            servers.learnFromAll(); // the members may be others by now
+            servers.learnFromAll(); // the membership may have changed
         }
         Set<Member> known = Set.copyOf(servers.known());
         asked.keySet().retainAll(known);
@@ -69,13 +75,13 @@ final class ServerProbe implements CircuitBreaker.Probe {
         }
     }
 
-    /** A rejection counts as a success: calls get it just as fast, and it says more. */
+    /** A rejection counts as a success: calls receive it just as fast, and it is more informative. */
     private void completed(Member member, @Nullable Response response, @Nullable Throwable failure) {
         if (failure != null) {
             failures.put(
-                    member, member + " does not answer (" + Causes.of(failure).getMessage() + ")");
+                    member, member + " does not respond (" + Causes.of(failure).getMessage() + ")");
         } else if (response != null && Replies.failure(response) instanceof StoreUnavailableException unavailable) {
-            failures.put(member, member + " answers: " + unavailable.getMessage());
+            failures.put(member, member + " responds: " + unavailable.getMessage());
         } else {
             servers.quorumAt(member);
             answered.countDown();
@@ -85,7 +91,7 @@ final class ServerProbe implements CircuitBreaker.Probe {
     @Override
     public String failure() {
         return servers.known().stream()
-                .map(member -> failures.getOrDefault(member, member + " does not answer"))
+                .map(member -> failures.getOrDefault(member, member + " does not respond"))
                 .collect(Collectors.joining("; "));
     }
 }

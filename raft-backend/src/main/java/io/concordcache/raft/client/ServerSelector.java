@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * log. So a list that includes dead servers, or ones that restarted empty, still leads to a survivor.
  */
 final class ServerSelector {
-    /** After the first answer, how long to wait for a better one. */
+    /** How long to wait for a better response after the first one. */
     private static final Duration GRACE = Duration.ofSeconds(1);
 
     private static final Duration RETRY_PAUSE = Duration.ofMillis(50);
@@ -32,7 +32,7 @@ final class ServerSelector {
     private final ClientSettings settings;
     private final Channels channels;
 
-    /** What probing one server gave: an answer or a failure. */
+    /** The result of probing one server: a response or a failure. */
     private record Probe(
             Member server,
             Response.@Nullable Here answer,
@@ -45,7 +45,7 @@ final class ServerSelector {
         }
 
         String why() {
-            return failure == null ? server + " gave an unexpected answer" : String.valueOf(failure.getMessage());
+            return failure == null ? server + " sent an unexpected response" : String.valueOf(failure.getMessage());
         }
     }
 
@@ -55,9 +55,9 @@ final class ServerSelector {
     }
 
     /**
-     * Blocks for the operation timeout at most.
+     * Selects a server. Blocks for the operation timeout at most.
      *
-     * @throws StartException if no server answers, or all refuse this client
+     * @throws StartException if no server responds, or all reject this client
      */
     Member select() {
         long deadline = System.nanoTime() + settings.operationTimeout().toNanos();
@@ -72,7 +72,7 @@ final class ServerSelector {
                 throw new StartException("cannot use the servers " + settings.servers() + ": " + why);
             }
             if (deadline - System.nanoTime() < 2 * RETRY_PAUSE.toNanos()) {
-                throw new StartException("no server of " + settings.servers() + " answers within "
+                throw new StartException("no server of " + settings.servers() + " responds within "
                         + settings.operationTimeout().toMillis() + " ms: " + why);
             }
             LockSupport.parkNanos(RETRY_PAUSE.toNanos());

@@ -33,31 +33,35 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * The members that a client knows: which one it asks, another when that fails, and which one leads. Thread-safe.
+ * Tracks the members that a client knows, the leader, and the member in use, and fails over between them. Thread-safe.
  *
- * <p>The client uses the addresses that members advertise. While none of them answers, it is <em>indirect</em>: it uses the
- * configured addresses, which may be mapped ports or load balancers, and assumes nothing about the member behind each.
+ * <p>The client uses the addresses that members advertise. While none of them responds, it is <em>indirect</em>: it
+ * uses the configured addresses, which may be mapped ports or load balancers, and assumes nothing about the member
+ * behind each.
  */
 final class Servers {
-    /** After so long without an answer another member is asked. */
+    /** How long to wait for a response before failing over. */
     static final long ATTEMPT_MILLIS = 2000;
 
     static final long PAUSE_MILLIS = 20;
 
-    /** How often a client asks who the members are, when nothing fails. */
-    static final Duration LEARN_EACH = Duration.ofSeconds(2);
+    /** How often a client refreshes the member list while nothing fails. */
+    static final Duration REFRESH_INTERVAL = Duration.ofSeconds(2);
 
     private static final Logger LOG = Log.of(Servers.class);
-    private static final Duration LEARN_TIMEOUT = Duration.ofSeconds(1);
-    private static final long LEARN_AGAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+    private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(1);
+    private static final long MIN_PROBE_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
-    /** In an outage a member counts as reachable for so long after an answer; they are asked several times a second then. */
+    /**
+     * In an outage a member counts as reachable for this long after a response; members are then probed several times a
+     * second.
+     */
     private static final long REACHABLE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /** A list that nobody has confirmed for so long may be of a cluster that is no more. */
+    /** A member list that has not been confirmed for this long may belong to a cluster that no longer exists. */
     static final Duration STALE = Duration.ofSeconds(10);
 
-    /** How long {@link #refresh} waits for an advertised address to answer; a later answer still counts. */
+    /** How long {@link #refresh} waits for an advertised address to respond; a later response still takes effect. */
     private static final long DIRECT_WAIT_MILLIS = 300;
 
     private final List<Member> named;
@@ -65,13 +69,13 @@ final class Servers {
     private final Runnable checkOpen;
     private final CircuitBreaker breaker;
     private final AtomicInteger turn = new AtomicInteger();
-    private final AtomicLong learnAgain = new AtomicLong(System.nanoTime());
-    /** Of the newest list of members. Guarded by this. */
+    private final AtomicLong nextProbeAt = new AtomicLong(System.nanoTime());
+    /** The log index of the newest member list. Guarded by this. */
     private long configurationIndex = -1;
-    /** When that was heard last. Guarded by this. */
-    private long heardAt;
+    /** When that list was last confirmed. Guarded by this. */
+    private long confirmedAt;
 
-    /** Members of any other cluster refuse this client. */
+    /** Members of any other cluster reject this client. */
     private volatile ClusterId clusterId = ClusterId.NONE;
 
     private volatile Runnable onNewCluster = () -> {};
@@ -87,15 +91,15 @@ final class Servers {
     /** The addresses in use: the advertised ones, or the configured ones while indirect. */
     private volatile List<Member> known;
 
-    /** Completes when an advertised address has answered the latest round of probes, or all have failed. */
+    /** Completes when an advertised address has responded to the latest round of probes, or all have failed. */
     private volatile CompletableFuture<?> directProbes = CompletableFuture.completedFuture(null);
 
     private volatile @Nullable Member leader;
 
-    /** When any member last answered a probe, with or without a quorum. */
+    /** When any member last responded to a probe, with or without a quorum. */
     private volatile long answeredAt = System.nanoTime() - REACHABLE_NANOS;
 
-    /** Without a circuit breaker. */
+    /** Creates an instance without a circuit breaker. */
     Servers(List<Member> named, Channels channels, Runnable checkOpen) {
         this(named, channels, checkOpen, CircuitBreaker.disabled());
     }
@@ -112,17 +116,17 @@ final class Servers {
         channels.identify(() -> clusterId);
     }
 
-    /** @param listener runs before the client turns to a cluster that has replaced its own; must not block */
+    /** @param listener runs before the client switches to a cluster that has replaced its own; must not block */
     void onNewCluster(Runnable listener) {
         onNewCluster = listener;
     }
 
-    /** @param listener hears the load stamps in the probe answers of this client's cluster; must not block */
+    /** @param listener receives the load timestamps in probe responses from this client's cluster; must not block */
     void onLoadStamp(LongConsumer listener) {
         onLoadStamp = listener;
     }
 
-    /** Learns of the members that the settings do not name. */
+    /** Fetches the member list, which may include members that are not configured. Blocks. */
     void refresh(Duration timeout) {
         var unused = ask(new Request.Probe(null), timeout);
         var unusedToo = directProbes
@@ -144,7 +148,7 @@ final class Servers {
         CompletableFuture<@Nullable Void> done = new CompletableFuture<>();
         directProbes = done;
         CompletableFuture<?>[] probes = advertised.stream()
-                .map(member -> probed(member, channels.call(member, new Request.Probe(null), LEARN_TIMEOUT))
+                .map(member -> probed(member, channels.call(member, new Request.Probe(null), PROBE_TIMEOUT))
                         .thenRun(() -> {
                             if (!indirect) {
                                 done.complete(null);
@@ -155,8 +159,9 @@ final class Servers {
     }
 
     /**
-     * An older list is of a member that lags, and another cluster id of whoever has reused an address. Either counts when nobody
-     * confirms what is known here; another cluster also when it has taken over most addresses.
+     * Processes a probe response. An older member list comes from a lagging member, and another cluster id from a
+     * process that has reused an address. Either is accepted only when the known list is stale; another cluster also
+     * when it has taken over most addresses.
      */
     synchronized void heard(Member asked, Response.Here here, long now) {
         ClusterId id = here.clusterId();
@@ -169,7 +174,7 @@ final class Servers {
         boolean isDoubtful = isOther
                 ? !hasMostAddresses(here)
                 : id.epoch() <= clusterId.epoch() && here.configurationIndex() < configurationIndex;
-        if (here.all().isEmpty() || (isDoubtful && now - heardAt < STALE.toNanos())) {
+        if (here.all().isEmpty() || (isDoubtful && now - confirmedAt < STALE.toNanos())) {
             return;
         }
         if (isOther) {
@@ -189,7 +194,7 @@ final class Servers {
         if (details != null) {
             onLoadStamp.accept(details.loadStamp());
         }
-        heardAt = now;
+        confirmedAt = now;
         configurationIndex = here.configurationIndex();
         advertised = here.all();
         chooseAddresses(asked);
@@ -226,7 +231,8 @@ final class Servers {
     }
 
     /**
-     * Asks who the members are, does not wait: they come and go, and once all that are known here have gone nobody could tell.
+     * Refreshes the member list in the background. With dynamic membership, the client would be stranded once all
+     * members that it knows have left.
      */
     void learn() {
         Member asked = current();
@@ -241,11 +247,11 @@ final class Servers {
         if (indirect) {
             probeAdvertised();
         } else if (leading != null && isUnreachable(leading)) {
-            var unusedToo = probed(leading, channels.call(leading, new Request.Probe(null), LEARN_TIMEOUT));
+            var unusedToo = probed(leading, channels.call(leading, new Request.Probe(null), PROBE_TIMEOUT));
         }
     }
 
-    /** A load balancer keeps a connection to a member that is cut off from the others; a new one may reach another member. */
+    /** A load balancer keeps a connection to a partitioned member; a new connection may reach another member. */
     private void leaveIfLeaderless(Member asked, Response.Here here) {
         boolean isLeaderless = here.leader() == null;
         if (wasLeaderless.getAndSet(isLeaderless) && isLeaderless) {
@@ -253,9 +259,9 @@ final class Servers {
         }
     }
 
-    /** Nobody called, so this is no part of a trace. */
+    /** Sends a background probe, which belongs to no trace. */
     private CompletableFuture<Response> ask(Member member) {
-        return probed(member, channels.callPatiently(member, new Request.Probe(null), LEARN_TIMEOUT));
+        return probed(member, channels.callPatiently(member, new Request.Probe(null), PROBE_TIMEOUT));
     }
 
     private CompletableFuture<Response> probed(Member member, CompletableFuture<Response> probe) {
@@ -268,16 +274,22 @@ final class Servers {
         });
     }
 
-    /** The connection to one has ended, and perhaps it with it: the others are asked while there are any. Does not wait. */
+    /**
+     * Called when a connection closes. Its member may have left, so the others are probed while they still exist. Does
+     * not block.
+     */
     void lost() {
         learnFromAll();
     }
 
-    /** One does not serve this client: asks all members, those of the settings too, whose names may stand for new members. */
+    /**
+     * Probes all members after one has failed this client, including the configured ones, whose host names may resolve
+     * to new members.
+     */
     void learnFromAll() {
-        long due = learnAgain.get();
+        long due = nextProbeAt.get();
         long now = System.nanoTime();
-        if (now - due < 0 || !learnAgain.compareAndSet(due, now + LEARN_AGAIN_NANOS)) {
+        if (now - due < 0 || !nextProbeAt.compareAndSet(due, now + MIN_PROBE_INTERVAL_NANOS)) {
             return;
         }
         Set<Member> others = new LinkedHashSet<>(known);
@@ -292,17 +304,17 @@ final class Servers {
         checkOpen.run();
     }
 
-    /** The members, by the addresses that they advertise. */
+    /** Returns the members with their advertised addresses. */
     List<Member> advertised() {
         return advertised;
     }
 
-    /** The addresses in use. */
+    /** Returns the addresses in use. */
     List<Member> known() {
         return known;
     }
 
-    /** Null if it is not known. */
+    /** Returns the leader, or null if it is unknown. */
     @Nullable
     Member leader() {
         return leader;
@@ -318,19 +330,19 @@ final class Servers {
         return !reachable.getOrDefault(member.address(), true);
     }
 
-    /** The leader if it is known and can be reached, or else who is asked now. */
+    /** Returns the leader if it is known and reachable, otherwise the member in use. */
     Member leaderOrCurrent() {
         Member target = leader;
         return target == null || needsForwarding() ? current() : target;
     }
 
-    /** Who is asked now. */
+    /** Returns the member in use. */
     Member current() {
         List<Member> all = known;
         return all.get(Math.floorMod(turn.get(), all.size()));
     }
 
-    /** Another is asked from now on, if this one still is. */
+    /** Fails over to another member, if this one is still in use. */
     void next(Member failed) {
         int now = turn.get();
         if (current().equals(failed)) {
@@ -339,7 +351,9 @@ final class Servers {
         learnFromAll();
     }
 
-    /** A client that cannot reach the leader skips the members whose last probe failed, and may come back to the same one. */
+    /**
+     * A client that cannot reach the leader skips the members whose last probe failed, and may return to the same one.
+     */
     private int stepsToReachable(int from) {
         List<Member> all = known;
         for (int steps = 1; needsForwarding() && !indirect && steps <= all.size(); steps++) {
@@ -350,7 +364,10 @@ final class Servers {
         return 1;
     }
 
-    /** A stream has failed. Behind a load balancer the next one needs a new connection to reach another member. */
+    /**
+     * Fails over after a stream has failed. Behind a load balancer the next stream needs a new connection to reach
+     * another member.
+     */
     void streamFailed(Member asked) {
         if (indirect) {
             channels.reconnectStreams(asked);
@@ -358,7 +375,10 @@ final class Servers {
         next(asked);
     }
 
-    /** The probe has found a quorum through this member; after an outage the others may still be silent. */
+    /**
+     * Switches to the member through which the probe found a quorum; after an outage the others may still be
+     * unresponsive.
+     */
     void quorumAt(Member member) {
         int index = known.indexOf(member);
         if (index >= 0 && breaker.outage() != null) {
@@ -367,23 +387,23 @@ final class Servers {
         }
     }
 
-    /** No answer came to an entry of the log. */
+    /** Fails over after a log entry got no response. */
     void failed(Member asked) {
         leader = null;
         next(asked);
     }
 
-    /** The answer to a forwarded entry does not tell who leads. */
+    /** Processes the response to a forwarded entry, which does not identify the leader. */
     void forwarded(Member asked, Response response) {
         if (indirect && response instanceof Response.NotLeader) {
-            channels.reconnect(asked); // a member of 0.2.0; a load balancer may have one that forwards
+            channels.reconnect(asked); // a 0.2.0 member; the load balancer may have another that forwards
         }
         if (response instanceof Response.NotLeader || Replies.failure(response) instanceof StoreUnavailableException) {
             next(asked);
         }
     }
 
-    /** What an answer to an entry of the log tells of who leads. */
+    /** Updates the known leader from the response to a log entry. */
     void redirect(Member asked, Response response) {
         if (response instanceof Response.Appended) {
             leader = asked;
@@ -398,15 +418,15 @@ final class Servers {
         }
     }
 
-    /** Whether calls fail at once now. */
+    /** Whether calls currently fail fast. */
     boolean isInOutage() {
         return breaker.outage() != null;
     }
 
     /**
-     * For a read of this level that began at this {@link System#nanoTime}, before and while it waits.
+     * Checks a read of this level that began at this {@link System#nanoTime}; called before and while it waits.
      *
-     * @throws StoreUnavailableException in an outage, unless the level needs no quorum and some member answers
+     * @throws StoreUnavailableException in an outage, unless the level needs no quorum and some member responds
      */
     void checkAvailable(ReadLevel level, long beganNanos) {
         breaker.waitingSince(beganNanos);
@@ -415,12 +435,15 @@ final class Servers {
         }
     }
 
-    /** How long one member is waited for in a call that may take so long. */
+    /** Returns the timeout per member for a call with this overall timeout. */
     static Duration attempt(Duration timeout) {
         return Duration.ofMillis(Math.max(ATTEMPT_MILLIS, timeout.toMillis() / 2));
     }
 
-    /** Asks one member after the other until one answers, or the time is over. Also in an outage: it is for administration. */
+    /**
+     * Tries one member after another until one responds or the timeout expires. Ignores outages, because administration
+     * uses it.
+     */
     Response ask(Request request, Duration timeout) {
         return ask(request, timeout, attempt(timeout), () -> {});
     }
@@ -430,7 +453,7 @@ final class Servers {
         return read(request, level, timeout, attempt(timeout));
     }
 
-    /** @param attempt how long to wait for one member before asking the next */
+    /** @param attempt how long to wait for one member before trying the next */
     Response read(Request request, ReadLevel level, Duration timeout, Duration attempt) {
         long began = System.nanoTime();
         return ask(request, timeout, attempt, () -> checkAvailable(level, began));
@@ -443,22 +466,22 @@ final class Servers {
         while (true) {
             checkOpen.run();
             if (last != null && refused >= known.size()) {
-                throw Answers.rethrown(last); // nothing that time would mend
+                throw Answers.rethrown(last); // retrying would not help
             }
             long left = TimeUnit.NANOSECONDS.toMillis(deadline - System.nanoTime());
             if (left <= 0) {
                 throw last == null
                         ? new StoreUnavailableException(
-                                "not done: no member answered within " + timeout.toMillis() + " ms")
+                                "not done: no member responded within " + timeout.toMillis() + " ms")
                         : Answers.rethrown(last);
             }
             checkAvailable.run();
             Member asked = current();
             try {
-                long patience = Math.min(left, attempt.toMillis());
+                long attemptMillis = Math.min(left, attempt.toMillis());
                 Response response = CircuitBreaker.poll(
-                        channels.call(asked, request, Duration.ofMillis(patience)),
-                        TimeUnit.MILLISECONDS.toNanos(patience + ATTEMPT_MILLIS),
+                        channels.call(asked, request, Duration.ofMillis(attemptMillis)),
+                        TimeUnit.MILLISECONDS.toNanos(attemptMillis + ATTEMPT_MILLIS),
                         checkAvailable);
                 StoreException failure = Replies.failure(response);
                 if (response instanceof Response.Here here) {
@@ -475,7 +498,7 @@ final class Servers {
                 Throwable cause = e.getCause() == null ? e : e.getCause();
                 refused = RefusedLinkException.isCauseOf(cause) ? refused + 1 : 0;
                 last = new StoreUnavailableException(
-                        "not done: " + asked + " does not answer (" + cause.getMessage() + ")", cause);
+                        "not done: " + asked + " does not respond (" + cause.getMessage() + ")", cause);
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
                 throw new StoreUnavailableException("not done: interrupted", e);

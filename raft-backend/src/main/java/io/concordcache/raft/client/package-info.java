@@ -1,4 +1,6 @@
-/** The store of a client, which has no replica and asks members. */
+/**
+ * The store of a client, which holds no replica and sends requests to members. Internal: not part of the public API.
+ */
 @NullMarked
 package io.concordcache.raft.client;
 

@@ -7,7 +7,7 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** Up to where the log is applied here, and who waits for more. */
+/** Tracks the last applied log index, and lets callers wait for a later one. */
 public final class AppliedIndex {
     private static final class Waiter extends CompletableFuture<Long> {
         private final long index;
@@ -26,12 +26,12 @@ public final class AppliedIndex {
     private volatile boolean awaited;
     private @Nullable Throwable end;
 
-    /** Index of the last entry applied, -1 for none. */
+    /** Returns the index of the last applied entry, or -1. */
     public long get() {
         return index;
     }
 
-    /** Called by the thread that applies the log, after it has. */
+    /** Advances the index. Called by the apply thread after it has applied the entry. */
     public void reached(long now) {
         index = now;
         if (awaited) {
@@ -54,7 +54,7 @@ public final class AppliedIndex {
         return waiters.poll();
     }
 
-    /** Nothing more is applied here: who waits, or comes to, is told so. */
+    /** Fails all current and future waiters, because nothing more will be applied. */
     public void end(Throwable why) {
         List<Waiter> left;
         synchronized (this) {
@@ -65,7 +65,7 @@ public final class AppliedIndex {
         left.forEach(waiter -> waiter.completeExceptionally(why));
     }
 
-    /** Completes, on the thread that applies the log, when the entry of this index is applied; fails if it ends before. */
+    /** Completes on the apply thread when the entry at this index is applied; fails if {@link #end} is called first. */
     public CompletableFuture<Long> await(long wanted) {
         if (wanted <= index) {
             return CompletableFuture.completedFuture(index);

@@ -16,8 +16,8 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The commands that share an entry of the log, while {@link GroupCommit} has it on its way. Guarded by that, but for {@link
- * #enter} and {@link #ended}.
+ * The commands that share a log entry while {@link GroupCommit} has it in flight. Guarded by the {@code GroupCommit},
+ * except for {@link #enter} and {@link #ended}.
  */
 final class Batch {
     /** A command that waits for its outcomes. */
@@ -26,11 +26,11 @@ final class Batch {
         final long size;
         final long deadlineNanos;
         final Tracing.@Nullable Place caller;
-        /** Null if the command stands for itself. */
+        /** Null if the command is not part of a write chain. */
         final @Nullable Succession succession;
-        /** Whether it follows another one of the succession. */
+        /** Whether it depends on an earlier write of the chain. */
         final boolean follows;
-        /** An entry was refused that had more in it than this: the others are not to suffer for it again. */
+        /** Whether to send it in an entry of its own, because an entry that it shared was rejected. */
         boolean alone;
 
         Pending(
@@ -54,7 +54,7 @@ final class Batch {
             complete(outcomes);
         }
 
-        /** It is never sent. */
+        /** Called if the command will never be sent. */
         void dropped() {
             if (succession != null) {
                 succession.breakOff();
@@ -68,16 +68,16 @@ final class Batch {
 
     LogEntry entry;
     List<Pending> members;
-    boolean underWay;
-    /** Some attempt that has ended may have reached the log. */
+    boolean attemptInFlight;
+    /** Whether a failed attempt may have reached the log. */
     boolean doubtful;
 
-    /** The thread that sends it just now. Each thread looks only whether it is itself. */
+    /** The thread that is sending the batch. Threads only compare it with themselves. */
     volatile @Nullable Thread sender;
 
     @Nullable
     Throwable lastFailure;
-    /** From the first attempt to the end; null if nobody of the members is in a trace. */
+    /** Spans all attempts; null if no command is traced. */
     private volatile Tracing.@Nullable Step span;
 
     Batch(LogEntry entry, List<Pending> members) {
@@ -89,7 +89,7 @@ final class Batch {
         return entry.client().equals(ClientId.NONE);
     }
 
-    /** What the thread that sends it does now is done for this batch, and for nobody else. */
+    /** Attributes the sending thread's work to this batch's span, instead of to the thread's own trace. */
     Tracing.@Nullable Scope enter(@Nullable Tracing tracing) {
         if (tracing == null) {
             return null;
@@ -117,10 +117,12 @@ final class Batch {
     }
 
     boolean mayBeInTheLog() {
-        return underWay || doubtful;
+        return attemptInFlight || doubtful;
     }
 
-    /** Takes out those who are late, whom it then must not apply; only while it is surely not in the log. */
+    /**
+     * Removes and returns the commands that have timed out. Call it only while the entry is certainly not in the log.
+     */
     List<Pending> takeLate(long nowNanos) {
         List<Pending> late =
                 members.stream().filter(pending -> pending.isLate(nowNanos)).toList();
@@ -134,7 +136,10 @@ final class Batch {
         return late;
     }
 
-    /** What the log is told: who follows another one names its version, or its place if it comes with the same entry. */
+    /**
+     * Returns the commands for the log. A chained write refers to its predecessor by version, or by position if both
+     * share the entry.
+     */
     static List<Command> commands(List<Pending> members) {
         List<Command> commands = new ArrayList<>(members.size());
         Map<Succession, Integer> places = new HashMap<>();

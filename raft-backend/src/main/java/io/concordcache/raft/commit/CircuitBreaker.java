@@ -24,7 +24,7 @@ import org.slf4j.Logger;
  * Thread-safe.
  */
 public final class CircuitBreaker implements AutoCloseable {
-    /** How often the probe's progress is judged, and waiting calls look at the breaker. */
+    /** How often the probe's progress is evaluated, and waiting calls check the breaker. */
     static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
     private static final Logger LOG = Log.STORES;
@@ -38,10 +38,10 @@ public final class CircuitBreaker implements AutoCloseable {
 
     /** Linearizable reads that bypass the breaker, for one suspected outage. Used by one thread. */
     public interface Probe extends AutoCloseable {
-        /** Starts reads as needed, and waits for so many nanoseconds at most; returns whether one has succeeded. */
+        /** Starts reads as needed, and waits at most this many nanoseconds; returns whether one has succeeded. */
         boolean await(long nanos);
 
-        /** Why none has succeeded yet, and what to do if that is known. */
+        /** Returns why no read has succeeded yet, and the remedy if it is known. */
         String failure();
 
         @Override
@@ -60,7 +60,7 @@ public final class CircuitBreaker implements AutoCloseable {
     private volatile @Nullable String outage;
     private volatile boolean closed;
 
-    /** @param probes makes a probe for each suspected outage */
+    /** @param probes creates a probe for each suspected outage */
     public CircuitBreaker(Duration operationTimeout, Supplier<Probe> probes) {
         this(operationTimeout, probes, threadPerTask(Threads.daemon("concord-probe")), System::nanoTime);
     }
@@ -79,7 +79,7 @@ public final class CircuitBreaker implements AutoCloseable {
         return task -> threads.newThread(task).start();
     }
 
-    /** One that never opens, where there is no quorum to lose or calls must not fail fast. */
+    /** Returns a breaker that never opens, for stores that have no quorum to lose or whose calls must not fail fast. */
     public static CircuitBreaker disabled() {
         return new CircuitBreaker(Duration.ZERO, null, Runnable::run, System::nanoTime);
     }
@@ -103,7 +103,7 @@ public final class CircuitBreaker implements AutoCloseable {
         }
     }
 
-    /** A call that began at this {@link System#nanoTime} has no answer yet. Does not block. */
+    /** Reports that a call that began at this {@link System#nanoTime} has no response yet. Does not block. */
     public void waitingSince(long beganNanos) {
         long succeeded = lastSuccessNanos;
         long since = beganNanos - succeeded > 0 ? beganNanos : succeeded;
@@ -128,7 +128,7 @@ public final class CircuitBreaker implements AutoCloseable {
         });
     }
 
-    /** As {@link Future#get(long, TimeUnit)}, and runs an action now and then, which may end the wait by throwing. */
+    /** As {@link Future#get(long, TimeUnit)}, and periodically runs an action, which may abort the wait by throwing. */
     public static <T extends @Nullable Object> T poll(Future<T> answer, long timeoutNanos, Runnable meanwhile)
             throws InterruptedException, ExecutionException, TimeoutException {
         long deadline = System.nanoTime() + timeoutNanos;
@@ -201,12 +201,12 @@ public final class CircuitBreaker implements AutoCloseable {
             try {
                 listener.run();
             } catch (RuntimeException e) {
-                LOG.warn("A listener of outages failed", e);
+                LOG.warn("An outage listener failed", e);
             }
         }
     }
 
-    /** Stops the probe. Calls then fail for the closed store, not for an outage. */
+    /** Stops the probe. Calls then fail because the store is closed, not because of an outage. */
     @Override
     public void close() {
         closed = true;

@@ -5,8 +5,9 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records the {@link Error}s that end threads or tasks of one store. Such a thread may have left any state half changed, so the store
- * stays unhealthy until it is closed. Thread-safe. Recording allocates nothing, so it works with a full heap.
+ * Records the {@link Error}s that kill threads or tasks of one store. Such a thread may have left state half updated,
+ * so the store stays unhealthy until it is closed. Thread-safe. Recording allocates nothing, so it works with a full
+ * heap.
  */
 public final class FatalErrors implements Thread.UncaughtExceptionHandler {
     private volatile @Nullable Error first;
@@ -16,7 +17,7 @@ public final class FatalErrors implements Thread.UncaughtExceptionHandler {
     private int count;
     private boolean isLogged;
 
-    /** Records an {@link Error}; the application's default handler hears of it as of any other uncaught exception. */
+    /** Records an {@link Error}, and passes every failure on to the application's default handler. */
     @Override
     public void uncaughtException(Thread thread, Throwable failure) {
         if (failure instanceof Error error) {
@@ -25,7 +26,7 @@ public final class FatalErrors implements Thread.UncaughtExceptionHandler {
         thread.getThreadGroup().uncaughtException(thread, failure);
     }
 
-    /** Records an {@link Error} that ended a task on this thread. */
+    /** Records an {@link Error} that aborted a task on this thread. */
     public void record(Thread thread, Error error) {
         synchronized (this) {
             count++;
@@ -49,12 +50,12 @@ public final class FatalErrors implements Thread.UncaughtExceptionHandler {
         }
     }
 
-    /** How many errors were recorded. */
+    /** Returns how many errors were recorded. */
     public synchronized int count() {
         return count;
     }
 
-    /** The thread and the error of the first failure, and the remedy; null if there was none. */
+    /** Describes the first failure (thread, error and remedy); null if there was none. */
     public @Nullable String problem() {
         Error error = first;
         if (error == null) {

@@ -26,27 +26,29 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Joins the commands of this JVM: while one log entry is in flight callers queue, and when it returns all that queued
- * become the next. A lone caller's command is sent at once, on its own thread. Callers that write without pause are waited for ({@link Linger}).
+ * Batches the commands of this JVM: callers queue while one log entry is in flight, and when it completes the queued
+ * commands form the next entry. A lone caller's command is sent at once, on its own thread. An entry may briefly wait
+ * for callers that write back to back ({@link Linger}).
  *
- * <p>An entry that fails is sent again under the same sequence number until its commands run out of time, so it is applied
- * once or not at all.
+ * <p>A failed entry is retried under the same sequence number until its commands time out, so it is applied at most
+ * once.
  *
- * <p>Before the first entry, and again when the log has forgotten this client, a registration is in flight instead, and
- * callers queue behind it. To send it twice is harmless, so it is never in doubt.
+ * <p>Before the first entry, and again after this client's session has expired, a registration is in flight instead,
+ * and callers queue behind it. Sending it twice is harmless, so it is never in doubt.
  */
 public final class GroupCommit implements AutoCloseable {
 
     /**
-     * Where entries go: once at most with each call, for an answer {@link Applied.Result#CLIENT_UNKNOWN} must mean that no
-     * other copy of the call was applied before. A failed future says by {@link NotAppendedException} that the entry is
-     * surely not in the log, and by {@link RequestRejectedException} that it never will be.
+     * The log that entries are appended to. Each call appends at most once, because
+     * {@link Applied.Result#CLIENT_UNKNOWN} must imply that no duplicate of the call was applied earlier. The future
+     * fails with {@link NotAppendedException} if the entry is certainly not in the log, and with
+     * {@link RequestRejectedException} if it never will be.
      */
     public interface Log {
         CompletableFuture<Applied> append(LogEntry entry);
     }
 
-    /** The log did not take the entry in; it may be sent again. */
+    /** The log did not accept the entry; it may be retried. */
     public static final class NotAppendedException extends RuntimeException {
         private static final long serialVersionUID = 1;
 
@@ -57,10 +59,10 @@ public final class GroupCommit implements AutoCloseable {
 
     private static final long RETRY_MILLIS = 20;
     private static final long SWEEP_MILLIS = 50;
-    /** After so long without a look the machine stood still, and answers may wait to be read. */
-    private static final long STOOD_STILL_NANOS = TimeUnit.SECONDS.toNanos(1);
+    /** A longer gap between sweeps means that the process was paused, and responses may be waiting to be read. */
+    private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /** Commands in one entry at most: bounds the time for which an entry keeps the state machine busy. */
+    /** The maximum number of commands per entry, which bounds how long an entry occupies the state machine. */
     private static final int MAX_COMMANDS = 4096;
 
     private final Log log;
@@ -73,7 +75,7 @@ public final class GroupCommit implements AutoCloseable {
 
     private final Deque<Batch.Pending> queue = new ArrayDeque<>();
     private final Linger linger = new Linger();
-    /** Whether it is scheduled to send what lingers. */
+    /** Whether a flush of lingering commands is scheduled. */
     private boolean isFlushDue;
 
     private @Nullable Batch inFlight;
@@ -85,24 +87,24 @@ public final class GroupCommit implements AutoCloseable {
     private long entriesSent;
     private long commandsSent;
 
-    /** The newest stamp that an outcome told of. */
+    /** The highest timestamp of any outcome. */
     private volatile long lastStamp;
 
     private @Nullable StoreException closed;
 
     private boolean started;
-    /** Whether the next sweep is scheduled: one is while anybody waits. */
+    /** Whether the next sweep is scheduled, which it is while any command waits. */
     private boolean sweeping;
 
     private long lastSweep = System.nanoTime();
-    private boolean hasStoodStill;
+    private boolean wasPaused;
 
     public GroupCommit(
             Log log, ScheduledExecutorService scheduler, Duration operationTimeout, long maxBytes, Traces traces) {
         this(log, scheduler, operationTimeout, maxBytes, traces, CircuitBreaker.disabled());
     }
 
-    /** @param breaker hears of slow commands; while it is open, commands neither queue nor wait */
+    /** @param breaker is notified of slow commands; while it is open, commands neither queue nor wait */
     public GroupCommit(
             Log log,
             ScheduledExecutorService scheduler,
@@ -119,7 +121,7 @@ public final class GroupCommit implements AutoCloseable {
         this.maxBytes = maxBytes;
     }
 
-    /** Starts to watch for commands that run out of time. */
+    /** Starts checking for commands that time out. */
     public void start() {
         boolean first;
         synchronized (this) {
@@ -131,14 +133,17 @@ public final class GroupCommit implements AutoCloseable {
         }
     }
 
-    /** Guarded by this: whether somebody waits and nobody watches yet. The caller is to schedule the first sweep then. */
+    /**
+     * Guarded by this. Returns whether a command waits and no sweep is scheduled; the caller must then schedule the
+     * first one.
+     */
     private boolean isFirstToWait() {
         if (!started || sweeping || !isAwaited()) {
             return false;
         }
         sweeping = true;
         lastSweep = System.nanoTime();
-        hasStoodStill = false;
+        wasPaused = false;
         return true;
     }
 
@@ -151,7 +156,7 @@ public final class GroupCommit implements AutoCloseable {
         try {
             var unused = scheduler.schedule(this::sweepWhileAwaited, SWEEP_MILLIS, TimeUnit.MILLISECONDS);
         } catch (RejectedExecutionException e) {
-            // the store is closing, which ends all that wait
+            // the store is closing, which fails all waiting commands
         }
     }
 
@@ -171,19 +176,19 @@ public final class GroupCommit implements AutoCloseable {
     }
 
     /**
-     * Queues a command of at most {@code size} bytes; completes on the thread that applies the log.
+     * Queues a command of at most {@code size} bytes; completes on the apply thread.
      *
      * @throws StoreUnavailableException in an outage
-     * @throws IllegalArgumentException for a {@link Command.Register}, which is sent from here alone
+     * @throws IllegalArgumentException for a {@link Command.Register}, which only this class sends
      */
     public CompletableFuture<List<Outcome>> submit(Command command, long size) {
         return submit(command, size, null);
     }
 
-    /** As well, for a write that may follow others. */
+    /** As {@link #submit(Command, long)}, for a write that may be part of a chain. */
     public CompletableFuture<List<Outcome>> submit(Command command, long size, @Nullable Succession succession) {
         if (command instanceof Command.Register) {
-            throw new IllegalArgumentException("the store registers by itself");
+            throw new IllegalArgumentException("only the store may register a session");
         }
         StackHeadroomCheck.require();
         breaker.check();
@@ -287,7 +292,7 @@ public final class GroupCommit implements AutoCloseable {
             if (inFlight != batch) {
                 return;
             }
-            batch.underWay = true;
+            batch.attemptInFlight = true;
             entry = batch.entry;
         }
         CompletableFuture<Applied> reply;
@@ -308,15 +313,15 @@ public final class GroupCommit implements AutoCloseable {
     }
 
     /**
-     * Sends the next batch, when this one has ended. Where a log answers at once that is on the thread of the caller, who must not
-     * go on to serve all that come after him.
+     * Sends the next batch after this one has completed. A log that responds synchronously does so on the caller's
+     * thread, which must not be kept busy with the commands of all later callers.
      */
     private void sendAfter(Batch ended, Batch next) {
         if (Thread.currentThread().equals(ended.sender) && !ended.registers()) {
             try {
                 scheduler.execute(() -> send(next));
             } catch (RejectedExecutionException e) {
-                // the store is closing, and ends all that wait
+                // the store is closing, which fails all waiting commands
             }
         } else {
             send(next);
@@ -327,17 +332,17 @@ public final class GroupCommit implements AutoCloseable {
         return new CommitMetrics(commandsSent, entriesSent, queue.size());
     }
 
-    /** The newest stamp that the answers have told of; 0 before the first. */
+    /** Returns the highest timestamp in any response; 0 before the first. */
     public long lastStamp() {
         return lastStamp;
     }
 
-    /** For a cluster that has replaced the one whose stamps were seen; its clock may be behind. */
+    /** Forgets the highest timestamp, because the clock of a cluster that has replaced the old one may be behind. */
     public void resetLastStamp() {
         lastStamp = 0;
     }
 
-    /** One answer at a time comes here, as one entry at a time is under way. */
+    /** Never runs concurrently, because only one entry is in flight at a time. */
     private void observe(Applied applied) {
         long newest = lastStamp;
         for (List<Outcome> outcomes : applied.outcomes()) {
@@ -365,11 +370,11 @@ public final class GroupCommit implements AutoCloseable {
                 if (batch.doubtful) {
                     fail(batch, unknown(null));
                 } else {
-                    batch.ended(new StoreUnavailableException("the log has forgotten this client; sent again"));
+                    batch.ended(new StoreUnavailableException("the client session has expired; retrying"));
                 }
             }
         }
-        // Last, so that those who wake can queue their next commands for it.
+        // Last, so that the callers that wake up can queue their next commands for this batch.
         Batch next = finish(batch, applied);
         if (next != null) {
             sendAfter(batch, next);
@@ -385,14 +390,17 @@ public final class GroupCommit implements AutoCloseable {
             if (inFlight != batch) {
                 return;
             }
-            batch.underWay = false;
+            batch.attemptInFlight = false;
             batch.doubtful |= !(failure instanceof NotAppendedException);
             batch.lastFailure = failure;
         }
         var unused = scheduler.schedule(() -> retry(batch), RETRY_MILLIS, TimeUnit.MILLISECONDS);
     }
 
-    /** The entry is not in the log, and never will be: if it has more commands than one, each is tried by itself. */
+    /**
+     * Handles an entry that is not in the log and never will be. If it has several commands, each is retried
+     * separately.
+     */
     private void refused(Batch batch, RequestRejectedException failure) {
         List<Batch.Pending> ended;
         Batch next;
@@ -420,7 +428,7 @@ public final class GroupCommit implements AutoCloseable {
         }
     }
 
-    /** Guarded by this: they stand first in the queue, in their order. */
+    /** Guarded by this. Puts the commands at the head of the queue, in their order. */
     private void requeue(List<Batch.Pending> members, boolean alone) {
         for (int i = members.size() - 1; i >= 0; i--) {
             if (!members.get(i).isDone()) {
@@ -444,8 +452,8 @@ public final class GroupCommit implements AutoCloseable {
     }
 
     /**
-     * Ends a batch, null as {@code applied} if it is given up; returns the next one to send. A batch that was given up
-     * before has no next.
+     * Completes a batch, and returns the next one to send. {@code applied} is null if the batch is abandoned. Returns
+     * null for a batch that was abandoned earlier.
      */
     private synchronized @Nullable Batch finish(Batch batch, @Nullable Applied applied) {
         if (inFlight != batch) {
@@ -457,32 +465,32 @@ public final class GroupCommit implements AutoCloseable {
             sequence = 0;
         } else if (applied != null && applied.result() == Applied.Result.CLIENT_UNKNOWN) {
             client = null;
-            // Surely not applied: who was in doubt has been told by now.
+            // Certainly not applied: commands in doubt have already been failed.
             requeue(batch.members, false);
         }
         return closed == null ? takeNext() : null;
     }
 
     /**
-     * Ends the wait of those who are out of time at {@code now} of {@link System#nanoTime()}. One that comes very late leaves
-     * it to the next.
+     * Fails the commands that have timed out at {@code now}, a {@link System#nanoTime()}. The first sweep after a
+     * process pause leaves that to the next.
      */
     void sweep(long now) {
         List<Batch.Pending> queuedTooLong = new ArrayList<>();
         Batch current;
         Throwable lastFailure;
         Batch.Pending oldest;
-        long due = breaker.outage() == null ? now : now + timeoutNanos; // in an outage all are late
+        long due = breaker.outage() == null ? now : now + timeoutNanos; // in an outage all commands fail at once
         synchronized (this) {
-            hasStoodStill = now - lastSweep > STOOD_STILL_NANOS && !hasStoodStill;
+            wasPaused = now - lastSweep > PAUSE_NANOS && !wasPaused;
             lastSweep = now;
-            if (hasStoodStill) {
+            if (wasPaused) {
                 return;
             }
             for (Iterator<Batch.Pending> all = queue.iterator(); all.hasNext(); ) {
                 Batch.Pending pending = all.next();
                 if (!pending.isLate(due)) {
-                    break; // in order of arrival, so the others are not late either
+                    break; // in arrival order, so the rest have not timed out either
                 }
                 all.remove();
                 pending.dropped();
@@ -561,7 +569,7 @@ public final class GroupCommit implements AutoCloseable {
         closeBecause(new RequestRejectedException(RequestRejectedException.Reason.STORE_CLOSED, "the store is closed"));
     }
 
-    /** All that wait and all that come end with this. */
+    /** Fails all waiting and future commands with this exception. */
     public void closeBecause(StoreException reason) {
         Batch current;
         List<Batch.Pending> queued;
@@ -580,7 +588,7 @@ public final class GroupCommit implements AutoCloseable {
             fail(
                     current,
                     new OutcomeUnknownException(
-                            "the store ended while the write was under way, which may or may not have been applied: "
+                            "the store stopped while the write was in flight, so it may or may not have been applied: "
                                     + reason.getMessage(),
                             reason));
         }

@@ -3,8 +3,8 @@ package io.concordcache.raft.commit;
 import java.util.function.LongSupplier;
 
 /**
- * The wall clock as the leader writes it into the log: follows the wall clock forward and goes on by elapsed time when
- * the wall clock is set back, so that entries expire on time. Thread-safe.
+ * The wall clock that the leader writes into the log. It follows the system clock forward, and continues by elapsed
+ * time when that is set back, so that entries expire on time. Thread-safe.
  */
 public final class LeaderClock {
     private static final long NANOS_PER_MILLI = 1_000_000;
@@ -12,9 +12,9 @@ public final class LeaderClock {
     private final LongSupplier wallMillis;
     private final LongSupplier nanoTime;
     private volatile long ahead;
-    /** Written by the thread that applies the log. */
+    /** Written by the apply thread. */
     private volatile long seenAhead;
-    /** As {@code seenAhead} was when the leader changed last, until the new leader's time is known. */
+    /** The value of {@code seenAhead} at the last leader change, until the new leader's time is known. */
     private volatile long seenBefore;
 
     public LeaderClock(LongSupplier wallMillis, LongSupplier nanoTime) {
@@ -29,7 +29,7 @@ public final class LeaderClock {
         return nanoTime.getAsLong() / NANOS_PER_MILLI;
     }
 
-    /** Milliseconds since the epoch. */
+    /** Returns the milliseconds since the epoch. */
     public long millis() {
         long elapsed = nanoMillis();
         long wall = wallMillis.getAsLong();
@@ -41,23 +41,26 @@ public final class LeaderClock {
         return elapsed + known;
     }
 
-    /** From now on the clock shows at least this time: the log has seen it already. */
+    /** Advances the clock to at least this time, which the log already contains. */
     public void startFrom(long millis) {
         atLeast(millis - nanoMillis());
     }
 
-    /** A follower restarts its estimate from what its log says, for the clock of the next leader may be behind. */
+    /** Restarts a follower's estimate from the time in its log, because the next leader's clock may be behind. */
     public synchronized void restored(long millis) {
         seenBefore = Math.max(seenBefore, seenAhead);
         seenAhead = millis - nanoMillis();
     }
 
-    /** An entry that the leader of now took in after this was asked for was applied. */
+    /**
+     * Discards the previous leader's time. Called once an entry is applied that the current leader appended after it
+     * was requested.
+     */
     public synchronized void settled() {
         seenBefore = seenAhead;
     }
 
-    /** An entry of the log was applied that a leader took in at this time. */
+    /** Records the leader's time of an applied log entry. */
     public void observed(long leaderMillis) {
         long offset = leaderMillis - nanoMillis();
         if (offset > seenAhead) {
@@ -65,12 +68,12 @@ public final class LeaderClock {
         }
     }
 
-    /** The leader's clock as a follower can tell: the last time seen in the log and what has passed since. */
+    /** Estimates the leader's clock on a follower: the last time seen in the log plus the time elapsed since. */
     public long estimate() {
         return nanoMillis() + seenAhead;
     }
 
-    /** As {@link #estimate}, and the time that has passed since before the leader changed counts too. */
+    /** Returns the later of {@link #estimate} and the estimate from before the last leader change. */
     public long latest() {
         return nanoMillis() + Math.max(seenAhead, seenBefore);
     }

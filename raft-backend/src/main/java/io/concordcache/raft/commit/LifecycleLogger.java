@@ -8,51 +8,48 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
-/**
- * What the application's log is told of a store's life: that it serves, who leads, that nobody does, that it ended.
- * Thread-safe.
- */
+/** Logs the lifecycle of a store: startup, leader changes, loss of the leader, and shutdown. Thread-safe. */
 public final class LifecycleLogger {
     private static final Logger LOG = Log.STORES;
-    /** An election takes a second or two; only what lasts longer is worth a warning. */
+    /** An election takes a second or two; only a longer time without a leader deserves a warning. */
     static final Duration PATIENCE = Duration.ofSeconds(5);
 
     private final LongSupplier nanoTime;
     private final long began;
-    /** Who it is, once it serves. */
+    /** The store's description; null until it has started. */
     private @Nullable String who;
 
     private @Nullable Member leader;
-    /** Since when nobody leads, as far as this store knows; null while somebody does. */
+    /** Since when this store has known no leader; null while there is one. */
     private @Nullable Long leaderless;
 
     private boolean warned;
 
-    /** Begins when the start does. */
+    /** Creates a logger, which measures the startup time from now. */
     public LifecycleLogger(LongSupplier nanoTime) {
         this.nanoTime = nanoTime;
         began = nanoTime.getAsLong();
     }
 
     /**
-     * The store serves.
+     * Logs that the store has started.
      *
-     * @param who which store, as a user knows it
-     * @param how what else is worth knowing of it: who leads, where its data are
+     * @param who describes the store in the user's terms
+     * @param how further details, such as the leader and the data directory
      */
     public synchronized void serves(String who, @Nullable Member leader, String how) {
         this.who = who;
         this.leader = leader;
-        LOG.info("Concord serves after {}: {}; {}", since(began), who, how);
+        LOG.info("Concord started in {}: {}; {}", since(began), who, how);
     }
 
-    /** The store is there, but cannot serve yet. */
+    /** Logs that the store exists but is not available yet. */
     public synchronized void waits(String who, String forWhat) {
         this.who = who;
-        LOG.info("Concord waits {}: {}", forWhat, who);
+        LOG.info("Concord is waiting {}: {}", forWhat, who);
     }
 
-    /** Who leads now, null for nobody; to be called again and again. */
+    /** Reports the current leader, or null for none. Call it periodically. */
     public synchronized void leads(@Nullable Member now) {
         Long lost = leaderless;
         if (now == null) {
@@ -61,28 +58,27 @@ public final class LifecycleLogger {
             } else if (!warned && nanoTime.getAsLong() - lost >= PATIENCE.toNanos()) {
                 warned = true;
                 LOG.warn(
-                        "No member has led for {}, as far as {} knows: writes and linearizable reads fail until a majority"
-                                + " of the members runs and can reach each other",
+                        "No leader for {}, as far as {} knows: writes and linearizable reads fail until a majority of the" + " members are running and can reach each other",
                         since(lost),
                         who);
             }
             return;
         }
         if (warned && lost != null) {
-            LOG.warn("{} leads, after {} without a leader", now, since(lost));
+            LOG.warn("{} is the leader, after {} without a leader", now, since(lost));
         } else if (!now.equals(leader)) {
-            LOG.info("{} leads now", now);
+            LOG.info("{} is now the leader", now);
         }
         leader = now;
         leaderless = null;
         warned = false;
     }
 
-    /** The store was closed; nothing is said of one that never served. */
+    /** Logs that the store was closed, unless it never started. */
     public synchronized void ended() {
         String served = who;
         if (served != null) {
-            LOG.info("Concord ended after {}: {}", since(began), served);
+            LOG.info("Concord stopped after {}: {}", since(began), served);
         }
     }
 

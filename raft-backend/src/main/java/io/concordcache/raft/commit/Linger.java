@@ -1,60 +1,63 @@
 package io.concordcache.raft.commit;
 
 /**
- * Whether the next log entry waits for the callers that were just answered.
+ * Decides whether the next log entry waits for the callers whose writes have just completed.
  *
- * <p>Threads that write without pause fall into two groups, of which one queues while the entry of the other is under way: each write takes
- * two rounds. If they come back in less than a round it is quicker to wait for them, and to send all in one entry. Callers that go on
- * with other work would be waited for in vain, so an entry waits only after they have come back in time many times. See
- * docs/adr/0030-fewer-messages-under-load.md.
+ * <p>Threads that write back to back fall into two groups, one of which queues while the other's entry is in flight, so
+ * each write takes two round trips. If they return in less than a round trip, it is faster to wait for them and send
+ * all commands in one entry. Waiting is wasted on callers that go on to other work, so an entry waits only after
+ * callers have returned promptly many times. See docs/adr/0030-fewer-messages-under-load.md.
  *
- * <p>Times are nanoseconds of one monotonic clock. For one thread at a time.
+ * <p>Times are nanoseconds of one monotonic clock. Not thread-safe.
  */
 final class Linger {
-    /** However long a round takes, nobody is waited for longer. */
+    /** The maximum wait, however long a round trip takes. */
     static final long LONGEST_NANOS = 1_000_000;
 
-    /** To wake more takes about a round, which is better spent while the entry of the others is under way. */
-    private static final int MOST_CALLERS = 8;
+    /** Waking more callers takes about a round trip, which is better spent while the others' entry is in flight. */
+    private static final int MAX_CALLERS = 8;
 
-    /** Each time that all come back in time earns 1. */
+    /** Each round in which all callers return before the deadline earns 1. */
     private static final int CREDIT_NEEDED = 8;
 
-    private static final int MOST_CREDIT = 64;
+    private static final int MAX_CREDIT = 64;
     private static final int COST_OF_LATE = 2;
     private static final int COST_OF_WAITING_IN_VAIN = 16;
 
     private int credit;
     private long sentNanos;
     private long deadlineNanos;
-    /** How many of the callers that were answered last have not come back. */
+    /** How many callers of the last entry have not submitted again. */
     private int missing;
 
     private boolean hasWaited;
 
-    /** An entry leaves. */
+    /** Records that an entry is sent. */
     void sent(long now) {
         sentNanos = now;
     }
 
-    /** So many callers are about to hear of their outcomes. */
+    /** Records that this many callers are about to receive their outcomes. */
     void answered(int callers, long now) {
         giveUp();
         missing = callers;
         deadlineNanos = now + Math.min(LONGEST_NANOS, now - sentNanos);
-        if (callers > MOST_CALLERS) {
+        if (callers > MAX_CALLERS) {
             giveUp();
         }
     }
 
-    /** A command has come. */
+    /** Records that a command was submitted. */
     void came(long now) {
         if (missing > 0 && --missing == 0) {
             earn(now - deadlineNanos < 0 ? 1 : -COST_OF_LATE);
         }
     }
 
-    /** Whether the commands that could leave now are to wait. To be asked again with each that comes, and after {@link #LONGEST_NANOS}. */
+    /**
+     * Returns whether the queued commands should wait. Call it again for each new command, and after
+     * {@link #LONGEST_NANOS}.
+     */
     boolean waits(long now) {
         if (now - deadlineNanos >= 0) {
             giveUp();
@@ -72,7 +75,7 @@ final class Linger {
 
     private void earn(int more) {
         int earned = more < 0 && hasWaited ? -COST_OF_WAITING_IN_VAIN : more;
-        credit = Math.max(-COST_OF_WAITING_IN_VAIN, Math.min(MOST_CREDIT, credit + earned));
+        credit = Math.max(-COST_OF_WAITING_IN_VAIN, Math.min(MAX_CREDIT, credit + earned));
         hasWaited = false;
     }
 }

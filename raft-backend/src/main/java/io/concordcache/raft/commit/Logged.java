@@ -5,12 +5,12 @@ import io.concordcache.raft.store.Tracing;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What came of an entry, and where in the log it stands.
+ * The result of a log entry, and its position in the log.
  *
- * @param term of the entry, 0 if it is not known
+ * @param term the entry's term, or 0 if unknown
  */
 public record Logged(Applied applied, long index, long term) {
-    /** What came of it, after the place, if any, was told where it stands. */
+    /** Returns the result, after recording the log index in the commit span, if there is one. */
     public Applied applied(Tracing.@Nullable Place commit) {
         if (commit != null) {
             commit.logged(index);

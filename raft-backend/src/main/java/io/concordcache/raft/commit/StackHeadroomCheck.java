@@ -1,16 +1,16 @@
 package io.concordcache.raft.commit;
 
 /**
- * Room on the stack of a caller, on whose thread a write may go all its way. An application that calls itself without end would
- * else be stopped in the middle of it, and leave a state that is neither the old nor the new one.
+ * Checks the stack headroom of a caller, on whose thread a write may be applied. Otherwise unbounded recursion in the
+ * application could overflow the stack in the middle of a write and leave the state half updated.
  */
 final class StackHeadroomCheck {
-    /** Some 50 kB. A write takes half of that where nothing is compiled yet. */
+    /** About 50 kB. A write needs half of that before JIT compilation. */
     private static final int CALLS = 600;
 
     private StackHeadroomCheck() {}
 
-    /** Throws the {@link StackOverflowError} now, while nothing has been done, if there is not enough room. */
+    /** Throws {@link StackOverflowError} now, before anything has changed, if too little stack is left. */
     static void require() {
         if (descend(CALLS, 1, 2, 3, 4, 5, 6) == 0) {
             throw new IllegalStateException("a sum of positive numbers is zero");

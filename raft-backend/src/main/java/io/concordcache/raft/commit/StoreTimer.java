@@ -34,7 +34,7 @@ final class StoreTimer extends ScheduledThreadPoolExecutor {
         return super.scheduleWithFixedDelay(guarded, initialDelay, delay, unit);
     }
 
-    /** If the heap is too full to unwrap the error, this thread dies of that, which is recorded as well. */
+    /** If the heap is too full to unwrap the error, this thread dies, which is recorded as well. */
     @Override
     protected void afterExecute(Runnable task, @Nullable Throwable thrown) {
         if (task instanceof Future<?> result && result.isDone() && !result.isCancelled()) {

@@ -7,13 +7,14 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Creates the threads of stores. Each reports an {@link Error} to the store that owns it, which is the owner of the thread that made
- * its factory. Code that runs on threads of the application or of gRPC must therefore make its factory in its constructor.
+ * Creates the threads of stores. Each reports an {@link Error} to the store that owns it, which is the owner of the
+ * thread that created its factory. Code that runs on threads of the application or of gRPC must therefore create its
+ * factory in its constructor.
  */
 public final class Threads {
     /**
-     * Beside the caller's: who runs an application in a group of its own, as Maven does, interrupts all threads in it when the
-     * application has ended, be its stores closed or not, and Ratis' threads then fail.
+     * Separate from the caller's group. A launcher that runs an application in its own group, as Maven does, interrupts
+     * all its threads when the application returns, even if stores are still open, and Ratis' threads then fail.
      */
     private static final ThreadGroup THREADS = new ThreadGroup(outermostGroup(), "concord");
 
@@ -30,7 +31,10 @@ public final class Threads {
         return group;
     }
 
-    /** Runs the construction or the start of a store, which then owns the thread factories and timers that are made meanwhile. */
+    /**
+     * Runs the construction or startup of a store, which owns the thread factories and timers that are created
+     * meanwhile.
+     */
     public static <T> T ownedBy(FatalErrors store, Supplier<T> work) {
         FatalErrors outer = OWNER.get();
         OWNER.set(store);
@@ -45,7 +49,7 @@ public final class Threads {
         }
     }
 
-    /** For threads that do not keep the JVM alive, nor do those that they start, Ratis' for the most part. */
+    /** Returns a factory of daemon threads. Threads that they start, mostly Ratis', are daemons too. */
     public static ThreadFactory daemon(String name) {
         return daemon(name, owner());
     }
@@ -55,13 +59,13 @@ public final class Threads {
         return daemon(name, timer instanceof StoreTimer owned ? owned.errors() : owner());
     }
 
-    /** A scheduler with one daemon thread. Unlike those of the JDK it reports an {@link Error} that ends a task. */
+    /** Returns a scheduler with one daemon thread. Unlike the JDK's, it reports an {@link Error} that aborts a task. */
     public static ScheduledThreadPoolExecutor timer(String name) {
         FatalErrors owner = owner();
         return new StoreTimer(daemon(name, owner), owner);
     }
 
-    /** Without a store, as for a connection of the command line, errors are only logged. */
+    /** Without a store, as for a CLI connection, errors are only logged. */
     private static FatalErrors owner() {
         FatalErrors owner = OWNER.get();
         return owner == null ? new FatalErrors() : owner;

@@ -8,7 +8,10 @@ import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Sends a {@link Command.Tick} when an entry is due, so that it expires without traffic. At most one each 10 ms. */
+/**
+ * Sends a {@link Command.Tick} when an entry is due to expire, so that it expires without traffic. Sends at most one
+ * every 10 ms.
+ */
 public final class Ticker {
     private static final long MIN_DELAY_MILLIS = 10;
 
@@ -24,7 +27,10 @@ public final class Ticker {
         this.commit = commit;
     }
 
-    /** Something expires then, in milliseconds of the replicated clock; {@link Expiry#NEVER} if nothing does. */
+    /**
+     * Schedules a tick for the next expiry, in milliseconds of the replicated clock; {@link Expiry#NEVER} if there is
+     * none.
+     */
     public void due(long deadlineMillis) {
         if (deadlineMillis < scheduledFor) {
             schedule(deadlineMillis);
@@ -52,7 +58,7 @@ public final class Ticker {
             scheduledFor = Expiry.NEVER;
             scheduled = null;
         }
-        // What is applied tells of the next deadline; what fails is tried again.
+        // An applied tick reports the next deadline; a failed one is retried.
         var unused = commit.submit(new Command.Tick(), 1).whenComplete((outcomes, failure) -> {
             if (failure != null) {
                 due(deadlineMillis);

@@ -17,7 +17,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** The way of commands to the log, on members and clients alike: checked against the limits, cut into parts, joined. */
+/**
+ * The write path of members and clients: checks commands against the size limits, splits large ones into chunks, and
+ * passes them to {@link GroupCommit}.
+ */
 public final class Writes {
     private final GroupCommit commit;
     private final SizeLimits limits;
@@ -60,7 +63,7 @@ public final class Writes {
         }
     }
 
-    /** What fits into one log entry. */
+    /** Returns the size of the largest command that fits into one log entry. */
     int commandBytes() {
         return limits.commandBytes();
     }
@@ -77,7 +80,7 @@ public final class Writes {
         return last;
     }
 
-    /** Copied when its turn comes, so that there are not two copies of all parts. */
+    /** Copies a chunk only when it is sent, so that the whole command is not held twice. */
     private static Bytes part(ByteBuffer all, int index, int size) {
         byte[] part = new byte[Math.min(size, all.limit() - index * size)];
         all.get(index * size, part);
@@ -88,7 +91,7 @@ public final class Writes {
         if (index > 0 && !before.get(0).held()) {
             return CompletableFuture.failedFuture(
                     new StoreUnavailableException(
-                            "not applied: the parts of a large write did not arrive within a minute of each other; call again"));
+                            "not applied: the chunks of a large write did not arrive within a minute of each other; retry"));
         }
         long transfer = index == 0 ? 0 : before.get(0).afterVersion();
         Command.Part part = new Command.Part(transfer, index, count, content);
@@ -119,7 +122,7 @@ public final class Writes {
     }
 
     private void check(Command.Write write) {
-        if (write.then() instanceof Mutation.Put put) { // there is none to remove whose key is too large
+        if (write.then() instanceof Mutation.Put put) { // no entry with an oversized key exists, so removals need no check
             checkKey(write.key());
             checkValue(put.value());
         }

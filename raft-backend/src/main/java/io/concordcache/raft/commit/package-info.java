@@ -1,4 +1,7 @@
-/** What members and clients do alike for a write, without Ratis: commands that come together share an entry of the log. */
+/**
+ * The write path that members and clients share, independent of Ratis: concurrent commands are batched into one log
+ * entry. Internal: not part of the public API.
+ */
 @NullMarked
 package io.concordcache.raft.commit;
 

@@ -1,9 +1,9 @@
 package io.concordcache.raft.evict;
 
-/** Why an entry is evicted. */
+/** The limit that causes an eviction. */
 public enum Bound {
     MAX_ENTRIES,
     MAX_BYTES,
-    /** The budget of the whole store. */
+    /** The memory budget of the whole store. */
     MEMORY
 }

@@ -2,8 +2,8 @@ package io.concordcache.raft.evict;
 
 import io.concordcache.raft.core.CacheDefinition;
 
-/** Hears why caches evict. Must not block. */
+/** Is notified of evictions and their cause. Must not block. */
 public interface EvictionListener {
-    /** So many entries of this cache were chosen. */
+    /** Called when this many entries of a cache have been chosen for eviction. */
     void evicting(CacheDefinition cache, Bound bound, int entries);
 }

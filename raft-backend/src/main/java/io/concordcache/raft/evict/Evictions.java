@@ -21,14 +21,14 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Chooses victims of bounded caches by a {@link Policy} over the writes in the log and the reads at all members. Only the
- * leader does; the others collect which entries were read at them, for the leader to hear of it.
+ * Chooses the eviction victims of bounded caches, by a {@link Policy} that sees the writes in the log and the reads on
+ * all members. Only the leader chooses; other members record their reads and report them to it.
  *
- * <p>Changes come from the one thread that applies the log; {@link #used} may be called by any, and costs it little; all
- * else by any thread that may wait.
+ * <p>Changes come from the apply thread. {@link #used} is cheap and may be called by any thread; the other methods may
+ * be called by any thread that may block.
  */
 public final class Evictions {
-    /** What a policy hears of at a time, so that the thread that applies the log does not wait for long. */
+    /** How many reads a policy processes at a time, so that the apply thread does not wait for long. */
     private static final int READS_AT_A_TIME = 64;
 
     /** Bounds the time and memory of one call of {@link #reclaim}. */
@@ -39,31 +39,33 @@ public final class Evictions {
 
     private final Runnable manyReads;
     private final EvictionListener listener;
-    /** The stamp of the last change that was applied, which is the time of the reads that are reported after it. */
+    /** The timestamp of the last applied change, which serves as the time of the reads that are reported after it. */
     private volatile long lastStamp;
 
     /** Whether {@link #reclaim} may have reduced the capacity of a policy. */
     private volatile boolean hasShrunk;
-    /** By cache; empty for one that has no bounds. */
+    /** By cache id; empty for an unbounded cache. */
     private final Map<Long, Optional<ReadKeys>> reads = new ConcurrentHashMap<>();
-    /** By cache; empty for one that has no bounds. */
+    /** By cache id; empty for an unbounded cache. */
     private final Map<Long, Optional<Policy>> policies = new ConcurrentHashMap<>();
 
     private final Object draining = new Object();
 
-    /** As of which change of definitions it is known which caches have bounds. */
+    /** The count of definition updates that {@code reads} reflects. */
     private volatile long readsAmended;
 
-    /** As of which change of definitions the policies have their bounds. */
+    /** The count of definition updates that the policies' bounds reflect. */
     private volatile long policiesAmended;
 
-    /** Calls {@code manyReads}, on a reader's thread, when so many were collected that soon some will be lost. */
+    /**
+     * Creates an instance that calls {@code manyReads}, on a reader's thread, when a read buffer is about to overflow.
+     */
     public Evictions(Runnable manyReads, EvictionListener listener) {
         this.listener = listener;
         this.manyReads = manyReads;
     }
 
-    /** A read of an entry here. */
+    /** Records a local read. */
     public void used(long cacheId, Bytes key, Supplier<CacheState> state) {
         Optional<ReadKeys> known = reads.get(cacheId);
         if (known == null) {
@@ -81,9 +83,9 @@ public final class Evictions {
     }
 
     /**
-     * Takes what was read here since the last time, by cache.
+     * Drains the recorded local reads, by cache id.
      *
-     * @param room bytes, about; what does not fit stays for the next time, or is lost
+     * @param room the approximate limit in bytes; the rest stays for the next call, or is lost
      */
     public Map<Long, List<Bytes>> takeReads(int room, CacheState state) {
         long amended = state.timesAmended();
@@ -108,7 +110,7 @@ public final class Evictions {
         return taken;
     }
 
-    /** Learns of reads, be it here or at another member. */
+    /** Passes reads from any member to the cache's policy. */
     public void learnReads(long cacheId, List<Bytes> keys) {
         Optional<Policy> policy = policies.get(cacheId);
         if (policy != null && policy.isPresent()) {
@@ -118,7 +120,7 @@ public final class Evictions {
         }
     }
 
-    /** Learns what the log did; returns the evictions that follow, to be written to the log. */
+    /** Processes applied changes; returns the resulting evictions, which the caller writes to the log. */
     public List<Command.Write> applied(List<Change> changes, CacheState state) {
         lastStamp = state.lastStamp();
         List<Command.Write> evictions = state.timesAmended() == policiesAmended ? List.of() : amended(state);
@@ -159,13 +161,13 @@ public final class Evictions {
         return hasShrunk;
     }
 
-    /** There is room in the memory budget: all caches may grow to their bounds again. */
+    /** Lets all caches grow to their bounds again, once the memory budget has room. */
     public void restoreCapacities() {
         hasShrunk = false;
         policies.values().forEach(known -> known.ifPresent(Policy::restore));
     }
 
-    /** Caches may have other bounds than before. */
+    /** Applies updated cache definitions, whose bounds may have changed. */
     private List<Command.Write> amended(CacheState state) {
         policiesAmended = state.timesAmended();
         List<Command.Write> evictions = new ArrayList<>();
@@ -183,7 +185,7 @@ public final class Evictions {
         return evictions;
     }
 
-    /** Makes a policy for a cache that has entries already, without a copy of them. */
+    /** Creates a policy for a cache that already has entries, without copying them. */
     private void learnEntries(CacheInfo info, CacheState state, List<Command.Write> evictions) {
         Policy policy = new Policy(info, listener);
         for (Bytes key : state.keys(info.id())) {
@@ -196,7 +198,7 @@ public final class Evictions {
         policies.put(info.id(), Optional.of(policy));
     }
 
-    /** What was read here came before the change, so the policy hears of it before. */
+    /** Drains a cache's local reads. They preceded the change, so the policy must see them first. */
     private List<Bytes> ownReads(long cacheId) {
         Optional<ReadKeys> here = reads.get(cacheId);
         if (here == null || here.isEmpty()) {
@@ -209,9 +211,9 @@ public final class Evictions {
         return keys;
     }
 
-    /** Starts with the content of a state, when this member becomes the leader; returns the evictions that follow. */
+    /** Initializes the policies from the state when this member becomes the leader; returns the resulting evictions. */
     public List<Command.Write> restored(CacheState state) {
-        policies.clear(); // of an earlier time of leading, since when entries have come and gone
+        policies.clear(); // left from an earlier leadership, and stale since
         policiesAmended = state.timesAmended();
         lastStamp = state.lastStamp();
         List<Command.Write> evictions = new ArrayList<>();
@@ -258,7 +260,7 @@ public final class Evictions {
         return victims;
     }
 
-    /** What these evictions would free of the state. */
+    /** Returns how much heap these evictions would free in the state. */
     public static long heapBytes(Collection<Command.Write> victims, CacheState state) {
         long bytes = 0;
         for (Command.Write victim : victims) {
@@ -270,7 +272,7 @@ public final class Evictions {
         return bytes;
     }
 
-    /** This member does not lead any more. */
+    /** Discards the policies when this member loses leadership. */
     public void retired() {
         policies.clear();
     }
@@ -278,7 +280,7 @@ public final class Evictions {
     private @Nullable Policy policy(long cacheId, CacheState state) {
         Optional<Policy> known = policies.get(cacheId);
         if (known == null) {
-            // A cache that is gone again has its last change still to come.
+            // If the cache is already destroyed, its DESTROYED change will remove this mapping.
             known = bounded(cacheId, state).map(info -> new Policy(info, listener));
             policies.put(cacheId, known);
         }

@@ -20,19 +20,17 @@ import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which entries of one bounded cache are worth their place: Caffeine's policy (W-TinyLFU; Einziger, Friedman and Manes,
- * 2017).
+ * The eviction policy of one bounded cache: Caffeine's W-TinyLFU (Einziger, Friedman and Manes, 2017).
  *
- * <p>As long as the bound of bytes does not bind, entries are counted as Caffeine counts them: a weighted cache remembers
- * half as much of the past, because Caffeine sizes what it remembers by the entries there when it is half full; that costs
- * up to 1.7 points of hit ratio. When it does bind, an entry weighs the larger of its shares of the two bounds, so both
- * hold.
+ * <p>Until the byte limit is reached, entries are counted and not weighed. A weighted cache keeps half as much history,
+ * because Caffeine sizes its sketch by the number of entries when it is half full; that costs up to 1.7 points of hit
+ * ratio. Once the byte limit is reached, an entry weighs the larger of its shares of the two bounds, so that both hold.
  *
- * <p>The memory budget {@link #shrink}s the capacity below the bounds, so that the same policy chooses its victims, until the
- * capacity is {@link #restore}d.
+ * <p>The memory budget {@link #shrink}s the capacity below the bounds, so that the same policy chooses its victims,
+ * until the capacity is {@link #restore}d.
  */
 final class Policy {
-    /** What a small entry weighs; large enough that rounding does not matter. */
+    /** The weight of a small entry; large enough that rounding does not matter. */
     private static final double UNIT = 1 << 10;
 
     private static final double LEAST_ENTRY_BYTES = 64;
@@ -40,13 +38,13 @@ final class Policy {
     /** A smaller cache keeps its full capacity: it would evict most new entries at once. */
     private static final int MIN_SHRUNK_ENTRIES = 64;
 
-    /** A reduced capacity is reviewed each time when one in so many entries has been written. */
+    /** A reduced capacity is reviewed whenever the number of writes reaches the number of entries divided by this. */
     private static final int REVIEW_SHARE = 16;
 
-    /** How many of the coldest entries stand for the cache. */
+    /** How many of the coldest entries are sampled to represent the cache. */
     private static final int COLD_SAMPLE = 8;
 
-    /** Heap of an entry beside its key and value, roughly: it only sizes the steps of {@link #shrink}. */
+    /** The approximate heap of an entry without its key and value; it only sizes the steps of {@link #shrink}. */
     private static final int ENTRY_OVERHEAD = 256;
 
     private final EvictionListener listener;
@@ -68,7 +66,7 @@ final class Policy {
     private static final class Held {
         final long version;
         final int bytes;
-        /** The stamp of the last write or read. */
+        /** The timestamp of the last write or read. */
         long usedAt;
 
         Held(long version, int bytes) {
@@ -87,12 +85,12 @@ final class Policy {
         entries = weighted ? byWeight() : byCount();
     }
 
-    /** So that an entry of least size weighs UNIT or less, and the largest still fits an int. */
+    /** Returns a total weight at which the smallest entry weighs UNIT or less, and the largest still fits an int. */
     private static double total(CacheDefinition of) {
         return UNIT * Math.ceil(Math.min((double) of.maxEntries(), of.maxBytes() / LEAST_ENTRY_BYTES));
     }
 
-    /** Keeps to other bounds from now on; returns the evictions that follow. */
+    /** Applies new bounds; returns the resulting evictions. */
     synchronized List<Command.Write> bound(CacheDefinition now) {
         boolean isSame = now.maxEntries() == definition.maxEntries() && now.maxBytes() == definition.maxBytes();
         restore();
@@ -141,7 +139,7 @@ final class Policy {
                 cacheId, Objects.requireNonNull(key), new Condition.VersionIs(victim.version), Mutation.EVICT));
     }
 
-    /** Hears of reads, which came after this stamp. */
+    /** Records reads that happened after this timestamp. */
     synchronized void used(List<Bytes> keys, long stamp) {
         for (Bytes key : keys) {
             Held entry = entries.getIfPresent(key);
@@ -155,14 +153,16 @@ final class Policy {
         return definition.isEvictableForBudget();
     }
 
-    /** The stamp of the last use of the entries that are next to go; empty if there are none. */
+    /** Returns the timestamp of the last use of the next victims; empty if there are none. */
     synchronized OptionalLong coldestUse() {
         return eviction().coldest(COLD_SAMPLE).values().stream()
                 .mapToLong(entry -> entry.usedAt)
                 .min();
     }
 
-    /** Evicts about so many bytes of heap: at least one entry if there is any, and about {@code maxVictims} at most. */
+    /**
+     * Evicts about this many bytes of heap: at least one entry if there is any, and about {@code maxVictims} at most.
+     */
     synchronized List<Command.Write> shrink(long heapBytes, int maxVictims) {
         long count = entries.estimatedSize();
         if (count == 0) {
@@ -188,7 +188,7 @@ final class Policy {
         }
     }
 
-    /** Whether the capacity is reduced, and enough was written to ask again whether it should be. */
+    /** Returns whether the capacity is reduced and due for review; if so, restarts the count of writes. */
     synchronized boolean takeReview() {
         if (!isShrunk || writesSinceReview < entries.estimatedSize() / REVIEW_SHARE) {
             return false;
@@ -197,7 +197,7 @@ final class Policy {
         return true;
     }
 
-    /** In the unit of the capacity. */
+    /** Returns the size in the unit of the capacity. */
     private long size() {
         return weighted ? eviction().weightedSize().orElseThrow() : entries.estimatedSize();
     }
@@ -206,7 +206,7 @@ final class Policy {
         return entries.policy().eviction().orElseThrow();
     }
 
-    /** Hears of reads and of a change after them; returns the evictions that follow. */
+    /** Records reads and a subsequent change; returns the resulting evictions. */
     synchronized List<Command.Write> learn(Change change, List<Bytes> readsBefore) {
         used(readsBefore, change.stamp() - 1);
         switch (change.kind()) {
@@ -259,14 +259,14 @@ final class Policy {
         }
     }
 
-    /** From now on by weight. */
+    /** Switches to eviction by weight. */
     private void weigh() {
         weighted = true;
         isShrunk = false;
         rebuild();
     }
 
-    /** Copies the entries to new tables; the least useful come first, so that they are the first to go. */
+    /** Copies the entries to new tables, coldest first, so that they are still evicted first. */
     private void rebuild() {
         Cache<Bytes, Held> rebuilt = weighted ? byWeight() : byCount();
         entries = eviction().coldest(coldestFirst -> {

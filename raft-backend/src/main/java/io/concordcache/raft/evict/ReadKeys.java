@@ -6,18 +6,18 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keys of one cache that were read and that the policy has not heard of yet. Lossy, so that it costs a reader next to
- * nothing: no lock and no atomic step; what comes too fast overwrites what came before, and readers that meet on a stripe
- * may overwrite each other's key.
+ * Buffers the keys of one cache that were read, until the policy drains them. It is lossy, so that readers pay almost
+ * nothing: there is no lock and no atomic update. On overflow the oldest keys are overwritten, and concurrent readers
+ * on one stripe may overwrite each other's key.
  */
 public final class ReadKeys {
-    /** Keys kept for each stripe. */
+    /** The capacity of each stripe. */
     static final int SIZE = 1024;
 
-    /** After so many on one stripe the policy should hear of them. */
+    /** A drain is requested after this many keys on one stripe. */
     static final int MANY = 256;
 
-    /** What a key takes of the room beside its bytes. */
+    /** The bytes that each key counts for in addition to its length. */
     private static final int OVERHEAD = 8;
 
     private static final int STRIPES = Math.min(
@@ -26,14 +26,14 @@ public final class ReadKeys {
     private static final class Stripe {
         private final @Nullable Bytes[] keys = new Bytes[SIZE];
         private final AtomicInteger next = new AtomicInteger();
-        /** Guarded by the draining thread. */
+        /** Confined to the draining thread. */
         private int taken;
     }
 
     private final Stripe[] stripes = new Stripe[STRIPES];
     private final Runnable many;
 
-    /** Calls {@code many}, on a reader's thread, each time when many were added. */
+    /** Creates a buffer that calls {@code many}, on a reader's thread, after every {@link #MANY} keys on a stripe. */
     public ReadKeys(Runnable many) {
         this.many = many;
         for (int i = 0; i < STRIPES; i++) {
@@ -41,18 +41,21 @@ public final class ReadKeys {
         }
     }
 
-    /** Records a read; for any thread. */
+    /** Records a read; any thread may call it. */
     public void add(Bytes key) {
         Stripe stripe = stripes[(int) Thread.currentThread().getId() & (STRIPES - 1)];
         int at = stripe.next.getPlain();
         stripe.keys[at & (SIZE - 1)] = key;
-        stripe.next.setRelease(at + 1); // after the key; two readers may both come from the same number
+        stripe.next.setRelease(at + 1); // published after the key; two readers may start from the same index
         if ((at & (MANY - 1)) == MANY - 1) {
             many.run();
         }
     }
 
-    /** Takes out keys until this room is filled, the oldest of each stripe first; one thread at a time. Returns the rest. */
+    /**
+     * Drains about {@code room} bytes of keys, the oldest of each stripe first, and returns the unused room. One thread
+     * at a time.
+     */
     public int drain(int room, Consumer<Bytes> to) {
         int left = room;
         for (Stripe stripe : stripes) {
@@ -71,7 +74,10 @@ public final class ReadKeys {
         return left;
     }
 
-    /** Where the keys begin that are still there, of those from this number to that: readers that meet may set it back. */
+    /**
+     * Returns the index of the oldest key that is still buffered. Racing readers may have moved {@code end} back before
+     * {@code taken}.
+     */
     static int oldest(int taken, int end) {
         int waiting = end - taken;
         return waiting < 0 ? end : waiting > SIZE ? end - SIZE : taken;

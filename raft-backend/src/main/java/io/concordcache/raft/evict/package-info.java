@@ -1,4 +1,7 @@
-/** Which entries leave a cache that has grown beyond its bounds. The leader chooses, the log makes it so everywhere. */
+/**
+ * Eviction from caches that exceed their bounds. The leader chooses the victims, and the log replicates their removal.
+ * Internal: not part of the public API.
+ */
 @NullMarked
 package io.concordcache.raft.evict;
 

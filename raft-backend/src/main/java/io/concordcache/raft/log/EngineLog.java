@@ -5,30 +5,30 @@ import java.util.Map;
 import org.slf4j.Logger;
 
 /**
- * Keeps Ratis' own lines out of an application's log: it writes a hundred at each start, and warnings and errors when a member
- * ends as it should. What goes wrong with a store the product says itself.
+ * Keeps Ratis' output out of the application's log: Ratis writes a hundred lines at each start, and warnings and errors
+ * during a graceful shutdown. Concord reports the failures of a store itself.
  *
- * <p>A level that the application has set counts, be it for the logger, for one below it or for a package around it; that of
- * the root logger alone does not, for with most libraries it is INFO or DEBUG without anybody's doing.
+ * <p>A level that the application has set takes precedence, whether on the logger, a descendant or an ancestor. The
+ * root logger's level does not, because most libraries default it to INFO or DEBUG.
  */
 public final class EngineLog {
     private static final Logger LOG = Log.of(EngineLog.class);
     private static final String ENGINE = "org.apache.ratis";
 
-    /** From the narrowest to the widest, so that what is set here is not taken for the application's. */
+    /** Ordered from narrowest to widest, so that a level set here is not mistaken for the application's. */
     private static final Map<String, Levels.Level> LEVELS = new LinkedHashMap<>();
 
     static {
-        // an error for each request that comes while a member ends
+        // logs an error for each request that arrives during shutdown
         LEVELS.put(ENGINE + ".server.RaftServer$Division", Levels.Level.OFF);
-        // an error for the second store in a JVM that stands alone: the disk remembers both by one name
+        // logs an error for a second single node in one JVM, because both register under the same name
         LEVELS.put(ENGINE + ".util.JmxRegister", Levels.Level.OFF);
         LEVELS.put(ENGINE, Levels.Level.ERROR);
     }
 
     private EngineLog() {}
 
-    /** To be called at each start: the application may have read its configuration of logging anew. */
+    /** Lowers Ratis' log levels. Call it at each start: the application may have reloaded its logging configuration. */
     public static void quiet() {
         for (Levels levels : Levels.inUse()) {
             try {
@@ -38,7 +38,7 @@ public final class EngineLog {
                     }
                 }
             } catch (ReflectiveOperationException | RuntimeException | LinkageError e) {
-                LOG.debug("the levels of {} cannot be set", ENGINE, e);
+                LOG.debug("cannot set the log levels of {}", ENGINE, e);
             }
         }
     }

@@ -8,7 +8,7 @@ import org.slf4j.Marker;
 import org.slf4j.helpers.LegacyAbstractLogger;
 import org.slf4j.helpers.MessageFormatter;
 
-/** A logger of {@code java.util.logging} behind SLF4J's interface. */
+/** Adapts a {@code java.util.logging} logger to SLF4J. */
 final class JdkLogger extends LegacyAbstractLogger {
     private static final long serialVersionUID = 1;
 
@@ -38,7 +38,7 @@ final class JdkLogger extends LegacyAbstractLogger {
             @Nullable Throwable thrown) {
         LogRecord line = new LogRecord(level(level), MessageFormatter.basicArrayFormat(pattern, arguments));
         line.setLoggerName(name);
-        line.setSourceClassName(name); // else this class is named
+        line.setSourceClassName(name); // otherwise this class is reported as the source
         line.setThrown(thrown);
         logger.log(line);
     }

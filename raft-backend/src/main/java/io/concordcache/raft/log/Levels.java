@@ -12,23 +12,23 @@ import org.slf4j.ILoggerFactory;
 import org.slf4j.LoggerFactory;
 
 /**
- * The levels of loggers in one library for logging. Other libraries than the JDK's are reached by reflection: an application
- * has one of them, and none is a dependency.
+ * Reads and sets logger levels in one logging library. Libraries other than the JDK's are accessed by reflection,
+ * because the application chooses one and none is a dependency.
  */
 interface Levels {
-    /** How much is still written. */
+    /** The threshold to set. */
     enum Level {
         ERROR,
         OFF
     }
 
-    /** Whether the logger has a level of its own; the root logger's is not asked for. */
+    /** Whether the logger has a level of its own; never called for the root logger. */
     boolean isSet(String logger) throws ReflectiveOperationException;
 
-    /** Sets the level, unless less is written already. */
+    /** Sets the level, unless the logger is already quieter. */
     void quieten(String logger, Level level) throws ReflectiveOperationException;
 
-    /** Those of the library behind SLF4J, and the JDK's, which gRPC writes to. */
+    /** Returns the adapters for the library behind SLF4J, and for the JDK's, which gRPC logs to. */
     static List<Levels> inUse() {
         ILoggerFactory behind = LoggerFactory.getILoggerFactory();
         return switch (behind.getClass().getName()) {
@@ -40,10 +40,10 @@ interface Levels {
         };
     }
 
-    /** {@code java.util.logging}, and what takes its place in WildFly and Quarkus. */
+    /** {@code java.util.logging}, and its replacement in WildFly and Quarkus. */
     final class Jdk implements Levels {
         static final Jdk LEVELS = new Jdk();
-        /** The JDK forgets loggers that nobody holds, and their levels. */
+        /** The JDK holds loggers weakly, and would lose their levels. */
         private final Map<String, Logger> held = new ConcurrentHashMap<>();
 
         @Override
@@ -80,7 +80,7 @@ interface Levels {
         }
     }
 
-    /** Log4j 2, if it is log4j-core that writes. */
+    /** Log4j 2, if log4j-core is its implementation. */
     final class Log4j implements Levels {
         private final ClassLoader loader;
 
@@ -114,7 +114,7 @@ interface Levels {
         }
     }
 
-    /** slf4j-simple, whose loggers read their level once, when they are made. */
+    /** slf4j-simple, whose loggers read their level once, when they are created. */
     final class Simple implements Levels {
         private static final String PREFIX = "org.slf4j.simpleLogger.log.";
 
@@ -126,7 +126,7 @@ interface Levels {
                     file.load(settings);
                 }
             } catch (IOException e) {
-                file.clear(); // nor can slf4j-simple read it
+                file.clear(); // slf4j-simple cannot read it either
             }
         }
 

@@ -7,11 +7,11 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.spi.SLF4JServiceProvider;
 
 /**
- * The loggers of the product: those of SLF4J, and where an application brings no provider for it, those of {@code
- * java.util.logging}, so that failures are seen there too. Thread-safe.
+ * Creates Concord's loggers. They use SLF4J, or {@code java.util.logging} if the application has no SLF4J provider, so
+ * that failures stay visible. Thread-safe.
  */
 public final class Log {
-    /** What tells an application of its stores: who they are, who leads, when they end. */
+    /** The logger for the lifecycle of stores: startup, leader changes and shutdown. */
     public static final Logger STORES = of("io.concordcache");
 
     private static final String PROVIDER = "slf4j.provider";
@@ -27,7 +27,7 @@ public final class Log {
         return Provider.IS_THERE ? LoggerFactory.getLogger(name) : new JdkLogger(name);
     }
 
-    /** Looked for once: SLF4J does so too. */
+    /** Looks up the provider once, as SLF4J does. */
     private static final class Provider {
         static final boolean IS_THERE = find();
 
@@ -40,13 +40,13 @@ public final class Log {
                     return true;
                 }
             } catch (LinkageError | ServiceConfigurationError e) {
-                return true; // an SLF4J before 2.0, or a provider that cannot be loaded: SLF4J knows what to do
+                return true; // SLF4J before 2.0, or a provider that cannot be loaded: leave it to SLF4J
             }
             startWithoutWarning();
             return false;
         }
 
-        /** SLF4J warns on the console that nothing will be logged, which is not so here. */
+        /** Suppresses SLF4J's console warning that nothing will be logged, which is untrue here. */
         private static void startWithoutWarning() {
             if (System.getProperty(VERBOSITY) != null) {
                 return;

@@ -1,7 +1,7 @@
 /**
- * Where the product writes its log lines, and how quiet the engine below it is.
+ * Creates Concord's loggers, and lowers the log levels of Ratis.
  *
- * <p>All go through SLF4J, to whatever the application logs with. Uses nothing else of the product, and may be used by all.
+ * <p>Depends on no other package of Concord, and may be used by all. Internal: not part of the public API.
  */
 @NullMarked
 package io.concordcache.raft.log;

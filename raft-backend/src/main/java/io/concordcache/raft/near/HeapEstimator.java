@@ -75,7 +75,7 @@ public final class HeapEstimator {
     private final Deque<Object> pending = new ArrayDeque<>();
     private long bytes;
 
-    /** Whether some part could not be looked into. */
+    /** Whether some part was inaccessible. */
     private boolean incomplete;
 
     private HeapEstimator(Predicate<Object> isShared) {
@@ -83,7 +83,7 @@ public final class HeapEstimator {
     }
 
     /**
-     * The bytes of an object and all that it refers to.
+     * Returns the size of an object and everything that it references.
      *
      * @param encodedBytes the length of its marshalled form, which is added if a part of it is inaccessible
      */
@@ -91,7 +91,7 @@ public final class HeapEstimator {
         return of(root, encodedBytes, object -> false);
     }
 
-    /** As {@link #of(Object, int)}, without the objects that exist anyway, which the predicate accepts. */
+    /** As {@link #of(Object, int)}, excluding the shared objects that the predicate accepts. */
     public static long of(Object root, int encodedBytes, Predicate<Object> isShared) {
         long simple = simpleBytes(root);
         if (simple >= 0) {
@@ -102,7 +102,7 @@ public final class HeapEstimator {
         return estimator.bytes + (estimator.incomplete ? encodedBytes : 0);
     }
 
-    /** The bytes of a key and a copy of its entry, which is null for a miss, with the small object that holds the copy. */
+    /** Returns the size of a near-cache entry: its key, its holder, and the cached entry, which is null for a miss. */
     public static long ofCopy(Bytes key, @Nullable Entry entry) {
         long bytes = LAYOUT.bytes(key.length()) + LAYOUT.object(1, Long.BYTES);
         if (entry == null) {
@@ -112,7 +112,7 @@ public final class HeapEstimator {
         return bytes + LAYOUT.object(1, stamps) + LAYOUT.array(entry.value().length());
     }
 
-    /** The bytes of an instance of this class, without what it refers to. */
+    /** Returns the shallow size of an instance of this class. */
     public static int shallow(Class<?> type) {
         return SHALLOW_BYTES.get(type);
     }
@@ -181,7 +181,7 @@ public final class HeapEstimator {
         }
     }
 
-    /** The bytes of an object that needs no walk; negative for any other. */
+    /** Returns the size of an object that needs no traversal; negative for any other. */
     private static long simpleBytes(Object object) {
         Class<?> type = object.getClass();
         if (object instanceof String text) {
@@ -217,7 +217,7 @@ public final class HeapEstimator {
         return holdsObjects || isOpaque(object) ? -1 : shallow(type);
     }
 
-    /** Whether it is a value of the JDK of any size, which its encoded length stands for. */
+    /** Whether it is a variable-size JDK value, whose size is approximated by its encoded length. */
     private static boolean isOpaque(Object object) {
         return object instanceof CharSequence
                 || object instanceof BitSet

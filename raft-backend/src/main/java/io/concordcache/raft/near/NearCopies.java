@@ -10,56 +10,59 @@ import java.util.concurrent.atomic.AtomicLongArray;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Entries of one cache, kept until a change of their key is heard of. All times are nanoseconds of one monotonic clock of
- * this node, of which only differences count.
+ * A near cache with bounded staleness: keeps entries of one cache until the change feed invalidates them. All times are
+ * nanoseconds of one local monotonic clock.
  *
- * <p>A copy is served while the node knows that it has heard of everything that was acknowledged up to a moment not longer
- * ago than the bound. It knows by a fence: it notes the time and asks a member how far the log of acknowledged writes goes;
- * when its feed of changes has come so far too, the time it noted is that moment. However late anything arrives, and
- * whichever member the feed or the answer is from, nothing is taken for newer than it is.
+ * <p>An entry is served only while the node knows that it has received every change that was acknowledged before some
+ * moment within the staleness bound. A fence establishes that moment: the node notes the time and requests the index of
+ * the last acknowledged write from a member; once the feed has reached that index, the noted time is the moment. So no
+ * entry is considered fresher than it is, however late messages arrive and whichever members they come from.
  *
- * <p>Thread-safe; a read of a copy takes no lock.
+ * <p>Thread-safe; reads take no lock.
  */
 public final class NearCopies implements ChangeListener {
     private static final int STRIPES = 1 << 10;
     private static final long NO_INDEX = -1;
 
-    /** {@code generation} of the feed that keeps it up. */
+    /** An entry, and the generation of the feed that invalidates it. */
     private record Copy(Entry entry, long generation) {}
 
-    /** Up to which moment everything acknowledged was heard of, as long as the generation is the same. */
+    /**
+     * All changes that were acknowledged before {@code since} have been received, as long as the generation is
+     * unchanged.
+     */
     private record Fresh(long generation, long since) {}
 
-    /** A question how far the log goes. */
+    /** A request for the index of the last acknowledged write, and when it was sent. */
     public record Fence(long asked) {}
 
     private record Answered(Fence fence, long index) {}
 
     /**
-     * A read that goes to a member.
+     * A read that is sent to a member.
      *
-     * @param atLeast its answer must not be older than this index to be kept
+     * @param atLeast the response is cached only if it reflects at least this log index
      */
     public record Load(Bytes key, long generation, long changes, long atLeast) {}
 
     private final long maxStalenessNanos;
     private final NearMap<Bytes, Copy> copies;
-    /** How many changes were heard of among the keys of each stripe. */
+    /** How many changes have been received for the keys of each stripe. */
     private final AtomicLongArray changes = new AtomicLongArray(STRIPES);
 
-    /** Grows whenever changes were missed: what was kept before counts no more. */
+    /** Incremented when changes were missed or the cache is cleared, which invalidates all earlier entries. */
     private volatile long generation;
 
-    /** Up to which index of the log the changes go that are being told, or were told last. */
+    /** The log index of the batch of changes that is being delivered, or was delivered last. */
     private volatile long begunIndex = NO_INDEX;
-    /** Up to which index all changes have been told. */
+    /** The log index up to which all changes have been delivered. */
     private volatile long endedIndex = NO_INDEX;
 
     private volatile @Nullable Fresh fresh;
     private volatile @Nullable Fence asking;
     private @Nullable Answered answered;
 
-    /** Creates an empty set of copies, which must be closed. */
+    /** Creates an empty near cache, which must be closed. */
     public NearCopies(NearBounds bounds, NearCachePool pool) {
         this.maxStalenessNanos = bounds.maxStaleness().toNanos();
         this.copies = new NearMap<>(pool, bounds.maxEntries(), (key, copy) -> HeapEstimator.ofCopy(key, copy.entry));
@@ -68,12 +71,12 @@ public final class NearCopies implements ChangeListener {
     // Reads
 
     /**
-     * The copy of a key, null if there is none that may be served.
+     * Returns the entry of a key, or null if there is none that may be served.
      *
-     * @param seen what the reader has seen of the log; he is not taken back behind it
+     * @param seen the log index that the reader has seen; no older state is served
      */
     public @Nullable Entry get(Bytes key, long seen, long now) {
-        // In this order: a copy that is looked at later is no older.
+        // Read in this order: an entry that is read later is no older.
         Fresh known = fresh;
         if (known == null
                 || now - known.since > maxStalenessNanos
@@ -85,24 +88,25 @@ public final class NearCopies implements ChangeListener {
         return copy != null && copy.generation == known.generation ? copy.entry : null;
     }
 
-    /** A read of this key is about to be sent to a member. */
+    /** Starts a load. Call it before sending the read to a member. */
     public Load begin(Bytes key) {
-        // The index last: what was heard of before, and so is not noticed in the end, is not after it.
+        // Read the index last: it must cover every change that was already counted, because loaded() will not detect
+        // those.
         long from = generation;
         long noticed = changes.get(stripe(key));
         return new Load(key, from, noticed, begunIndex);
     }
 
     /**
-     * A member answered a read. The entry is kept unless a change of its key may have passed it on the way.
+     * Completes a load. Caches the entry unless a change of its key may have overtaken the response.
      *
-     * @param index of the log, up to which the member had applied everything when it read the entry
+     * @param index the log index that the member had applied when it read the entry
      */
     public void loaded(Load load, Entry entry, long index) {
         if (load.atLeast == NO_INDEX || index < load.atLeast) {
-            return; // what was heard of before the read began may be missing in it
+            return; // the response may lack changes that were received before the read began
         }
-        // Under the lock of the key, as is the removal when a change is heard of, which comes after it was counted.
+        // Runs under the key's lock, as does an invalidation, which counts the change first.
         copies.compute(
                 load.key,
                 (key, present) ->
@@ -114,12 +118,12 @@ public final class NearCopies implements ChangeListener {
         return (hash ^ (hash >>> 16)) & (STRIPES - 1);
     }
 
-    /** How many copies are kept; at most the bound. */
+    /** Returns the number of entries; at most the bound. */
     public long size() {
         return copies.size();
     }
 
-    /** Frees all copies, and keeps none from now on. */
+    /** Frees all entries, and caches none from now on. */
     public void close() {
         missed();
         copies.close();
@@ -127,7 +131,7 @@ public final class NearCopies implements ChangeListener {
 
     // The feed; called by one thread at a time
 
-    /** Changes are about to be told, which go up to this index of the log. */
+    /** Called before the changes up to this log index are delivered. */
     public void beginChanges(long index) {
         begunIndex = index;
     }
@@ -148,7 +152,7 @@ public final class NearCopies implements ChangeListener {
         }
     }
 
-    /** All changes up to this index of the log have been told. */
+    /** Called after all changes up to this log index have been delivered. */
     public synchronized void endChanges(long index) {
         endedIndex = index;
         refresh();
@@ -161,19 +165,19 @@ public final class NearCopies implements ChangeListener {
         copies.clear();
     }
 
-    /** What comes next may be of a member that lags behind the one before. */
+    /** Invalidates everything: the next changes may come from a member that lags behind the previous one. */
     @Override
     public synchronized void missed() {
         begunIndex = NO_INDEX;
         endedIndex = NO_INDEX;
         fresh = null;
-        asking = null; // or nobody would ask again for a third of the longest age of a copy
+        asking = null; // otherwise no fence would be sent for a third of the staleness bound
         clear();
     }
 
     // Fences
 
-    /** A fence to be sent now, null if there is no need yet. To be asked by those who read, so that idle nodes ask nobody. */
+    /** Returns a fence to send now, or null if none is due. Readers call this, so that idle nodes send no requests. */
     public @Nullable Fence fence(long now) {
         Fresh known = fresh;
         Fence open = asking;
@@ -195,13 +199,13 @@ public final class NearCopies implements ChangeListener {
     }
 
     /**
-     * A fence was answered.
+     * Records the response to a fence.
      *
-     * @param index up to which the log goes that was acknowledged when the fence was sent, or further
+     * @param index at least the index of the last write that was acknowledged when the fence was sent
      */
     public synchronized void answered(Fence fence, long index) {
         Answered before = answered;
-        // One that waits for the feed is not put off by the next, or a feed that lags would never be found good enough.
+        // A fence that waits for the feed is not replaced by the next, or a lagging feed would never count as fresh.
         if (before == null || fence.asked - before.fence.asked > maxStalenessNanos) {
             answered = new Answered(fence, index);
             refresh();

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * @param <V> a value
  */
 public final class NearMap<K, V> extends AbstractMap<K, V> implements ConcurrentMap<K, V>, AutoCloseable {
-    /** Of the frequency sketch, for each entry. */
+    /** The size of the frequency sketch per entry. */
     private static final int SKETCH_BYTES = 8;
 
     private final NearCachePool pool;
@@ -171,7 +171,7 @@ public final class NearMap<K, V> extends AbstractMap<K, V> implements Concurrent
         return Collections.unmodifiableMap(map).entrySet();
     }
 
-    /** Evicts first what is over the entry bound. */
+    /** Evicts the entries over the entry bound before counting. */
     @Override
     public int size() {
         cache.cleanUp();

@@ -8,18 +8,17 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Settings of a client of a cluster whose members run elsewhere.
+ * Settings of a client of a remote cluster.
  *
- * @param clusterName must be that of the members
- * @param servers some members, at least one; the others are learnt from them
+ * @param clusterName must match that of the members
+ * @param servers at least one member; the others are discovered
  * @param tls null for none
- * @param token shown to the members, which know what its holder may do; null for none. Only with TLS: else it could be read
- *     on its way
+ * @param token presented to the members for authorization; null for none. Requires TLS, or it could be intercepted
  * @param operationTimeout how long a call may wait
- * @param limits what is refused by its size
- * @param readLease how long it may count on one permission of a member to answer linearizable reads from its own copies; zero
- *     to ask a member for each read
- * @param startWithoutServers whether the client starts although no server answers, and connects later
+ * @param limits the size limits
+ * @param readLease the maximum duration of a lease, under which the client serves linearizable reads from its near
+ *     cache; zero to send every such read to a member
+ * @param startWithoutServers whether the client starts although no server responds, and connects later
  */
 public record ClientSettings(
         String clusterName,
@@ -35,14 +34,14 @@ public record ClientSettings(
     public ClientSettings {
         servers = List.copyOf(servers);
         if (servers.isEmpty()) {
-            throw new IllegalArgumentException("no server is named; write at least one host:port");
+            throw new IllegalArgumentException("no server is configured; specify at least one host:port");
         }
         if (token != null && tls == null) {
-            throw new IllegalArgumentException("a token needs tls.enabled: without TLS it could be read on its way");
+            throw new IllegalArgumentException("a token needs tls.enabled: without TLS it could be intercepted");
         }
     }
 
-    /** Of a client that needs its servers to start. */
+    /** Creates settings for a client that needs its servers to start. */
     public ClientSettings(
             String clusterName,
             List<Member> servers,
@@ -54,7 +53,7 @@ public record ClientSettings(
         this(clusterName, servers, tls, token, operationTimeout, limits, readLease, false);
     }
 
-    /** With the usual read lease. */
+    /** Creates settings with the default read lease. */
     public ClientSettings(
             String clusterName,
             List<Member> servers,
@@ -65,19 +64,19 @@ public record ClientSettings(
         this(clusterName, servers, tls, token, operationTimeout, limits, MemberSettings.DEFAULT_READ_LEASE);
     }
 
-    /** The same client with TLS. */
+    /** Returns a copy with TLS. */
     public ClientSettings with(TlsSettings how) {
         return new ClientSettings(
                 clusterName, servers, how, token, operationTimeout, limits, readLease, startWithoutServers);
     }
 
-    /** The same client with a token. */
+    /** Returns a copy with a token. */
     public ClientSettings with(Secret shown) {
         return new ClientSettings(
                 clusterName, servers, tls, shown, operationTimeout, limits, readLease, startWithoutServers);
     }
 
-    /** Default limits. */
+    /** Returns settings with default limits and timeouts. */
     public static ClientSettings of(String clusterName, List<Member> servers) {
         return new ClientSettings(
                 clusterName, servers, null, null, MemberSettings.DEFAULT_OPERATION_TIMEOUT, SizeLimits.DEFAULT);

@@ -13,28 +13,28 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The cluster that a member belongs to.
+ * Settings of the cluster that a member belongs to.
  *
- * @param self this member, one of the list
- * @param members all with which the cluster starts, this one included; the same list on each of them. Once a cluster
- *     exists its log knows better, and the list only tells whom to ask
- * @param joining whether this member waits, with an empty directory, to be added to a cluster that exists
- * @param voters how many members vote at most, while the others are replicas; the cluster takes in whoever comes then. With
- *     {@link #ALL} each member votes, and is added by command
- * @param away after so long without an answer another takes the place of a member, if it may; and members that begin an empty cluster
- *     wait so long for the others
- * @param lostMajority what happens after more than half of the members have lost their data
+ * @param self this member, which must be in the list
+ * @param members the initial members, including this one; the same list on each of them. Once the cluster exists its
+ *     log is authoritative, and the list only provides seeds
+ * @param joining whether this member waits, with an empty directory, to be added to an existing cluster
+ * @param voters the maximum number of voters; further members are learners, and new members are admitted automatically.
+ *     With {@link #ALL} every member votes, and is added by command
+ * @param away how long a member may be unreachable before another replaces it, if that is allowed; also how long
+ *     members that start an empty cluster wait for the others
+ * @param lostMajority what happens after a majority of the members have lost their data
  */
 public record ClusterSettings(
         Member self, List<Member> members, boolean joining, int voters, Duration away, LostMajority lostMajority) {
     /** All members vote. */
     public static final int ALL = 0;
 
-    /** As long as most restarts take. */
+    /** Long enough for most restarts. */
     public static final Duration DEFAULT_AWAY = Duration.ofSeconds(15);
-    /** Properties in the directory of a member that tell which directory it is. */
+    /** The properties file that identifies a member's data directory. */
     public static final String MEMBER_FILE = "concord.member";
-    /** Among them the id of the member. */
+    /** The property in that file that holds the member's id. */
     public static final String MEMBER_ID = "member";
 
     public ClusterSettings {
@@ -51,36 +51,35 @@ public record ClusterSettings(
         }
         if (!joining && voters == ALL && members.size() % 2 == 0) {
             throw new IllegalArgumentException("a cluster starts with an odd number of members, 1, 3, 5 or 7, not "
-                    + members.size() + ": an even one survives no more failures");
+                    + members.size() + ": an even number adds no fault tolerance");
         }
         if (lostMajority == LostMajority.START_EMPTY && (joining || voters != ALL)) {
             throw new IllegalArgumentException(
-                    "members begin an empty cluster by themselves only where the list names all of them:"
-                            + " not with join, nor where they come and go (voters)");
+                    "restarting empty automatically requires a static list of all members:" + " it works neither with join nor with dynamic membership (voters)");
         }
     }
 
-    /** One that waits when more than half of its members have lost their data. */
+    /** Creates settings for a cluster that waits after a majority of its members have lost their data. */
     public ClusterSettings(Member self, List<Member> members, boolean joining, int voters, Duration away) {
         this(self, members, joining, voters, away, LostMajority.WAIT);
     }
 
-    /** One in which all members vote. */
+    /** Creates settings for a cluster in which all members vote. */
     public ClusterSettings(Member self, List<Member> members, boolean joining) {
         this(self, members, joining, ALL, DEFAULT_AWAY);
     }
 
-    /** Whether members come and go without a command. */
+    /** Whether membership is dynamic: members join and leave without a command. */
     public boolean takesIn() {
         return voters != ALL;
     }
 
-    /** Whether its members begin an empty one by themselves after more than half of them have lost their data. */
+    /** Whether the members automatically restart empty after a majority have lost their data. */
     public boolean startsEmpty() {
         return lostMajority == LostMajority.START_EMPTY;
     }
 
-    /** The same cluster, in which this member has another id. */
+    /** Returns a copy in which this member has another id. */
     public ClusterSettings withSelf(Member as) {
         return new ClusterSettings(
                 as,
@@ -93,14 +92,14 @@ public record ClusterSettings(
                 lostMajority);
     }
 
-    /** The name of the member whose directory this is; null if there is none, or it cannot be read. */
+    /** Returns the name of the member that owns this directory; null if there is none, or it cannot be read. */
     public static @Nullable String memberOf(@Nullable Path directory) {
         String id = idIn(directory);
         return id == null ? null : Member.nameOf(id);
     }
 
     /**
-     * The id of the member whose directory this is; null if there is none, or it cannot be read.
+     * Returns the id of the member that owns this directory; null if there is none, or it cannot be read.
      *
      * @param directory null for none
      */
@@ -113,11 +112,11 @@ public record ClusterSettings(
             content.load(in);
             return content.getProperty(MEMBER_ID);
         } catch (IOException | IllegalArgumentException e) {
-            return null; // the start of the member says why
+            return null; // the member's startup reports the problem
         }
     }
 
-    /** The others. */
+    /** Returns the members other than this one. */
     public List<Member> others() {
         return members.stream().filter(member -> !member.equals(self)).toList();
     }

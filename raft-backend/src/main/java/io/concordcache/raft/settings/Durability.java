@@ -1,11 +1,11 @@
 package io.concordcache.raft.settings;
 
-/** What survives the end of a member that stands alone. */
+/** Which failures the data of a single node survives. */
 public enum Durability {
-    /** Nothing. A single node writes no entry to a file; a member of a cluster has temporary files until it stops. */
+    /** None. A single node writes no entry to a file; a member of a cluster has temporary files until it stops. */
     MEMORY,
-    /** All acknowledged writes survive the end of the process, not always a loss of power. */
+    /** All acknowledged writes survive a process crash, but not always a power loss. */
     DISK,
-    /** All acknowledged writes survive a loss of power: each log entry is forced to disk before the acknowledgement. */
+    /** All acknowledged writes survive a power loss: each log entry is fsynced before it is acknowledged. */
     FSYNC
 }

@@ -1,15 +1,15 @@
 package io.concordcache.raft.settings;
 
 /**
- * What members do after more than half of them have come back without their data, so that nobody can tell any more what had been
- * acknowledged.
+ * The policy for when a majority of the members restart without their data, so that it is no longer known which writes
+ * were acknowledged.
  */
 public enum LostMajority {
-    /** They wait: for the lost directories, or until an operator lets those that are left go on with what they have. */
+    /** Waits until the lost directories return, or an operator recovers the cluster from the surviving members. */
     WAIT,
     /**
-     * They begin an empty cluster, and those that still have data drop it and join. This rests on a promise of whoever runs them: there
-     * is one instance of a name at a time, and a directory that was lost does not come back.
+     * Starts an empty cluster; members that still have data discard it and join. The operator must guarantee that only
+     * one instance of a name runs at a time, and that a lost directory never returns.
      */
     START_EMPTY
 }

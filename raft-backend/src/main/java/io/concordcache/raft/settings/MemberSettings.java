@@ -11,23 +11,23 @@ import org.jspecify.annotations.Nullable;
 /**
  * Settings of one member.
  *
- * @param clusterName names the group; a directory holds the data of one cluster only
- * @param durability what survives the end of the member
- * @param directory where log and snapshots lie; null for {@link Durability#MEMORY}, else needed
- * @param listen where to listen; null for the address of this member, and for no port at all if it stands alone
- * @param cluster the cluster to be part of, null to stand alone
- * @param readLease how long this member may answer reads by itself after the log granted it (default 1 s, in elapsed time);
- *     zero for not at all. Too short: reads ask the others more often; too long: writes wait as long for a member that is
- *     gone
- * @param linkCompression of what this member sends over connections that it makes to others, and of what comes back
- *     (default off); needs its library on both sides, else what is sent stays as it is
- * @param security how the port is protected (default: no TLS, and so on no address but loopback)
- * @param operationTimeout how long a call may wait (default 5 s). Too small: calls fail in a long garbage collection; too
- *     large: callers hang as long when something is broken
+ * @param clusterName names the Raft group; a directory holds the data of one cluster only
+ * @param durability which failures the member's data survives
+ * @param directory holds the log and snapshots; null for {@link Durability#MEMORY}, otherwise required
+ * @param listen the address to bind; null for this member's own address, or for no port at all on a single node
+ * @param cluster the cluster to be part of; null for a single node
+ * @param readLease how long this member may serve reads locally after the log has granted a lease (default 1 s, in
+ *     elapsed time); zero disables leases. Too short: reads contact other members more often; too long: writes wait
+ *     that long for a failed member
+ * @param linkCompression the compression of this member's outbound connections, in both directions (default off);
+ *     without its library on both sides, traffic stays uncompressed
+ * @param security how the port is protected (default: no TLS, and therefore loopback only)
+ * @param operationTimeout how long a call may wait (default 5 s). Too small: calls fail during a long GC pause; too
+ *     large: callers hang that long on a failure
  * @param snapshots when snapshots are taken
- * @param limits what is refused by its size
- * @param featureLevel the level to raise the store to once all members support it; {@link #AUTO_LEVEL} for the newest in a new
- *     store, and no change in an existing one
+ * @param limits the size limits
+ * @param featureLevel the level to raise the store to once all members support it; {@link #AUTO_LEVEL} for the newest
+ *     in a new store, and no change in an existing one
  */
 public record MemberSettings(
         String clusterName,
@@ -71,7 +71,7 @@ public record MemberSettings(
         }
     }
 
-    /** Where this member listens, null for no port at all. */
+    /** Returns the address to bind, or null for no port at all. */
     @Nullable
     public InetSocketAddress address() {
         if (listen != null || cluster == null) {
@@ -82,29 +82,29 @@ public record MemberSettings(
     }
 
     /**
-     * How log and snapshots are kept while the member runs. One of a cluster has files, from which others can catch up, also if it
-     * removes them at its end.
+     * Returns how the log and snapshots are stored while the member runs. A cluster member always has files, from which
+     * others can catch up, even if it deletes them on shutdown.
      */
     public Durability logDurability() {
         return durability == Durability.MEMORY && cluster != null ? Durability.DISK : durability;
     }
 
-    /** A member alone that keeps nothing. */
+    /** Returns settings for a single node that persists nothing. */
     public static MemberSettings memory() {
         return defaults(Durability.MEMORY, null);
     }
 
-    /** A member alone that keeps its data in a directory, which is made if need be. */
+    /** Returns settings for a single node that keeps its data in a directory, which is created if necessary. */
     public static MemberSettings durable(Durability durability, Path directory) {
         return defaults(durability, directory);
     }
 
-    /** A member of a cluster that keeps its data in a directory. */
+    /** Returns settings for a cluster member that keeps its data in a directory. */
     public static MemberSettings member(Durability durability, Path directory, ClusterSettings cluster) {
         return defaults(durability, directory).with(cluster);
     }
 
-    /** The same member in a cluster. */
+    /** Returns a copy that belongs to this cluster. */
     public MemberSettings with(ClusterSettings of) {
         return new MemberSettings(
                 clusterName,
@@ -121,7 +121,7 @@ public record MemberSettings(
                 featureLevel);
     }
 
-    /** The same member, with its port protected so. */
+    /** Returns a copy with these security settings. */
     public MemberSettings with(Security how) {
         return new MemberSettings(
                 clusterName,

@@ -3,23 +3,23 @@ package io.concordcache.raft.settings;
 import io.concordcache.raft.store.MemoryLimit;
 
 /**
- * What is refused before it is written, by its size; the same for members and clients.
+ * The size limits that members and clients check before a write.
  *
- * @param keyBytes largest marshalled key (default 64 KiB)
- * @param valueBytes largest marshalled value (default 16 MiB)
- * @param logEntryBytes largest entry of the log (default 3 MiB, below 4 MiB); larger commands are sent in parts
+ * @param keyBytes the largest marshalled key (default 64 KiB)
+ * @param valueBytes the largest marshalled value (default 16 MiB)
+ * @param logEntryBytes the largest log entry (default 3 MiB, below 4 MiB); larger commands are sent in chunks
  * @param memory the heap budget of the whole store
  */
 public record SizeLimits(int keyBytes, int valueBytes, int logEntryBytes, MemoryLimit memory) {
     private static final int KIB = 1 << 10;
     private static final int MIB = 1 << 20;
 
-    /** What an entry needs beside its commands. */
-    private static final int ENTRY_ROOM = KIB;
+    /** The size of a log entry without its commands. */
+    private static final int ENTRY_OVERHEAD = KIB;
 
     public static final SizeLimits DEFAULT = new SizeLimits(64 * KIB, 16 * MIB, 3 * MIB);
 
-    /** A command larger than this, a putAll for example, is refused. */
+    /** A larger command, such as a putAll, is rejected. */
     public static final int MAX_COMMAND_BYTES = 256 * MIB;
 
     public SizeLimits {
@@ -37,13 +37,13 @@ public record SizeLimits(int keyBytes, int valueBytes, int logEntryBytes, Memory
         }
     }
 
-    /** With the default memory budget. */
+    /** Creates limits with the default memory budget. */
     public SizeLimits(int keyBytes, int valueBytes, int logEntryBytes) {
         this(keyBytes, valueBytes, logEntryBytes, MemoryLimit.AUTO);
     }
 
-    /** What fits into one log entry. */
+    /** Returns the size of the largest command that fits into one log entry. */
     public int commandBytes() {
-        return logEntryBytes - ENTRY_ROOM;
+        return logEntryBytes - ENTRY_OVERHEAD;
     }
 }

@@ -5,13 +5,13 @@ import java.util.EnumSet;
 import java.util.Set;
 
 /**
- * When a member takes a snapshot: at the first of these that is reached. A trigger that is left at its default fires only when the
- * log is large enough to be worth rewriting the state.
+ * The triggers for a snapshot; the first that is reached fires. A trigger that is left at its default fires only when
+ * the log is large enough to be worth rewriting the state.
  *
- * @param entries after so many log entries (default 100,000). Too small: snapshots all the time; too large: a long log to
- *     replay at start
- * @param bytes after so many bytes of log (default 64 MiB), though not before as many as the last snapshot had
- * @param interval after this time if anything was written (default 10 min)
+ * @param entries the number of log entries (default 100,000). Too small: constant snapshots; too large: a long log to
+ *     replay at startup
+ * @param bytes the size of the log (default 64 MiB), but at least the size of the last snapshot
+ * @param interval the elapsed time, if anything was written (default 10 min)
  * @param explicit the triggers that the user has set; those that differ from their defaults are added
  */
 public record SnapshotTriggers(long entries, long bytes, Duration interval, Set<Trigger> explicit) {
@@ -31,7 +31,7 @@ public record SnapshotTriggers(long entries, long bytes, Duration interval, Set<
 
     public SnapshotTriggers {
         if (entries < 1 || bytes < 1 || interval.toMillis() < 1) {
-            throw new IllegalArgumentException("what a snapshot is taken after must be positive, not " + entries + ", "
+            throw new IllegalArgumentException("snapshot triggers must be positive, not " + entries + ", "
                     + bytes + " and " + interval);
         }
         Set<Trigger> all = EnumSet.noneOf(Trigger.class);
@@ -48,7 +48,7 @@ public record SnapshotTriggers(long entries, long bytes, Duration interval, Set<
         explicit = Set.copyOf(all);
     }
 
-    /** Triggers that are explicit where they differ from their defaults. */
+    /** Creates triggers that are explicit where they differ from their defaults. */
     public SnapshotTriggers(long entries, long bytes, Duration interval) {
         this(entries, bytes, interval, Set.of());
     }

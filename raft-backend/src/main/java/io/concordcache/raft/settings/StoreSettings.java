@@ -2,12 +2,12 @@ package io.concordcache.raft.settings;
 
 import java.time.Duration;
 
-/** How this JVM takes part: as a member, alone or in a cluster, or as a client of one. */
+/** The settings of a store: a single node, a cluster member, or a client. */
 public sealed interface StoreSettings permits MemberSettings, ClientSettings {
     String clusterName();
 
     Duration operationTimeout();
 
-    /** What is refused by its size. */
+    /** Returns the size limits. */
     SizeLimits limits();
 }

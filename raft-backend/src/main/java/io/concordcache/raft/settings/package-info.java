@@ -1,4 +1,6 @@
-/** What a member or a client is told at its start, as records that open nothing. */
+/**
+ * The startup settings of members and clients, as records that hold no resources. Internal: not part of the public API.
+ */
 @NullMarked
 package io.concordcache.raft.settings;
 

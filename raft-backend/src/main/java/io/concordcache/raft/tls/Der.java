@@ -6,7 +6,7 @@ import java.nio.ByteBuffer;
 import java.security.GeneralSecurityException;
 import org.jspecify.annotations.Nullable;
 
-/** As much of ASN.1 (DER, X.690) as the envelopes of keys need: elements one after the other. */
+/** Reads and writes the subset of ASN.1 DER (X.690) that private key containers need. */
 final class Der {
     static final int INTEGER = 0x02;
     static final int OCTETS = 0x04;
@@ -14,7 +14,7 @@ final class Der {
     static final int SEQUENCE = 0x30;
 
     private static final int LONG_FORM = 0x80;
-    private static final int MOST_LENGTH_BYTES = 3;
+    private static final int MAX_LENGTH_BYTES = 3;
 
     private final ByteBuffer elements;
 
@@ -31,12 +31,12 @@ final class Der {
         return elements.hasRemaining() && (elements.get(elements.position()) & 0xff) == tag;
     }
 
-    /** The elements in the next one, which must have this tag. */
+    /** Returns a reader for the contents of the next element, which must have this tag. */
     Der within(int tag) throws GeneralSecurityException {
         return of(content(tag));
     }
 
-    /** What the next element holds, which must have this tag. */
+    /** Returns the contents of the next element, which must have this tag. */
     byte[] content(int tag) throws GeneralSecurityException {
         try {
             if (!isNext(tag)) {
@@ -61,7 +61,7 @@ final class Der {
             return first;
         }
         int bytes = first - LONG_FORM;
-        if (bytes == 0 || bytes > MOST_LENGTH_BYTES) {
+        if (bytes == 0 || bytes > MAX_LENGTH_BYTES) {
             throw damaged(null);
         }
         int length = 0;
@@ -72,10 +72,10 @@ final class Der {
     }
 
     private static GeneralSecurityException damaged(@Nullable Throwable cause) {
-        return new GeneralSecurityException("holds a damaged private key", cause);
+        return new GeneralSecurityException("holds a corrupt private key", cause);
     }
 
-    /** An element that holds these parts. */
+    /** Encodes an element with these contents. */
     static byte[] element(int tag, byte[]... parts) {
         ByteArrayOutputStream content = new ByteArrayOutputStream();
         for (byte[] part : parts) {

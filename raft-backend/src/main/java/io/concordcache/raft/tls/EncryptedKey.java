@@ -20,13 +20,13 @@ import javax.crypto.spec.PBEKeySpec;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * Private keys as PKCS #8 with a password: in the newer way (PBES2 of RFC 8018), of which the JDK knows AES with 128 and 256
- * bits alone and OpenSSL writes more, and in the older ways that the JDK knows.
+ * Decrypts PKCS #8 private keys. PBES2 (RFC 8018) is implemented here, because the JDK supports only AES-128 and
+ * AES-256 and OpenSSL writes more; older schemes are left to the JDK.
  */
 final class EncryptedKey {
     private static final String PBES2 = "2a864886f70d01050d";
     private static final String PBKDF2 = "2a864886f70d01050c";
-    private static final int MOST_ITERATIONS = 10_000_000;
+    private static final int MAX_ITERATIONS = 10_000_000;
 
     private static final Map<String, String> HASHES = Map.of(
             "2a864886f70d0207", "PBKDF2WithHmacSHA1",
@@ -50,9 +50,9 @@ final class EncryptedKey {
     private EncryptedKey() {}
 
     /**
-     * The key as PKCS #8 without a password.
+     * Returns the key as unencrypted PKCS #8.
      *
-     * @throws GeneralSecurityException if it is damaged, encrypted in an unknown way, or the password is another
+     * @throws GeneralSecurityException if the key is corrupt, its encryption is unsupported, or the password is wrong
      */
     static byte[] decrypt(byte[] encrypted, char[] password) throws GeneralSecurityException {
         Der envelope = Der.of(encrypted).within(Der.SEQUENCE);
@@ -67,11 +67,11 @@ final class EncryptedKey {
             throw unknown(String.valueOf(e.getMessage()), e);
         } catch (InvalidKeySpecException e) {
             throw new GeneralSecurityException(
-                    "is encrypted in an old way, for which Java takes passwords of ASCII alone; encrypt it anew: openssl"
+                    "uses a legacy encryption scheme, for which Java accepts only ASCII passwords; re-encrypt it: openssl"
                             + " pkcs8 -topk8 -v2 aes-256-cbc",
                     e);
         } catch (InvalidKeyException | InvalidAlgorithmParameterException | IllegalBlockSizeException e) {
-            throw new GeneralSecurityException("holds a damaged private key", e);
+            throw new GeneralSecurityException("holds a corrupt private key", e);
         }
     }
 
@@ -81,8 +81,8 @@ final class EncryptedKey {
 
     private static GeneralSecurityException unknown(String way, Exception cause) {
         return new GeneralSecurityException(
-                "is encrypted in a way that is not known here (" + way
-                        + "); encrypt it anew: openssl pkcs8 -topk8 -v2 aes-256-cbc",
+                "uses an unsupported encryption scheme (" + way
+                        + "); re-encrypt it: openssl pkcs8 -topk8 -v2 aes-256-cbc",
                 cause);
     }
 
@@ -94,23 +94,23 @@ final class EncryptedKey {
         Der derivation = parameters.within(Der.SEQUENCE);
         String function = id(derivation);
         if (!function.equals(PBKDF2)) {
-            throw new NoSuchAlgorithmException("the password is not used by PBKDF2");
+            throw new NoSuchAlgorithmException("key derivation other than PBKDF2");
         }
         Der of = derivation.within(Der.SEQUENCE);
         byte[] salt = of.content(Der.OCTETS);
         BigInteger iterations = new BigInteger(1, nonEmpty(of.content(Der.INTEGER)));
-        if (iterations.signum() == 0 || iterations.compareTo(BigInteger.valueOf(MOST_ITERATIONS)) > 0) {
-            throw new NoSuchAlgorithmException("by " + iterations + " rounds");
+        if (iterations.signum() == 0 || iterations.compareTo(BigInteger.valueOf(MAX_ITERATIONS)) > 0) {
+            throw new NoSuchAlgorithmException(iterations + " iterations");
         }
         if (of.isNext(Der.INTEGER)) {
-            of.content(Der.INTEGER); // the length of the key, which the cipher says, too
+            of.content(Der.INTEGER); // the key length, which the cipher implies
         }
         String hash =
-                of.isNext(Der.SEQUENCE) ? HASHES.get(id(of.within(Der.SEQUENCE))) : "PBKDF2WithHmacSHA1"; // that of old
+                of.isNext(Der.SEQUENCE) ? HASHES.get(id(of.within(Der.SEQUENCE))) : "PBKDF2WithHmacSHA1"; // the default
         Der cipher = parameters.within(Der.SEQUENCE);
         Way way = CIPHERS.get(id(cipher));
         if (hash == null || way == null) {
-            throw new NoSuchAlgorithmException(hash == null ? "its hash" : "its cipher");
+            throw new NoSuchAlgorithmException(hash == null ? "unknown hash" : "unknown cipher");
         }
         SecretKey key = SecretKeyFactory.getInstance(hash)
                 .generateSecret(
@@ -125,7 +125,7 @@ final class EncryptedKey {
 
     private static byte[] nonEmpty(byte[] bytes) throws GeneralSecurityException {
         if (bytes.length == 0) {
-            throw new InvalidKeyException("something is empty");
+            throw new InvalidKeyException("empty salt or iteration count");
         }
         return bytes;
     }

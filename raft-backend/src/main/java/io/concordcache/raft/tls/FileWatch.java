@@ -11,22 +11,22 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Whether files have changed since they were read, by a look from time to time; for one thread. They are to be read when
- * they have settled: several are seldom replaced in the same moment.
+ * Detects changes to files by polling. It reports a change only once the files have settled, because several files are
+ * rarely replaced at the same moment. Not thread-safe.
  */
 public final class FileWatch {
-    /** How often to look. */
+    /** The polling interval. */
     public static final long LOOK_MILLIS = 1000;
 
     private final List<Path> files;
-    /** Stamps of the files that were read last, valid or not. */
+    /** The attributes of the files when they were last read, valid or not. */
     private List<Stamp> read;
-    /** As they were at the last look. */
+    /** The attributes at the last poll. */
     private List<Stamp> seen;
 
     private record Stamp(Object time, long size, Object key) {}
 
-    /** Looks from time to time on a thread of this name, until that is shut down. */
+    /** Runs a task at the polling interval on a thread of this name, until the returned executor is shut down. */
     public static ScheduledExecutorService looking(String threadName, Runnable look) {
         ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(task -> {
             Thread thread = new Thread(task, threadName);
@@ -37,14 +37,14 @@ public final class FileWatch {
         return timer;
     }
 
-    /** To be made before the files are read. */
+    /** Creates a watch. Call this before reading the files. */
     public FileWatch(List<Path> files) {
         this.files = List.copyOf(files);
         read = stamps();
         seen = read;
     }
 
-    /** Looks; true once for each change, when nothing has changed since the last look. */
+    /** Polls the files. Returns true once per change, at the first poll that finds no further change. */
     public boolean hasChanged() {
         List<Stamp> now = stamps();
         boolean settled = now.equals(seen);

@@ -17,13 +17,13 @@ import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who is at the other end of a connection, by the certificate that was checked.
+ * The identity of a connection's peer, from its verified certificate.
  *
- * @param subject the name of the certificate, for messages and logs; "nobody" without one
- * @param names host names and addresses that the certificate is for (its subject alternative names)
+ * @param subject the certificate's subject, for messages and logs; "nobody" without a certificate
+ * @param names the host names and addresses among its subject alternative names
  */
 public record Peer(String subject, List<String> names) {
-    /** One that showed no certificate. */
+    /** A peer that presented no certificate. */
     public static final Peer NOBODY = new Peer("nobody", List.of());
 
     private static final int DNS = 2;
@@ -33,7 +33,7 @@ public record Peer(String subject, List<String> names) {
         names = List.copyOf(names);
     }
 
-    /** The other end of a session; without a certificate {@link #NOBODY}. */
+    /** Returns the peer of a session, or {@link #NOBODY} if it has no certificate. */
     public static Peer of(@Nullable SSLSession session) {
         if (session == null) {
             return NOBODY;
@@ -59,14 +59,14 @@ public record Peer(String subject, List<String> names) {
         return names;
     }
 
-    /** By what names the certificate may be known: those that it is for, and the common name of its subject. */
+    /** Returns the names that identify the certificate: its subject alternative names and its common names. */
     public List<String> identities() {
         List<String> all = new ArrayList<>(names);
         all.addAll(commonNames());
         return all;
     }
 
-    /** The common names (CN) in the subject; usually one. */
+    /** Returns the common names (CN) in the subject; usually one. */
     public List<String> commonNames() {
         List<String> all = new ArrayList<>();
         try {
@@ -76,7 +76,7 @@ public record Peer(String subject, List<String> names) {
                 }
             }
         } catch (InvalidNameException e) {
-            // nobody, or a certificate that cannot be read: then it has no name
+            // no certificate, or an unreadable one: it has no common name
         }
         return all;
     }
@@ -86,7 +86,7 @@ public record Peer(String subject, List<String> names) {
         return names.stream().anyMatch(name -> name.equals(member.name()) || isFor(name, member.host()));
     }
 
-    /** As a host name is compared with one in a certificate (RFC 6125): a star stands for the first label alone. */
+    /** Matches a host name as in RFC 6125: a wildcard stands for the first label only. */
     private static boolean isFor(String name, String host) {
         if (isAddress(host)) {
             return isAddress(name) && address(name).equals(address(host));
@@ -105,12 +105,12 @@ public record Peer(String subject, List<String> names) {
         return text.indexOf(':') >= 0 || text.matches("[0-9]+(\\.[0-9]+){3}");
     }
 
-    /** Looks nothing up: the text is an address. */
+    /** Does no DNS lookup, because the text is an address literal. */
     private static InetAddress address(String text) {
         try {
             return InetAddress.getByName(text);
         } catch (UnknownHostException e) {
-            throw new IllegalArgumentException(text + " is no address", e);
+            throw new IllegalArgumentException(text + " is not an IP address", e);
         }
     }
 

@@ -16,7 +16,7 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Certificates and keys as text (RFC 7468, and the older forms of OpenSSL). What stands around the blocks is ignored. */
+/** Parses PEM certificates and keys (RFC 7468, and OpenSSL's legacy formats). Text outside the blocks is ignored. */
 final class Pem {
     private static final Pattern BEGIN = Pattern.compile("-----BEGIN ([A-Z0-9 ]+)-----");
     private static final String DASHES = "-----";
@@ -35,10 +35,10 @@ final class Pem {
 
     private Pem() {}
 
-    /** @param body with lines such as {@code Proc-Type: 4,ENCRYPTED} before the data, in the older form */
+    /** @param body in the legacy format, starts with headers such as {@code Proc-Type: 4,ENCRYPTED} */
     private record Block(String label, String body) {
         private int headers() {
-            int colon = body.lastIndexOf(':'); // never in the data
+            int colon = body.lastIndexOf(':'); // never occurs in Base64
             return colon < 0 ? 0 : Math.max(colon, body.indexOf('\n', colon));
         }
 
@@ -50,7 +50,7 @@ final class Pem {
             try {
                 return Base64.getMimeDecoder().decode(body.substring(headers()));
             } catch (IllegalArgumentException e) {
-                throw new GeneralSecurityException("is no PEM: a block is damaged", e);
+                throw new GeneralSecurityException("is not valid PEM: a block is corrupt", e);
             }
         }
     }
@@ -71,13 +71,13 @@ final class Pem {
         if (found.isEmpty()) {
             throw new GeneralSecurityException(
                     text.contains(DASHES + "BEGIN ")
-                            ? "is no PEM: no block that starts with -----BEGIN ends as it should; is it cut off?"
-                            : "is no PEM: it has no block that starts with -----BEGIN");
+                            ? "is not valid PEM: no -----BEGIN line has a matching -----END line; is the file truncated?"
+                            : "is not valid PEM: it has no -----BEGIN line");
         }
         return found;
     }
 
-    /** All certificates, in their order; at least one. */
+    /** Returns all certificates in file order; at least one. */
     static List<X509Certificate> certificates(String text) throws GeneralSecurityException {
         CertificateFactory factory = CertificateFactory.getInstance("X.509");
         List<X509Certificate> found = new ArrayList<>();
@@ -86,7 +86,7 @@ final class Pem {
                 try {
                     found.add((X509Certificate) factory.generateCertificate(new ByteArrayInputStream(block.bytes())));
                 } catch (CertificateException e) {
-                    throw new GeneralSecurityException("holds a damaged certificate", e);
+                    throw new GeneralSecurityException("holds a corrupt certificate", e);
                 }
             }
         }
@@ -106,21 +106,20 @@ final class Pem {
         return keys.get(0);
     }
 
-    /** Whether {@link #key} needs the password of the one private key. */
+    /** Whether {@link #key} needs a password for the private key. */
     static boolean isEncrypted(String text) throws GeneralSecurityException {
         return keyBlock(text).label.equals(ENCRYPTED);
     }
 
     /**
-     * The one private key: as PKCS #8, with a password or without, as PKCS #1 or as SEC 1.
+     * Returns the only private key, which may be PKCS #8 (encrypted or not), PKCS #1 or SEC 1.
      *
-     * @param password not looked at if the key has none
+     * @param password ignored if the key is not encrypted
      */
     static PrivateKey key(String text, char[] password) throws GeneralSecurityException {
         Block key = keyBlock(text);
         if (key.isEncryptedOfOld()) {
-            throw new GeneralSecurityException("holds a key that is encrypted in the old way of OpenSSL (Proc-Type:"
-                    + " 4,ENCRYPTED), which protects it badly and is not read; convert it: openssl pkcs8 -topk8 -v2"
+            throw new GeneralSecurityException("holds a key with OpenSSL's legacy encryption (Proc-Type:" + " 4,ENCRYPTED), which is weak and not supported; convert it: openssl pkcs8 -topk8 -v2"
                     + " aes-256-cbc, or without a password: openssl pkcs8 -topk8 -nocrypt");
         }
         byte[] bytes = key.bytes();
@@ -131,7 +130,7 @@ final class Pem {
             case ENCRYPTED -> decrypted(bytes, password);
             default ->
                 throw new GeneralSecurityException("holds a key as '" + key.label
-                        + "', which is not read; make one of PKCS #8, as openssl genpkey does");
+                        + "', which is not supported; create a PKCS #8 key, for example with openssl genpkey");
         };
     }
 
@@ -140,17 +139,17 @@ final class Pem {
         try {
             return key(plain);
         } catch (GeneralSecurityException e) {
-            throw EncryptedKey.wrongPassword(e); // one of 256 wrong ones leaves something that looks decrypted
+            throw EncryptedKey.wrongPassword(e); // one in 256 wrong passwords yields valid padding
         }
     }
 
-    /** The algorithm with the curve that the key of SEC 1 names in itself. */
+    /** Returns the algorithm identifier with the curve that a SEC 1 key names. */
     private static byte[] curve(byte[] key) throws GeneralSecurityException {
         Der fields = Der.of(key).within(Der.SEQUENCE);
         fields.content(Der.INTEGER);
         fields.content(Der.OCTETS);
         if (!fields.isNext(EC_CURVE)) {
-            throw new GeneralSecurityException("holds a key that does not say its curve; convert it to PKCS #8: openssl"
+            throw new GeneralSecurityException("holds a key that does not name its curve; convert it to PKCS #8: openssl"
                     + " pkcs8 -topk8 -nocrypt");
         }
         return Der.element(Der.SEQUENCE, EC, fields.content(EC_CURVE));
@@ -162,9 +161,9 @@ final class Pem {
             try {
                 return KeyFactory.getInstance(kind).generatePrivate(spec);
             } catch (InvalidKeySpecException e) {
-                // of another kind
+                // try the next algorithm
             }
         }
-        throw new GeneralSecurityException("holds a damaged private key, or one of a kind other than " + KEY_KINDS);
+        throw new GeneralSecurityException("holds a corrupt private key, or one whose algorithm is not among " + KEY_KINDS);
     }
 }

@@ -4,19 +4,20 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a member's port is protected.
+ * The security settings of a member's port.
  *
  * @param tls null for none
- * @param plaintextAllowed whether the member may listen without TLS on an address that other machines reach
- * @param accessFile what clients may do; null for everything. Only with TLS: else nobody could show who it is
- * @param limits of what others may take up
+ * @param plaintextAllowed whether the member may listen without TLS on an address that other machines can reach
+ * @param accessFile the permissions of clients; null to allow everything. Requires TLS, without which clients cannot
+ *     authenticate
+ * @param limits resource limits for clients
  */
 public record Security(
         @Nullable TlsSettings tls,
         boolean plaintextAllowed,
         @Nullable Path accessFile,
         Limits limits) {
-    /** No TLS, so on the loopback address alone. */
+    /** No TLS, and therefore loopback addresses only. */
     public static final Security LOOPBACK = new Security(null, false, null, Limits.DEFAULT);
 
     /** No TLS, on any address. */
@@ -24,16 +25,16 @@ public record Security(
 
     public Security {
         if (accessFile != null && tls == null) {
-            throw new IllegalArgumentException("access.file needs tls.enabled: without TLS nobody can show who it is");
+            throw new IllegalArgumentException("access.file needs tls.enabled: without TLS clients cannot authenticate");
         }
     }
 
     /**
-     * What others may take up.
+     * Resource limits for clients.
      *
-     * @param connections open at the port at a time (default 10,000)
-     * @param connectionsPerAddress of one address (default 1,000)
-     * @param caches that exist at a time (default 10,000)
+     * @param connections the maximum number of open connections to the port (default 10,000)
+     * @param connectionsPerAddress the maximum from one address (default 1,000)
+     * @param caches the maximum number of caches (default 10,000)
      */
     public record Limits(int connections, int connectionsPerAddress, int caches) {
         public static final Limits DEFAULT = new Limits(10_000, 1_000, 10_000);
@@ -41,7 +42,7 @@ public record Security(
         public Limits {
             if (connections < 1 || connectionsPerAddress < 1 || caches < 1) {
                 throw new IllegalArgumentException("limits must be positive: " + connections + " connections, "
-                        + connectionsPerAddress + " of one address, " + caches + " caches");
+                        + connectionsPerAddress + " per address, " + caches + " caches");
             }
         }
     }
@@ -50,12 +51,12 @@ public record Security(
         return new Security(tls, false, null, Limits.DEFAULT);
     }
 
-    /** The same with what clients may do. */
+    /** Returns a copy with this access file. */
     public Security withAccess(Path file) {
         return new Security(tls, plaintextAllowed, file, limits);
     }
 
-    /** The same with these limits. */
+    /** Returns a copy with these limits. */
     public Security with(Limits other) {
         return new Security(tls, plaintextAllowed, accessFile, other);
     }

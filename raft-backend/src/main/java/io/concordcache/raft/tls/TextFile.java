@@ -13,11 +13,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * Text as editors and shells save it: in UTF-8, or in UTF-16 as those of Windows do, with the mark at the start that tells
- * which, or without. The mark is no part of the text.
+ * Decodes text files as editors and shells save them: UTF-8, or UTF-16 as on Windows, with or without a byte order
+ * mark. The mark is stripped.
  */
 public final class TextFile {
-    /** Follows the place of text that is not {@linkplain Content#isDecoded decoded}, in a message. */
+    /** The message for text that is not {@linkplain Content#isDecoded decoded}; it follows the location. */
     public static final String NOT_UTF_8 = "is not UTF-8; save the file as UTF-8";
 
     private static final char REPLACEMENT = '\uFFFD';
@@ -60,7 +60,7 @@ public final class TextFile {
         return text.replace('\u00A0', ' ').replace('\u2007', ' ').replace('\u202F', ' ');
     }
 
-    /** The text of these bytes; empty for none. */
+    /** Decodes these bytes; returns an empty string for none. */
     public static String decode(byte[] bytes) throws CharacterCodingException {
         return withoutMark(
                 encoding(bytes).newDecoder().decode(ByteBuffer.wrap(bytes)).toString());
@@ -71,10 +71,10 @@ public final class TextFile {
     }
 
     /**
-     * Opens a text to be read piece by piece; the caller closes it. Reading throws a {@link CharacterCodingException} where
-     * the file is no such text.
+     * Opens a text file for streaming; the caller closes it. Reading throws a {@link CharacterCodingException} on
+     * malformed input.
      *
-     * @throws IOException if there is no such file, or it cannot be read
+     * @throws IOException if the file does not exist or cannot be read
      */
     public static BufferedReader open(Path file) throws IOException {
         InputStream in = new BufferedInputStream(Files.newInputStream(file));
@@ -95,7 +95,7 @@ public final class TextFile {
         }
     }
 
-    /** By the mark; without one a text in UTF-16 that begins with a character of ASCII has a zero beside it. */
+    /** Uses the byte order mark. Without one, UTF-16 shows as a zero byte beside a leading ASCII character. */
     private static Charset encoding(byte[] start) {
         int first = start.length < MARK_BYTES ? 0 : start[0] & 0xff;
         int second = start.length < MARK_BYTES ? 0 : start[1] & 0xff;

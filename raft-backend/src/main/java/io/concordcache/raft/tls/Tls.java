@@ -12,13 +12,13 @@ import javax.net.ssl.SSLSocket;
 import org.slf4j.Logger;
 
 /**
- * The TLS of one node. Looks at its files each second: when they have changed, and are as they should be, connections that
- * are made from then on use what they hold. Files that are not are left alone, with one warning. Thread-safe.
+ * The TLS context of one node. It polls its files every second, and new connections use changed files once they are
+ * valid. Invalid files are ignored with one warning. Thread-safe.
  *
- * <p>TLS 1.3 alone: both sides are always Java 17 or newer.
+ * <p>Only TLS 1.3 is enabled, because both sides always run Java 17 or newer.
  */
 public final class Tls implements AutoCloseable {
-    /** The versions of the protocol that are spoken. */
+    /** The enabled protocol versions. */
     public static final List<String> PROTOCOLS = List.of("TLSv1.3");
 
     private static final Logger LOG = Log.of(Tls.class);
@@ -36,30 +36,30 @@ public final class Tls implements AutoCloseable {
     }
 
     /**
-     * Reads the files and starts to look at them.
+     * Reads the files and starts watching them.
      *
-     * @throws StartException if one is missing or not as it should be; the message says which, and what to do
+     * @throws StartException if a file is missing or invalid; the message names it and the remedy
      */
     public static Tls open(TlsSettings settings) {
         return new Tls(settings);
     }
 
-    /** New files are read at the second look that finds them as they are. */
+    /** Reloads changed files, at the second poll that finds them in the same state. */
     synchronized void look() {
         try {
             if (!watch.hasChanged()) {
                 return;
             }
             context = TlsFiles.load(settings);
-            LOG.info("TLS: new connections use the files as they are now: {}", settings.files());
+            LOG.info("TLS: reloaded the files for new connections: {}", settings.files());
         } catch (StartException e) {
-            LOG.warn("TLS: the new files are refused, and what was read before stays in use: {}", e.getMessage());
+            LOG.warn("TLS: cannot load the changed files; keeping the previous ones: {}", e.getMessage());
         } catch (RuntimeException e) {
-            LOG.warn("TLS: the new files are refused, and what was read before stays in use", e);
+            LOG.warn("TLS: cannot load the changed files; keeping the previous ones", e);
         }
     }
 
-    /** What new connections are to use; asked for once for each. */
+    /** Returns the current context; call it for each new connection. */
     public SSLContext context() {
         return context;
     }
@@ -69,10 +69,9 @@ public final class Tls implements AutoCloseable {
     }
 
     /**
-     * Makes a connection secure towards the side that was connected to, whose certificate must name the host. Waits for that
-     * side.
+     * Performs the client-side handshake, and verifies that the server's certificate names the host. Blocks.
      *
-     * @throws IOException if either does not accept the other, as far as this side knows by then
+     * @throws IOException if either side rejects the other, as far as this side knows by then
      */
     public SSLSocket connect(Socket connected, String host, int port) throws IOException {
         SSLSocket socket = (SSLSocket) context.getSocketFactory().createSocket(connected, host, port, true);
@@ -84,7 +83,7 @@ public final class Tls implements AutoCloseable {
         return socket;
     }
 
-    /** The same for the side that was connected to. */
+    /** Performs the server-side handshake. Blocks. */
     public SSLSocket accept(Socket accepted) throws IOException {
         SSLSocket socket = (SSLSocket) context.getSocketFactory()
                 .createSocket(accepted, accepted.getInetAddress().getHostAddress(), accepted.getPort(), true);

@@ -29,11 +29,11 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the files that {@link TlsSettings} name, and checks what they hold as far as that goes without a peer. */
+/** Loads the files that {@link TlsSettings} name, and validates them as far as is possible without a peer. */
 final class TlsFiles {
-    /** What is read from PEM is kept in stores that never leave memory. */
+    /** The password of the in-memory key stores that hold PEM content. */
     private static final char[] IN_MEMORY = new char[0];
-    /** What the JDK's own stores of old begin with. */
+    /** The magic bytes of a legacy JKS store. */
     private static final byte[] JKS = {(byte) 0xfe, (byte) 0xed, (byte) 0xfe, (byte) 0xed};
 
     private final TlsSettings settings;
@@ -42,7 +42,7 @@ final class TlsFiles {
         this.settings = settings;
     }
 
-    /** @throws StartException that names the file, what is wrong with it and what to do */
+    /** @throws StartException naming the file, the problem and the remedy */
     static SSLContext load(TlsSettings settings) {
         TlsFiles files = new TlsFiles(settings);
         try {
@@ -50,7 +50,7 @@ final class TlsFiles {
             TrustManagerFactory trust = TrustManagerFactory.getInstance("PKIX");
             trust.init(files.trust());
             context.init(files.own(), trust.getTrustManagers(), null);
-            // A session that goes on later would spare the check of certificates; connections live long anyway.
+            // Session resumption would skip the certificate check; connections are long-lived anyway.
             context.getServerSessionContext().setSessionTimeout(1);
             context.getClientSessionContext().setSessionTimeout(1);
             return context;
@@ -105,7 +105,7 @@ final class TlsFiles {
         try {
             return managers(file, chain, (PrivateKey) store.getKey(keys.get(0), opened.password));
         } catch (UnrecoverableKeyException e) {
-            throw bad(file, "has a key with another password than the store; give both the same", e);
+            throw bad(file, "has a key whose password differs from the store's; use the same password for both", e);
         }
     }
 
@@ -116,8 +116,7 @@ final class TlsFiles {
             throw bad(
                     file,
                     "has a certificate (" + chain.get(0).getSubjectX500Principal()
-                            + ") that does not belong to the private key; its own certificate must come first, and"
-                            + " both must have been replaced together",
+                            + ") that does not match the private key; the node's own certificate must come first, and" + " certificate and key must be replaced together",
                     null);
         }
         KeyStore own = KeyStore.getInstance("PKCS12");
@@ -140,8 +139,7 @@ final class TlsFiles {
         } catch (CertificateNotYetValidException e) {
             throw bad(
                     file,
-                    "has a certificate that is valid only from "
-                            + certificate.getNotBefore().toInstant() + " on; check the clock",
+                    "has a certificate that is not valid before " + certificate.getNotBefore().toInstant() + "; check the clock",
                     e);
         }
     }
@@ -189,16 +187,14 @@ final class TlsFiles {
             throw bad(
                     file,
                     store.size() > 0
-                            ? "holds keys, but no certificate to trust"
-                            : "holds no certificate that is marked as trusted, as stores made by 'openssl pkcs12' do not;"
-                                    + " name the PEM file with the certificates in its place, or make the store by"
-                                    + " 'keytool -importcert'",
+                            ? "holds keys, but no trusted certificate"
+                            : "holds no certificate that is marked as trusted, which 'openssl pkcs12' does not do;" + " use the PEM file with the certificates instead, or create the store with" + " 'keytool -importcert'",
                     null);
         }
         return certificates;
     }
 
-    /** A key store, and neither text nor a certificate. */
+    /** Whether this is a key store, rather than text or a certificate. */
     private static boolean isStore(byte[] bytes) {
         return isJks(bytes) || (isBinary(bytes) && !isCertificate(bytes));
     }
@@ -207,12 +203,12 @@ final class TlsFiles {
         return bytes.length > JKS.length && Arrays.equals(bytes, 0, JKS.length, JKS, 0, JKS.length);
     }
 
-    /** A sequence of ASN.1, and no text. */
+    /** Whether this is an ASN.1 sequence, rather than text. */
     private static boolean isBinary(byte[] bytes) {
         return bytes.length > 2 && bytes[0] == Der.SEQUENCE && bytes[1] < 0;
     }
 
-    /** A certificate begins with another sequence, a store with its version. */
+    /** A certificate begins with a nested sequence, a key store with its version. */
     private static boolean isCertificate(byte[] bytes) {
         int first = 2 + (bytes[1] & 0x7f);
         return first < bytes.length && bytes[first] == Der.SEQUENCE;
@@ -227,7 +223,7 @@ final class TlsFiles {
             }
             return Pem.certificates(text(file));
         } catch (CertificateException e) {
-            throw bad(file, "holds a damaged certificate", e);
+            throw bad(file, "holds a corrupt certificate", e);
         } catch (GeneralSecurityException e) {
             throw bad(file, String.valueOf(e.getMessage()), e);
         }
@@ -250,9 +246,9 @@ final class TlsFiles {
                     ? bad(
                             file,
                             "cannot be opened: the password is wrong"
-                                    + (isAscii ? "" : ", or has letters beyond ASCII, which Java does not take here"),
+                                    + (isAscii ? "" : ", or has non-ASCII characters, which Java does not accept here"),
                             e)
-                    : bad(file, "is no PKCS #12 store, or is damaged", e);
+                    : bad(file, "is not a PKCS #12 store, or is corrupt", e);
         }
     }
 
@@ -265,14 +261,14 @@ final class TlsFiles {
         if (file == null) {
             throw bad(
                     store,
-                    "needs a password: name a file that holds it by tls.keystore-password-file, or set the"
+                    "needs a password: set tls.keystore-password-file to a file that holds it, or set the"
                             + " environment variable CONCORD_TLS_KEYSTORE_PASSWORD",
                     null);
         }
         return text(file).lines().findFirst().orElse("").toCharArray();
     }
 
-    /** What is no text in UTF-8 or UTF-16 is in an encoding of old, which leaves PEM and most passwords as they are. */
+    /** Falls back to ISO 8859-1 for a legacy encoding, which preserves PEM and most passwords. */
     private static String text(Path file) throws GeneralSecurityException, IOException {
         byte[] bytes = bytes(file);
         try {

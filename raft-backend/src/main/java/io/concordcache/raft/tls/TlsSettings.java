@@ -7,16 +7,16 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where the certificates and keys of a node lie, and what it demands of others.
+ * The locations of a node's certificates and keys, and its requirements for peers.
  *
- * @param certificate PEM: the certificate of this node, then those that lead from it towards the root; null with a key store
- *     or for a client that shows none
- * @param key PEM: the private key of the certificate, as PKCS #8, PKCS #1 or SEC 1; null exactly if the certificate is
- * @param keystore PKCS #12 with one key and its certificates, in place of the two
- * @param keystorePasswordFile whose first line is the password of the stores, and of the key if it is encrypted
- * @param keystorePassword the password itself, in place of the file
- * @param trust PEM or PKCS #12: certificates, usually of authorities, that others must be signed by
- * @param demandClientCertificate whether a member refuses clients that show no certificate
+ * @param certificate PEM: this node's certificate, followed by its intermediate certificates; null with a key store, or
+ *     for a client without a certificate
+ * @param key PEM: the certificate's private key, as PKCS #8, PKCS #1 or SEC 1; null if and only if the certificate is
+ * @param keystore PKCS #12 with one key and its certificate chain, instead of the two PEM files
+ * @param keystorePasswordFile a file whose first line is the password of the stores, and of the key if it is encrypted
+ * @param keystorePassword the password itself, instead of the file
+ * @param trust PEM or PKCS #12: the trusted certificates, usually of CAs
+ * @param demandClientCertificate whether a member rejects clients without a certificate
  */
 public record TlsSettings(
         @Nullable Path certificate,
@@ -39,12 +39,12 @@ public record TlsSettings(
         }
     }
 
-    /** With PEM files. */
+    /** Returns settings for PEM files. */
     public static TlsSettings pem(Path certificate, Path key, Path trust) {
         return new TlsSettings(certificate, key, null, null, null, trust, true);
     }
 
-    /** Whether this node has a certificate to show. */
+    /** Whether this node has a certificate to present. */
     public boolean hasCertificate() {
         return certificate != null || keystore != null;
     }

@@ -1,6 +1,6 @@
 /**
- * TLS from files, with the JDK alone: settings, contexts that follow the files, and whom a certificate names. Knows nothing of
- * caches or of Raft.
+ * File-based TLS using only the JDK: settings, contexts that reload changed files, and peer identities. Independent of
+ * caches and Raft. Internal: not part of the public API.
  */
 @NullMarked
 package io.concordcache.raft.tls;

@@ -7,22 +7,22 @@ import io.concordcache.raft.wire.Response;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** The other end of a connection. Thread-safe. */
+/** The remote end of an inbound connection. Thread-safe. */
 public final class Caller {
-    private static final long ASK_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+    private static final long RECHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
     private final String address;
     private volatile CallerIdentity who;
-    /** Whether it was seen to be a member; it stays one while it is connected. */
+    /** Whether it was recognized as a member; it remains one while it is connected. */
     private volatile boolean member;
 
-    private volatile long askAgain = System.nanoTime();
-    /** Null where nothing can be said without being asked. */
+    private volatile long recheckAt = System.nanoTime();
+    /** Null if the connection does not support pushed messages. */
     private volatile @Nullable Telling telling;
 
-    /** The way to a caller that hears what it did not ask for. */
+    /** Pushes unsolicited messages to a caller. */
     public interface Telling {
-        /** Sends this; may wait for the caller to read. Does nothing if the caller is gone. */
+        /** Sends a message; may block until the caller reads. Does nothing if the caller has disconnected. */
         void tell(Response news);
     }
 
@@ -39,7 +39,10 @@ public final class Caller {
         return who;
     }
 
-    /** Says something that was not asked for; may wait for the caller to read. Only to one that has asked for such news. */
+    /**
+     * Pushes an unsolicited message; may block until the caller reads. Use it only for a caller that has opted in to
+     * such messages.
+     */
     public void tell(Response news) {
         Telling to = telling;
         if (to != null) {
@@ -57,9 +60,9 @@ public final class Caller {
 
     public boolean isMember(MemberCheck members) {
         long now = System.nanoTime();
-        if (!member && now - askAgain >= 0) {
+        if (!member && now - recheckAt >= 0) {
             member = members.isMember(who.peer());
-            askAgain = now + ASK_NANOS;
+            recheckAt = now + RECHECK_NANOS;
         }
         return member;
     }

@@ -43,17 +43,17 @@ import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The connections to the members that this node talks to, made when first needed: one {@link Link} to each for calls, one of
- * gRPC for streams. Thread-safe.
+ * This node's connections to members, opened on demand: per member one {@link Link} for calls and one gRPC channel for
+ * streams. Thread-safe.
  */
 public final class Channels implements AutoCloseable {
-    /** A stream that says nothing for so long is asked whether it lives; gRPC takes no less. */
+    /** An idle stream is pinged after this long, which is gRPC's minimum. */
     private static final long KEEP_ALIVE_SECONDS = 10;
 
     private static final long KEEP_ALIVE_ANSWER_SECONDS = 1;
-    /** More than surrounds a request that says where in a trace it is. */
+    /** An upper bound for the trace context that wraps a request. */
     private static final int TRACE_BYTES = 1 << 10;
-    /** A member that cannot be reached is tried again after so long, while somebody waits for it. */
+    /** The delay between attempts to connect to an unreachable member while a call waits for it. */
     private static final long RECONNECT_MILLIS = 50;
 
     private final String cluster;
@@ -64,7 +64,7 @@ public final class Channels implements AutoCloseable {
     private final @Nullable SslContext grpcTls;
     private final Map<String, ManagedChannel> channels = new ConcurrentHashMap<>();
     private final Map<String, Line> lines = new ConcurrentHashMap<>();
-    /** Only ends what takes too long, so that it is never blocked itself. */
+    /** Only enforces timeouts, so it never blocks. */
     private final ScheduledThreadPoolExecutor timer;
 
     private volatile Listener listener = new Listener() {};
@@ -72,18 +72,18 @@ public final class Channels implements AutoCloseable {
     private volatile Supplier<ClusterId> clusterId = () -> ClusterId.NONE;
     private volatile boolean closed;
 
-    /** Hears of what nobody asked for; called by threads that must not be blocked. */
+    /** Receives connection events, on threads that must not be blocked. */
     public interface Listener {
-        /** A member says something by itself. */
+        /** Called when a member pushes an unsolicited message. */
         default void told(Member from, Response news) {}
 
-        /** The connection for calls to a member has ended. */
+        /** Called when the connection for calls to a member has closed. */
         default void lost(Member member) {}
     }
 
     /**
-     * @param tls null to connect without
-     * @param token to show to members, null for none
+     * @param tls null for plaintext
+     * @param token the token to present to members, or null
      */
     public Channels(
             String cluster, LinkCompression compression, @Nullable Tls tls, @Nullable Secret token, Traces traces) {
@@ -97,20 +97,20 @@ public final class Channels implements AutoCloseable {
         timer.setRemoveOnCancelPolicy(true);
     }
 
-    /** Who hears of what nobody asked for; nobody at first. */
+    /** Sets the listener; initially there is none. */
     public void listen(Listener to) {
         listener = to;
     }
 
-    /** From now on, members of another cluster refuse the calls; at first none does. */
+    /** Sends this cluster id with later calls, so that members of another cluster reject them. */
     public void identify(Supplier<ClusterId> id) {
         clusterId = id;
     }
 
     /**
-     * Asks a member. The future completes on a thread that must not be blocked.
+     * Sends a request to a member. The future completes on a thread that must not be blocked.
      *
-     * @param timeout of a small request; a large one has more, see {@link AdaptiveTimeout}
+     * @param timeout for a small request; a large one gets longer, see {@link AdaptiveTimeout}
      * @throws RequestRejectedException if the request is too large to be sent
      */
     public CompletableFuture<Response> call(Member member, Request request, Duration timeout) {
@@ -124,7 +124,7 @@ public final class Channels implements AutoCloseable {
         return answer;
     }
 
-    /** Others are joined ones, of many calls and of none. */
+    /** The other requests are shared by many callers, so they belong to no single trace. */
     private static boolean isOfACall(Request request) {
         return !(request instanceof Request.Position
                 || request instanceof Request.Fence
@@ -133,12 +133,12 @@ public final class Channels implements AutoCloseable {
                 || request instanceof Request.Dropped);
     }
 
-    /** Asks a member that may just be starting: waits for a connection as long as for an answer. */
+    /** Sends a request to a member that may still be starting: keeps trying to connect until the timeout. */
     public CompletableFuture<Response> callPatiently(Member member, Request request, Duration timeout) {
         return line(member).call(member, request, null, timeout, true);
     }
 
-    /** Ends the connection for calls, so that a load balancer can choose another member. Calls under way fail. */
+    /** Closes the connection for calls, so that a load balancer can choose another member. Calls in flight fail. */
     public void reconnect(Member member) {
         Link open = line(member).link;
         if (open != null) {
@@ -159,9 +159,9 @@ public final class Channels implements AutoCloseable {
     }
 
     /**
-     * Asks a member for a stream. Nothing comes before {@link Stream#more}.
+     * Opens a stream from a member. No response is delivered before {@link Stream#more} is called.
      *
-     * @param ended runs once, with null for a good end
+     * @param ended runs once, with the failure, or null on normal completion
      */
     public Stream stream(Member member, Request request, Consumer<Response> next, Consumer<@Nullable Throwable> ended) {
         return new Stream(start(member, request, headers(), next, ended), channel(member));
@@ -181,7 +181,7 @@ public final class Channels implements AutoCloseable {
         return new Stream(start(member, new Request.Subscribe(cacheId), headers, next, ended), channel(member));
     }
 
-    /** A stream of answers, one for each that is asked for. */
+    /** A stream of responses, which are delivered as they are requested. */
     public static final class Stream implements AutoCloseable {
         private final ClientCall<ByteBuffer, ByteBuffer> call;
 
@@ -192,7 +192,10 @@ public final class Channels implements AutoCloseable {
             this.channel = channel;
         }
 
-        /** Closes a stream that has never answered, and a connection that is stuck in its handshake, for which gRPC has no timeout. */
+        /**
+         * Closes a stream that has never responded, and a connection that is stuck in its handshake, for which gRPC has
+         * no timeout.
+         */
         public void abandon() {
             close();
             if (channel.getState(false) == ConnectivityState.CONNECTING) {
@@ -206,7 +209,7 @@ public final class Channels implements AutoCloseable {
 
         @Override
         public void close() {
-            call.cancel("not needed any more", null);
+            call.cancel("closed by the caller", null);
         }
     }
 
@@ -216,7 +219,7 @@ public final class Channels implements AutoCloseable {
             Metadata headers,
             Consumer<Response> next,
             Consumer<@Nullable Throwable> ended) {
-        // Else a stream that is opened while one from outside is served would be cancelled with that.
+        // Otherwise a stream that is opened while serving an inbound stream would be cancelled with it.
         Context outer = Context.ROOT.attach();
         try {
             ClientCall<ByteBuffer, ByteBuffer> call = channel(member).newCall(Rpc.STREAM, CallOptions.DEFAULT);
@@ -243,7 +246,7 @@ public final class Channels implements AutoCloseable {
                             next.accept(ResponseCodec.decode(message));
                         } catch (CorruptDataException e) {
                             unreadable = e;
-                            call.cancel("the answer cannot be read", e);
+                            call.cancel("cannot decode the response", e);
                         }
                     }
 
@@ -284,7 +287,7 @@ public final class Channels implements AutoCloseable {
         }
         NettyChannelBuilder builder = NettyChannelBuilder.forAddress(member.host(), member.port());
         return (grpcTls == null ? builder.usePlaintext() : builder.sslContext(grpcTls))
-                .disableRetry() // an entry must go into the log once for each call
+                .disableRetry() // each call may append an entry only once
                 .directExecutor()
                 .maxInboundMessageSize(Rpc.MAX_MESSAGE_BYTES)
                 .keepAliveTime(KEEP_ALIVE_SECONDS, TimeUnit.SECONDS)
@@ -293,18 +296,21 @@ public final class Channels implements AutoCloseable {
                 .build();
     }
 
-    /** The calls to one member. */
+    /**
+     * Multiplexes the calls to one member over one {@link Link}: connects on demand, enforces timeouts, and falls back
+     * to the encodings of older releases. Thread-safe.
+     */
     private final class Line {
         private final Member member;
         private final AtomicLong ids = new AtomicLong();
         private final Map<Long, Call> calls = new ConcurrentHashMap<>();
         private final AtomicBoolean connecting = new AtomicBoolean();
-        private final AdaptiveTimeout patience = new AdaptiveTimeout(0);
+        private final AdaptiveTimeout transferTimeout = new AdaptiveTimeout(0);
         private volatile @Nullable Link link;
-        /** Whether the member at the other end is of an older release, which does not understand all that is asked now. */
+        /** Whether the member runs an older release that does not understand all current requests. */
         private volatile boolean older;
 
-        /** Whether it is of release 0.2.0 or older, which reads no {@link Envelope}. */
+        /** Whether it runs release 0.2.0 or older, which cannot read an {@link Envelope}. */
         private volatile boolean readsNoEnvelope;
 
         Line(Member member) {
@@ -313,7 +319,7 @@ public final class Channels implements AutoCloseable {
 
         CompletableFuture<Response> call(
                 Member addressee, Request request, @Nullable String trace, Duration timeout, boolean patient) {
-            // A position counts for one voter; any member of the cluster may answer the rest.
+            // A position counts for one specific voter; any member of the cluster may answer other requests.
             Envelope envelope =
                     new Envelope(clusterId.get(), request instanceof Request.Position ? addressee.id() : "");
             ByteBuffer encoded = RequestCodec.encode(cluster, envelope, request);
@@ -321,8 +327,7 @@ public final class Channels implements AutoCloseable {
             if (bytes > Rpc.MAX_MESSAGE_BYTES - TRACE_BYTES) {
                 throw new RequestRejectedException(
                         RequestRejectedException.Reason.BATCH_TOO_LARGE,
-                        "a request has " + bytes + " bytes, and a member takes " + (Rpc.MAX_MESSAGE_BYTES - TRACE_BYTES)
-                                + " at once; ask for fewer keys at a time");
+                        "the request has " + bytes + " bytes; the limit is " + (Rpc.MAX_MESSAGE_BYTES - TRACE_BYTES) + ": request fewer keys at a time");
             }
             Call call = new Call(ids.incrementAndGet(), request, encoded, trace, patient);
             if (closed) {
@@ -331,11 +336,11 @@ public final class Channels implements AutoCloseable {
             }
             calls.put(call.id, call);
             long began = System.nanoTime();
-            Duration most = timeout.plusNanos(patience.nanos(bytes));
+            Duration most = timeout.plusNanos(transferTimeout.nanos(bytes));
             Future<?> end = timer.schedule(() -> timedOut(call, most), most.toNanos(), TimeUnit.NANOSECONDS);
             var unused = call.whenComplete((response, failure) -> {
                 if (failure == null) {
-                    patience.answered(bytes, System.nanoTime() - began);
+                    transferTimeout.answered(bytes, System.nanoTime() - began);
                 }
                 end.cancel(false);
                 calls.remove(call.id);
@@ -355,18 +360,18 @@ public final class Channels implements AutoCloseable {
                         connect();
                     }
                 } catch (IOException e) {
-                    call.completeExceptionally(new IllegalStateException(member + " may not have got it", e));
+                    call.completeExceptionally(new IllegalStateException(member + " may not have received the request", e));
                 }
             }
         }
 
         private ByteBuffer bytes(Call call) {
             Request plain = call.request.older();
-            boolean toOlder = older; // it may change meanwhile
+            boolean toOlder = older; // read once: it may change concurrently
             call.isPlain = toOlder || (call.trace == null && plain == null);
             call.hasEnvelope = !toOlder && !readsNoEnvelope;
             if (!call.hasEnvelope && call.request instanceof Request.Forward forward) {
-                call.isPlain = true; // such a member cannot forward, but it may lead
+                call.isPlain = true; // such a member cannot forward, but it may be the leader
                 return RequestCodec.encode(cluster, forward.append());
             }
             if (toOlder) {
@@ -378,15 +383,15 @@ public final class Channels implements AutoCloseable {
 
         private void timedOut(Call call, Duration timeout) {
             boolean late = call.completeExceptionally(
-                    new IllegalStateException("no answer from " + member + " within " + timeout.toMillis() + " ms"));
+                    new IllegalStateException("no response from " + member + " within " + timeout.toMillis() + " ms"));
             Link silent = call.via.get();
             if (late && silent != null) {
-                patience.late(call.encoded.remaining());
-                silent.abandon(); // perhaps it lives, but then it is soon made anew
+                transferTimeout.late(call.encoded.remaining());
+                silent.abandon(); // if the member is alive, the next call reconnects
             }
         }
 
-        /** On a thread of its own, for it may take a while. */
+        /** Connects on a separate thread, because connecting blocks. */
         private void connect() {
             if (connecting.compareAndSet(false, true)) {
                 Threads.daemon("concord-connect", timer)
@@ -406,10 +411,10 @@ public final class Channels implements AutoCloseable {
                         tls,
                         answers);
                 answers.of = made;
-                older = false; // it may have been updated
+                older = false; // it may have been upgraded
                 readsNoEnvelope = false;
                 if (token != null) {
-                    // What follows on the connection is taken in after it, so its answer is not waited for.
+                    // The member processes later frames after the token, so there is no need to await the response.
                     var unused = made.send(
                             Link.Kind.CALL, 0, RequestCodec.encode(cluster, new Request.Token(token.value())));
                 }
@@ -439,7 +444,7 @@ public final class Channels implements AutoCloseable {
             }
         }
 
-        /** What comes over one connection. */
+        /** Receives the frames of one connection. */
         private final class Answers implements Link.Receiver {
             private volatile @Nullable Link of;
 
@@ -451,7 +456,7 @@ public final class Channels implements AutoCloseable {
                 }
                 Call call = calls.get(id);
                 if (call == null) {
-                    return; // it came too late
+                    return; // the call has already completed or timed out
                 }
                 if (kind == Link.Kind.FAILURE) {
                     call.completeExceptionally(
@@ -463,7 +468,7 @@ public final class Channels implements AutoCloseable {
                         call.completeExceptionally(e);
                     }
                 } else {
-                    throw new IOException("an answer of kind " + kind);
+                    throw new IOException("unexpected frame of kind " + kind);
                 }
             }
 
@@ -471,7 +476,7 @@ public final class Channels implements AutoCloseable {
                 try {
                     listener.told(member, ResponseCodec.decode(body));
                 } catch (CorruptDataException e) {
-                    throw new IOException("unreadable news", e); // to go on would be to serve what is to be dropped
+                    throw new IOException("cannot decode a pushed message", e); // continuing could serve invalidated entries
                 }
             }
 
@@ -484,7 +489,7 @@ public final class Channels implements AutoCloseable {
                     call.complete(response);
                     return;
                 }
-                call.via.set(null); // nothing was done, so it may be sent again
+                call.via.set(null); // the request was not executed, so it may be resent
                 send(call);
             }
 
@@ -497,7 +502,7 @@ public final class Channels implements AutoCloseable {
                     if (ended != null && call.via.get() == ended) {
                         call.completeExceptionally(
                                 refused == null
-                                        ? new IllegalStateException("the connection with " + member + " ended")
+                                        ? new IllegalStateException("the connection to " + member + " was closed")
                                         : new NotSentException(
                                                 member + " refuses the connection: " + refused.getMessage(), refused));
                     }
@@ -516,14 +521,17 @@ public final class Channels implements AutoCloseable {
         }
     }
 
-    /** Older releases take the mark of an envelope for a version number. */
+    /** Older releases mistake the envelope marker for a version number. */
     private static boolean isOtherVersion(Response response) {
         return isNotUnderstood(response)
                 && response instanceof Response.Failed failed
                 && failed.message().contains("protocol version");
     }
 
-    /** Whether the peer does not know the request. Members of 0.1.0 give another reason, and say it in words. */
+    /**
+     * Whether the peer does not know the request. Members of 0.1.0 use another reason code, so their message is
+     * matched.
+     */
     public static boolean isNotUnderstood(@Nullable Response response) {
         return response instanceof Response.Failed failed
                 && (failed.reason().equals(RequestRejectedException.Reason.NOT_UNDERSTOOD.name())
@@ -535,16 +543,16 @@ public final class Channels implements AutoCloseable {
         private final long id;
         private final Request request;
         private final ByteBuffer encoded;
-        /** Where in a trace it is, null for nowhere. */
+        /** The trace context, or null. */
         private final @Nullable String trace;
-        /** Whether members of older releases understand what was last sent. */
+        /** Whether members of older releases understand the encoding that was last sent. */
         private volatile boolean isPlain;
 
         private volatile boolean hasEnvelope;
-        /** Whether it waits for a member that cannot be reached yet. */
+        /** Whether the call waits for an unreachable member instead of failing. */
         private final boolean patient;
 
-        /** Over which connection it went, null for none yet. */
+        /** The link that it was sent on; null if it has not been sent. */
         private final AtomicReference<@Nullable Link> via = new AtomicReference<>();
 
         Call(long id, Request request, ByteBuffer encoded, @Nullable String trace, boolean patient) {
@@ -556,7 +564,7 @@ public final class Channels implements AutoCloseable {
         }
     }
 
-    /** Ends all connections; calls under way fail. */
+    /** Closes all connections; calls in flight fail. */
     @Override
     public void close() {
         closed = true;

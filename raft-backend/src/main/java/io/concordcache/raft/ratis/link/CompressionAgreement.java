@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * How the two sides of a {@link Link} agree on compression: the one that connected asks for it by a bit, and the other answers
- * with that bit, or with zero and in words why not. Thread-safe.
+ * Negotiates compression between the two sides of a {@link Link}. The connecting side requests an algorithm by its bit;
+ * the other side responds with that bit, or with zero and a reason. Thread-safe.
  */
 final class CompressionAgreement {
     private static final Logger LOG = Log.of(CompressionAgreement.class);
@@ -25,23 +25,23 @@ final class CompressionAgreement {
 
     private final LinkCompression compression;
     private final String other;
-    /** Completes once if this side has asked. */
+    /** Completes with the response, if this side has sent a request. */
     private final CompletableFuture<Compression> agreed = new CompletableFuture<>();
 
     private volatile Compression now = Compression.OFF;
 
-    /** @param other address of the other side */
+    /** @param other the peer's address */
     CompressionAgreement(LinkCompression compression, String other) {
         this.compression = compression;
         this.other = other;
     }
 
-    /** What frames may be sent with now. */
+    /** Returns the compression that outgoing frames may currently use. */
     Compression now() {
         return now;
     }
 
-    /** What to ask the other side for, null for nothing. */
+    /** Returns the request to send, or null if no compression is wanted. */
     @Nullable
     ByteBuffer wish() {
         return compression.wanted() == Compression.OFF
@@ -49,10 +49,10 @@ final class CompressionAgreement {
                 : ByteBuffer.wrap(new byte[] {(byte) bit(compression.wanted())});
     }
 
-    /** Answers what the other side asks for, and agrees if the library is here. */
+    /** Returns the response to the peer's request, which is granted if the library is available. */
     ByteBuffer answer(ByteBuffer wish) {
         Compression wanted = wish.hasRemaining() ? ofBit(wish.get()) : null;
-        String problem = wanted == null ? "it does not know this compression; update it" : null;
+        String problem = wanted == null ? "it does not support this compression algorithm; upgrade it" : null;
         if (wanted != null) {
             try {
                 wanted.requireLibrary();
@@ -69,11 +69,11 @@ final class CompressionAgreement {
                 .flip();
     }
 
-    /** The other side has answered. */
+    /** Processes the peer's response. */
     void answered(ByteBuffer answer) throws IOException {
         Compression given = answer.hasRemaining() ? ofBit(answer.get()) : null;
         if (given == null || (given != Compression.OFF && given != compression.wanted())) {
-            throw new IOException("an answer that fits to no compression");
+            throw new IOException("invalid response to the compression request");
         }
         if (given == Compression.OFF) {
             compression.refused(other, StandardCharsets.UTF_8.decode(answer).toString());
@@ -82,13 +82,13 @@ final class CompressionAgreement {
         agreed.complete(given);
     }
 
-    /** Waits, for so long at most, until the other side has answered, if it was asked. */
+    /** Waits at most this long for the peer's response, if compression was requested. */
     void await(long millis) {
         if (compression.wanted() != Compression.OFF) {
             try {
                 var unused = agreed.get(millis, TimeUnit.MILLISECONDS);
             } catch (TimeoutException | ExecutionException e) {
-                LOG.debug("{} does not say whether it takes compressed frames", other, e);
+                LOG.debug("{} did not respond to the compression request", other, e);
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
             }
@@ -103,7 +103,7 @@ final class CompressionAgreement {
         };
     }
 
-    /** Null for bits that mean nothing. */
+    /** Returns null for unknown bits. */
     static @Nullable Compression ofBit(int bit) {
         return switch (bit) {
             case 0 -> Compression.OFF;

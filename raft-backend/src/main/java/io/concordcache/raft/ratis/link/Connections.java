@@ -10,20 +10,23 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
-/** The connections that others have to this member, counted. Whoever closes one need not say so. For one thread. */
+/**
+ * Limits the inbound connections of a member. Closed connections are detected, and need not be reported. Not
+ * thread-safe.
+ */
 final class Connections {
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private final Security.Limits limits;
     private final Map<InetAddress, Set<SocketChannel>> open = new HashMap<>();
     private int count;
-    private long looked = System.nanoTime();
+    private long lastPurge = System.nanoTime();
 
     Connections(Security.Limits limits) {
         this.limits = limits;
     }
 
-    /** Takes one in; false if there are too many. */
+    /** Admits a connection; returns false if a limit is reached. */
     boolean add(SocketChannel connection) {
         InetAddress from = connection.socket().getInetAddress();
         if (isFull(from)) {
@@ -42,13 +45,13 @@ final class Connections {
         return count >= limits.connections() || (ofIt != null && ofIt.size() >= limits.connectionsPerAddress());
     }
 
-    /** To be called from time to time; does nothing if it did a moment ago. */
+    /** Stops counting closed connections. Call it periodically; it does nothing if it ran recently. */
     void forgetClosed() {
         long now = System.nanoTime();
-        if (now - looked < PAUSE_NANOS) {
+        if (now - lastPurge < PAUSE_NANOS) {
             return;
         }
-        looked = now;
+        lastPurge = now;
         count = 0;
         for (Iterator<Set<SocketChannel>> all = open.values().iterator(); all.hasNext(); ) {
             Set<SocketChannel> ofOne = all.next();

@@ -14,7 +14,7 @@ import org.apache.ratis.thirdparty.io.netty.handler.ssl.IdentityCipherSuiteFilte
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.JdkSslContext;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContext;
 
-/** {@link Tls} as gRPC takes it: each connection uses the files as they are when it is made. */
+/** Adapts {@link Tls} to gRPC: each new connection uses the current certificates. */
 public final class GrpcTls extends SslContext {
     private final Tls tls;
     private final boolean client;
@@ -28,12 +28,12 @@ public final class GrpcTls extends SslContext {
         made = make();
     }
 
-    /** For connections that others make. */
+    /** Returns a context for inbound connections. */
     static SslContext server(Tls tls) {
         return new GrpcTls(tls, false);
     }
 
-    /** For connections that this side makes; gRPC sees to it that the certificate names the host. */
+    /** Returns a context for outbound connections; gRPC verifies the host name. */
     public static SslContext client(Tls tls) {
         return new GrpcTls(tls, true);
     }
@@ -79,7 +79,7 @@ public final class GrpcTls extends SslContext {
     }
 
     @Override
-    @SuppressWarnings("deprecation") // what is to be implemented returns it
+    @SuppressWarnings("deprecation") // the overridden method returns this type
     public ApplicationProtocolNegotiator applicationProtocolNegotiator() {
         return now().applicationProtocolNegotiator();
     }

@@ -9,25 +9,25 @@ import java.util.Arrays;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
-/** How a {@link Link} begins: some bytes that say what it is, and TLS where the cluster uses it. */
+/** The handshake of a {@link Link}: magic bytes, followed by TLS if the cluster uses it. */
 public final class Handshake {
-    /** What a connection starts with that is no HTTP/2. */
+    /** The first bytes of a plaintext link, which distinguish it from HTTP/2. */
     static final byte[] MAGIC = {'C', 'N', 'C', 1};
 
-    /** What one over TLS starts with, before TLS; the other side says the same after it, inside. */
+    /** The first bytes of a TLS link, sent before the TLS handshake; the peer echoes them inside TLS. */
     static final byte[] MAGIC_TLS = {'C', 'N', 'C', 2};
 
-    /** For TLS, at either side. */
+    /** The timeout of the TLS handshake, on either side. */
     public static final int MILLIS = 2000;
 
     private Handshake() {}
 
     /**
-     * Greets the other side of a new connection.
+     * Performs the handshake on a new outbound connection.
      *
-     * @param tls null to go on without
-     * @return what to read and write from now on
-     * @throws RefusedLinkException if the other side is reached, but TLS fails
+     * @param tls null for plaintext
+     * @return the socket to use from now on
+     * @throws RefusedLinkException if the peer is reachable, but TLS fails
      */
     static Socket with(Socket socket, InetSocketAddress address, @Nullable Tls tls) throws IOException {
         if (tls == null) {
@@ -43,9 +43,9 @@ public final class Handshake {
         socket.getOutputStream().write(MAGIC_TLS);
         try {
             Socket secured = tls.connect(socket, address.getHostString(), address.getPort());
-            // Only now is it known that the other side has accepted our certificate.
+            // Only the echo proves that the peer has accepted our certificate.
             if (!Arrays.equals(secured.getInputStream().readNBytes(MAGIC_TLS.length), MAGIC_TLS)) {
-                throw new IOException("the connection ended");
+                throw new IOException("the connection was closed");
             }
             socket.setSoTimeout(0);
             return secured;
@@ -58,7 +58,7 @@ public final class Handshake {
         }
     }
 
-    /** Tells the side that connected that its certificate is accepted. */
+    /** Confirms to the connecting side that its certificate was accepted. */
     public static void accepted(Socket secured) throws IOException {
         secured.getOutputStream().write(MAGIC_TLS);
     }

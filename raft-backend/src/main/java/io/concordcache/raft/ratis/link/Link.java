@@ -33,23 +33,23 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * One connection that carries frames both ways. Whoever sends writes to the socket itself, without a hop to another thread;
- * while one thread writes, frames of others queue and leave with its next write. One thread reads.
+ * A connection that carries frames in both directions. A sender writes to the socket on its own thread; while one
+ * thread writes, the frames of others queue and go out with its next write. One thread reads.
  *
- * <p>A frame is its length after this field (4 bytes), a {@link Kind} (1), an id (8) that the answer repeats, a body. The
- * side that connected first sends what {@link Handshake} has.
+ * <p>A frame consists of its length excluding this field (4 bytes), a {@link Kind} (1), an id (8) that the response
+ * repeats, and a body. The connecting side first performs the {@link Handshake}.
  *
- * <p>That side may ask for compression. When the other has agreed, both compress bodies that are worth it, and say so by a
- * bit of the kind; see {@link LinkCompression}.
+ * <p>That side may request compression. Once the other has agreed, both compress the bodies that benefit, and flag them
+ * with a bit of the kind; see {@link LinkCompression}.
  */
 public final class Link implements Closeable {
-    /** Number of a {@link Kind#FAILURE} that ends the connection instead of one request. */
+    /** The id of a {@link Kind#FAILURE} that fails the connection instead of one request. */
     static final long REFUSAL = -1;
 
-    /** Number of a {@link Kind#ANSWER} that nobody asked for. */
+    /** The id of an unsolicited {@link Kind#ANSWER}. */
     public static final long UNASKED = -2;
 
-    /** What the refusal of a frame begins with; those before it were taken in. */
+    /** The prefixes of the rejection of one frame; earlier frames were processed. */
     private static final String TOO_LARGE = "TOO_LARGE: ";
 
     private static final String UNSUPPORTED = "UNSUPPORTED: ";
@@ -57,33 +57,36 @@ public final class Link implements Closeable {
     private static final Logger LOG = Log.of(Link.class);
     private static final int HEAD_BYTES = 13;
     private static final int BUFFER_BYTES = 64 << 10;
-    /** A frame that says it has more is not believed until its beginning has come. */
-    private static final int BELIEVED_BYTES = 256 << 10;
+    /** The length of a larger frame is not trusted until its first bytes have arrived. */
+    private static final int TRUSTED_BYTES = 256 << 10;
 
-    /** What has come of a large frame justifies so many times its size: the first step covers the largest log entry. */
+    /**
+     * A large frame's buffer grows to this multiple of the bytes received: the first step covers the largest log entry.
+     */
     private static final int GROWTH = 66;
 
     private static final int CONNECT_MILLIS = 500;
     /**
-     * A link that takes no byte for so long is given up, so that who sends is not held for longer. The system takes more only
-     * when a third of its buffer, of 4 MB at most, is free: that takes a network of 5 Mbit/s two seconds.
+     * A link whose write makes no progress for this long is closed, which bounds how long senders block. The OS accepts
+     * more data only when a third of its buffer (4 MB at most) is free, which takes two seconds at 5 Mbit/s.
      */
     private static final long STUCK_NANOS = TimeUnit.SECONDS.toNanos(4);
 
     private static final long WATCH_MILLIS = 500;
-    /** A frame must be there whole after so long, and as much longer as its length takes at {@link #SLOWEST}. */
+    /** A frame must arrive completely within this time, plus its transfer time at {@link #SLOWEST}. */
     private static final long FRAME_MILLIS = 3000;
-    /** Bytes in a millisecond. */
+    /** Bytes per millisecond. */
     private static final int SLOWEST = 64;
 
     private static final long DRAIN_MILLIS = 1000;
-    private static final RateLimitedLogger GIVEN_UP = new RateLimitedLogger(LOG);
-    /** The bits of the first byte of a frame that say its kind; the others say how its body is compressed. */
+    private static final RateLimitedLogger ABORTED = new RateLimitedLogger(LOG);
+    /** The bits of the kind byte that hold the kind; the others say how the body is compressed. */
     private static final int KIND_BITS = CompressionAgreement.LOWEST_BIT - 1;
 
     /**
-     * What a frame carries. The order is part of the protocol, and whoever gets one that it does not know ends the connection;
-     * so what is new between members and clients is a {@link io.concordcache.raft.wire.Request}, which is refused alone.
+     * The type of a frame. The order is part of the protocol, and a peer closes the connection on an unknown kind. New
+     * features between members and clients therefore use a {@link io.concordcache.raft.wire.Request}, which is rejected
+     * individually.
      */
     public enum Kind {
         APPEND_ENTRIES,
@@ -92,24 +95,26 @@ public final class Link implements Closeable {
         INSTALL_SNAPSHOT_REPLY,
         CALL,
         ANSWER,
-        /** An answer that says in words what went wrong. */
+        /** An error response with a message. */
         FAILURE,
-        /** Asks for compression: the bit for it, as in a kind. Of the link itself, as the next. */
+        /** Requests compression by the algorithm's bit. Handled by the link itself, as is the next kind. */
         COMPRESS,
-        /** The bit that was asked for, or zero and in words why not. */
+        /** The requested bit, or zero and a reason. */
         COMPRESS_REPLY;
 
         private static final Kind[] ALL = values();
     }
 
-    /** Hears what comes; called by the thread that reads. */
+    /** Receives incoming frames on the reader thread. */
     public interface Receiver {
         void received(Kind kind, long id, ByteBuffer body) throws IOException;
 
-        /** A frame of more than 256 KB has begun to come. The rest of it stays in the socket until this returns. */
+        /**
+         * Called when a frame of more than 256 KB starts to arrive. The rest stays in the socket until this returns.
+         */
         default void awaitRoom(Kind kind, int length) throws IOException {}
 
-        /** Nothing comes any more, once. */
+        /** Called once, after the last frame. */
         void closed();
     }
 
@@ -124,18 +129,18 @@ public final class Link implements Closeable {
     private final ReentrantLock writing = new ReentrantLock();
     private final ByteBuffer buffer = ByteBuffer.allocate(BUFFER_BYTES);
     private final Future<?> watch;
-    /** Since when the socket takes nothing, while a thread writes; 0 while none does. */
+    /** When the current socket write began; 0 while no thread writes. */
     private volatile long stuckSince;
 
-    /** Guarded by the reader thread. */
+    /** Confined to the reader thread. */
     private long frameCount;
-    /** How many frames have begun to come. */
+    /** How many frames have started to arrive. */
     private volatile long begun;
-    /** How many of them are whole. */
+    /** How many of them are complete. */
     private volatile long whole;
     /** Length that the incoming frame announces; 0 before it is known. */
     private volatile int coming;
-    /** Guarded by the watching thread: the state at its last look, and for how many looks it has lasted. */
+    /** Confined to the timer thread: the state at its last check, and for how many checks it has lasted. */
     private long begunBefore;
 
     private long looks;
@@ -143,7 +148,7 @@ public final class Link implements Closeable {
     private volatile boolean closed;
     private volatile @Nullable IOException failure;
 
-    /** @param through what to read and write: the socket, or TLS on it */
+    /** @param through the socket to read and write: the plain one, or TLS over it */
     private Link(Socket socket, Socket through, ScheduledExecutorService timer, LinkCompression compression)
             throws IOException {
         this.socket = socket;
@@ -164,20 +169,20 @@ public final class Link implements Closeable {
 
     private void look() {
         if (isStalled(STUCK_NANOS)) {
-            LOG.debug("{} reads nothing; the connection is given up", socket.getRemoteSocketAddress());
+            LOG.debug("closing the connection with {}, which has stopped reading", socket.getRemoteSocketAddress());
             abandon();
         }
         lookForHalves();
     }
 
-    /** Who sends half a frame must not hold a thread and memory for ever; who sends nothing may. */
+    /** A peer that sends a partial frame must not hold a thread and memory forever; an idle peer may. */
     private void lookForHalves() {
         long now = begun;
         looks = now == begunBefore && whole != now ? looks + 1 : 0;
         begunBefore = now;
         if (looks * WATCH_MILLIS >= FRAME_MILLIS + coming / SLOWEST) {
-            GIVEN_UP.warn(
-                    "the connection with {} is given up: half a frame of {} bytes came",
+            ABORTED.warn(
+                    "closing the connection with {}: received only part of a frame of {} bytes",
                     socket.getRemoteSocketAddress(),
                     coming);
             close();
@@ -185,12 +190,12 @@ public final class Link implements Closeable {
     }
 
     /**
-     * Connects within half a second and starts to read.
+     * Connects within half a second and starts reading.
      *
      * @param timer must not be blocked
-     * @param compression asked for if it wants any
-     * @param tls null to connect without
-     * @throws RefusedLinkException if the other side is reached, but TLS fails
+     * @param compression requested from the peer unless it is off
+     * @param tls null for plaintext
+     * @throws RefusedLinkException if the peer is reachable, but TLS fails
      */
     public static Link connect(
             InetSocketAddress address,
@@ -214,9 +219,9 @@ public final class Link implements Closeable {
     }
 
     /**
-     * Serves a connection that another side made, of which the first bytes were read; compresses as that side asks.
+     * Serves an inbound connection whose first bytes have been read; compresses as the peer requests.
      *
-     * @param through the socket itself, or TLS on it
+     * @param through the socket itself, or TLS over it
      */
     public static Link serve(
             Socket socket,
@@ -238,7 +243,7 @@ public final class Link implements Closeable {
         }
     }
 
-    /** Waits, for so long at most, until the other side has said whether it takes compressed frames, if it was asked. */
+    /** Waits at most this long for the peer's response to the compression request, if one was sent. */
     public void awaitCompression(long millis) {
         agreement.await(millis);
     }
@@ -251,7 +256,7 @@ public final class Link implements Closeable {
     private void read(DataInputStream frames, Receiver receiver) {
         try {
             while (!closed && readFrame(frames, receiver)) {
-                // and the next
+                // read the next frame
             }
         } catch (EOFException | SocketException e) {
             LOG.debug("the connection with {} ended: {}", socket.getRemoteSocketAddress(), e.getMessage());
@@ -259,8 +264,8 @@ public final class Link implements Closeable {
             if (closed) {
                 LOG.debug("the connection with {} was closed", socket.getRemoteSocketAddress(), e);
             } else {
-                GIVEN_UP.warn(
-                        "the connection with {} is given up: {}",
+                ABORTED.warn(
+                        "closing the connection with {}: {}",
                         socket.getRemoteSocketAddress(),
                         Escaped.of(e.toString()));
             }
@@ -270,7 +275,7 @@ public final class Link implements Closeable {
         }
     }
 
-    /** Reads a frame and hands it on; false if it is cut off. */
+    /** Reads and dispatches a frame; returns false at the end of the stream. */
     private boolean readFrame(DataInputStream frames, Receiver receiver) throws IOException {
         int first = frames.read();
         if (first < 0) {
@@ -284,11 +289,11 @@ public final class Link implements Closeable {
         int kind = head & KIND_BITS;
         Compression packed = CompressionAgreement.ofBit(head & ~KIND_BITS);
         if (length < 0 || length > Rpc.MAX_MESSAGE_BYTES) {
-            throw refused(TOO_LARGE + "a frame that says it has " + Integer.toUnsignedString(said) + " bytes; at most "
+            throw refused(TOO_LARGE + "the frame announces " + Integer.toUnsignedString(said) + " bytes; at most "
                     + (Rpc.MAX_MESSAGE_BYTES + HEAD_BYTES) + " are allowed");
         }
         if (kind >= Kind.ALL.length || packed == null) {
-            throw refused(UNSUPPORTED + "a frame of kind " + (head & 0xff) + ", which is not known here");
+            throw refused(UNSUPPORTED + "unknown frame kind " + (head & 0xff));
         }
         coming = length;
         long id = frames.readLong();
@@ -301,7 +306,7 @@ public final class Link implements Closeable {
         if (id == REFUSAL && Kind.ALL[kind] == Kind.FAILURE) {
             String why = StandardCharsets.UTF_8.decode(plain).toString();
             if (frameCount > 1 || why.startsWith(TOO_LARGE) || why.startsWith(UNSUPPORTED)) {
-                throw new IOException("the other side gave it up: " + why);
+                throw new IOException("the peer closed the connection: " + why);
             }
             RefusedLinkException refused = new RefusedLinkException(why);
             failure = refused;
@@ -317,9 +322,9 @@ public final class Link implements Closeable {
         return true;
     }
 
-    /** Fewer bytes if it is cut off. A large one takes memory in steps, as it comes. */
+    /** Returns fewer bytes if the frame is truncated. A large body is allocated in steps, as it arrives. */
     private static byte[] body(DataInputStream frames, Kind kind, int length, Receiver receiver) throws IOException {
-        byte[] body = new byte[length > BELIEVED_BYTES ? BUFFER_BYTES : length];
+        byte[] body = new byte[length > TRUSTED_BYTES ? BUFFER_BYTES : length];
         int read = frames.readNBytes(body, 0, body.length);
         if (read == body.length && read < length) {
             receiver.awaitRoom(kind, length);
@@ -331,31 +336,34 @@ public final class Link implements Closeable {
         return read == length ? body : new byte[0];
     }
 
-    /** Says to the other side why this link ends, as far as it listens. */
+    /** Sends the peer the reason for closing this link, as a best effort. */
     private IOException refused(String why) {
         try {
             var unused = send(Kind.FAILURE, REFUSAL, ByteBuffer.wrap(why.getBytes(StandardCharsets.UTF_8)));
-            // Closed with bytes unread it would be reset, and the words might be lost.
+            // Closing with unread bytes would reset the connection, and the reason might be lost.
             socket.setSoTimeout((int) DRAIN_MILLIS);
             int unusedBytes = in.read(new byte[BUFFER_BYTES]);
         } catch (IOException e) {
-            LOG.debug("{} does not listen", socket.getRemoteSocketAddress(), e);
+            LOG.debug("cannot send the reason for closing to {}", socket.getRemoteSocketAddress(), e);
         }
         return new IOException(why);
     }
 
     /**
-     * Sends a frame, or leaves it to the thread that is sending just now. May wait for the other side to read. The body must
-     * have at most {@link Rpc#MAX_MESSAGE_BYTES}, else the other side gives up the link with all that is under way on it.
+     * Sends a frame, or leaves it to the thread that is currently sending. May block until the peer reads. The body
+     * must not exceed {@link Rpc#MAX_MESSAGE_BYTES}, or the peer closes the link, failing all calls in flight.
      *
-     * @return false if the link is closed and the frame was surely not sent
-     * @throws IOException if the link breaks; whether a frame arrives is unknown until it is answered
+     * @return false if the link is closed and the frame was certainly not sent
+     * @throws IOException if the link breaks; only a response proves that a frame arrived
      */
     public boolean send(Kind kind, long id, ByteBuffer body) throws IOException {
         return send(kind, id, body, () -> {});
     }
 
-    /** As {@link #send(Kind, long, ByteBuffer)}; runs {@code written} when the body is no longer held, unless the link ends first. */
+    /**
+     * As {@link #send(Kind, long, ByteBuffer)}; runs {@code written} when the body is no longer held, unless the link
+     * closes first.
+     */
     public boolean send(Kind kind, long id, ByteBuffer body, Runnable written) throws IOException {
         Compression now = agreement.now();
         ByteBuffer packed = compression.compress(now, body);
@@ -488,7 +496,7 @@ public final class Link implements Closeable {
         }
     }
 
-    /** The frame that refuses a connection, in words. */
+    /** Returns the frame that refuses a connection with this reason. */
     @SuppressWarnings("EnumOrdinal") // the order is part of the protocol
     public static ByteBuffer refusal(String why) {
         byte[] words = why.getBytes(StandardCharsets.UTF_8);
@@ -500,7 +508,7 @@ public final class Link implements Closeable {
                 .flip();
     }
 
-    /** Why the other side refused this link before it took anything in, null if it did not. */
+    /** Returns why the peer refused this link before processing any frame, or null if it did not. */
     @Nullable
     IOException failure() {
         return failure;
@@ -510,7 +518,7 @@ public final class Link implements Closeable {
         return !closed;
     }
 
-    /** Closes it, and has the system drop what it holds, which would go on filling a slow network. */
+    /** Closes the link and discards the OS send buffer, which would otherwise keep congesting a slow network. */
     public void abandon() {
         try {
             socket.setSoLinger(true, 0);

@@ -12,19 +12,19 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * How the frames of {@link Link}s are compressed: what a member asks for on the links that it makes, and the bytes. A
- * compressed body is the length before (4 bytes) and what the library made of it.
+ * Compresses the frames of {@link Link}s, and holds the algorithm that a member requests on its outbound links. A
+ * compressed body is the original length (4 bytes) followed by the library's output.
  */
 public final class LinkCompression {
-    /** For those who ask for none. */
+    /** Requests no compression. */
     public static final LinkCompression OFF = new LinkCompression(Compression.OFF);
 
     /** Smaller bodies are not worth the time. */
     static final int THRESHOLD_BYTES = 512;
 
     private static final Logger LOG = Log.of(LinkCompression.class);
-    /** A byte of LZ4 stands for so many at most. */
-    private static final int LZ4_MOST = 255;
+    /** The maximum compression ratio of LZ4. */
+    private static final int LZ4_MAX_RATIO = 255;
 
     private final Compression wanted;
     private final Set<String> refused = ConcurrentHashMap.newKeySet();
@@ -35,15 +35,15 @@ public final class LinkCompression {
         this.wanted = wanted;
     }
 
-    /** What to ask the other side for; {@link Compression#OFF} to ask for nothing. */
+    /** Returns the algorithm to request from peers, or {@link Compression#OFF}. */
     Compression wanted() {
         return wanted;
     }
 
-    /** The other side cannot; said once for each. */
+    /** Logs, once per peer, that it cannot use the algorithm. */
     void refused(String address, String why) {
         if (refused.add(address)) {
-            LOG.warn("what is sent to {} is not compressed: {}", address, why);
+            LOG.warn("traffic to {} is not compressed: {}", address, why);
         }
     }
 
@@ -52,7 +52,7 @@ public final class LinkCompression {
         return before.sum() - after.sum();
     }
 
-    /** The compressed body, null if that is not worth it. */
+    /** Returns the compressed body, or null if compression does not pay. */
     @Nullable
     ByteBuffer compress(Compression how, ByteBuffer body) {
         int length = body.remaining();
@@ -72,18 +72,18 @@ public final class LinkCompression {
     }
 
     /**
-     * Reads a compressed body. Allocates no more than for a frame that is not compressed.
+     * Decompresses a body. Allocates no more than an uncompressed frame may.
      *
-     * @throws IOException if it is damaged, or the library is not there
+     * @throws IOException if it is corrupt, or the library is missing
      */
     static byte[] decompress(Compression how, byte[] body) throws IOException {
         if (body.length < Integer.BYTES) {
-            throw new IOException("a compressed frame of " + body.length + " bytes");
+            throw new IOException("truncated compressed frame of " + body.length + " bytes");
         }
         int length = ByteBuffer.wrap(body).getInt();
-        long most = how == Compression.LZ4 ? (long) LZ4_MOST * body.length : Rpc.MAX_MESSAGE_BYTES;
+        long most = how == Compression.LZ4 ? (long) LZ4_MAX_RATIO * body.length : Rpc.MAX_MESSAGE_BYTES;
         if (length < 0 || length > Math.min(most, Rpc.MAX_MESSAGE_BYTES)) {
-            throw new IOException("a compressed frame of " + body.length + " bytes that says it had " + length);
+            throw new IOException("a compressed frame of " + body.length + " bytes announces an invalid length of " + length);
         }
         try {
             return how.decompress(body, Integer.BYTES, length);

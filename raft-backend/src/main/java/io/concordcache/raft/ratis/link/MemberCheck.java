@@ -20,19 +20,19 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Whether who speaks as a member is that member: its certificate must name the host, or the id, of a member that is known
- * here by the id that it gives. Who merely has a certificate that is trusted is a client.
+ * Authenticates peers that claim to be members: the certificate must name the host or the id of a known member with the
+ * claimed id. A peer that merely has a trusted certificate is a client.
  */
 public final class MemberCheck {
     private static final Logger LOG = Log.of(MemberCheck.class);
     private static final int MAX_REMEMBERED = 1000;
 
-    /** Whom this node knows. */
+    /** The members that this node knows. */
     public interface Known {
-        /** By the settings, by the log and by what other members say. */
+        /** Returns the members from the settings, from the log, and reported by other members. */
         Collection<Member> members();
 
-        /** Somebody speaks as a member that is not among them; perhaps the others know it. Must not wait. */
+        /** Called when an unknown peer claims to be a member, which other members may know. Must not block. */
         void unknown();
     }
 
@@ -43,7 +43,7 @@ public final class MemberCheck {
         this.known = known;
     }
 
-    /** Without TLS nobody can show who it is. */
+    /** Returns a check that accepts everyone: without TLS peers cannot authenticate. */
     public static MemberCheck none() {
         return new MemberCheck(null);
     }
@@ -53,7 +53,7 @@ public final class MemberCheck {
     }
 
     /**
-     * Refuses whoever is not the member that it says it is.
+     * Verifies that the caller is the member that it claims to be.
      *
      * @throws IOException if it is not
      */
@@ -68,14 +68,14 @@ public final class MemberCheck {
         }
         known.unknown();
         String problem = "FORBIDDEN: the certificate of " + caller + " is not for the member " + id
-                + "; a member must show one that names its host as the list of members has it";
+                + "; a member's certificate must name its host as it appears in the member list";
         if (warned.size() < MAX_REMEMBERED && warned.add(caller + " " + id)) {
-            LOG.warn("{}; known are {}", Escaped.of(problem), members);
+            LOG.warn("{}; known members: {}", Escaped.of(problem), members);
         }
         throw new IOException(problem);
     }
 
-    /** Whether this is the certificate of a member that is known here. */
+    /** Whether this is the certificate of a known member. */
     boolean isMember(Peer caller) {
         if (known == null || caller.names().isEmpty()) {
             return false;
@@ -83,14 +83,14 @@ public final class MemberCheck {
         return known.members().stream().anyMatch(caller::is);
     }
 
-    /** Somebody is refused who may be a member that is not known here yet. */
+    /** Reports a rejected peer, which may be a member that is not known here yet. */
     public void refused() {
         if (known != null) {
             known.unknown();
         }
     }
 
-    /** Whether there is reason to look closer, by {@link #require}: it is a member, or without TLS could be. */
+    /** A cheap check before {@link #require}: whether the caller is a member, or without TLS could be one. */
     boolean mayBeMember(Peer caller) {
         boolean may = known == null || isMember(caller);
         if (!may) {
@@ -99,7 +99,7 @@ public final class MemberCheck {
         return may;
     }
 
-    /** Who sends a request of Ratis' own, and to whom; null for what no member sends to another. */
+    /** Returns the sender and recipient of a Ratis request; null if it is not a request between members. */
     public static @Nullable RaftRpcRequestProto ofMember(@Nullable Object request) {
         if (request instanceof RequestVoteRequestProto vote) {
             return vote.getServerRequest();

@@ -1,6 +1,6 @@
 package io.concordcache.raft.ratis.link;
 
-/** The request surely did not reach the member. */
+/** The request certainly did not reach the member. */
 public final class NotSentException extends RuntimeException {
     private static final long serialVersionUID = 1;
 

@@ -7,8 +7,8 @@ import org.apache.ratis.thirdparty.io.netty.channel.EventLoopGroup;
 import org.apache.ratis.thirdparty.io.netty.channel.nio.NioEventLoopGroup;
 
 /**
- * The threads of a {@link SharedPort} and of gRPC's connections there. They are a member's own: those that Ratis can make end
- * two seconds after the last connection, and the end of the member waits for them.
+ * The event loop threads of a {@link SharedPort} and its gRPC connections. The member owns them, because those that
+ * Ratis creates stop two seconds after the last connection, which would delay shutdown.
  */
 public final class PortThreads implements AutoCloseable {
     private static final int ACCEPTING_AND_SERVING = 2;
@@ -16,12 +16,12 @@ public final class PortThreads implements AutoCloseable {
 
     private final EventLoopGroup threads = new NioEventLoopGroup(ACCEPTING_AND_SERVING, Threads.daemon("concord-port"));
 
-    /** Lets this server use them. */
+    /** Configures the server to use these threads. */
     public NettyServerBuilder serve(NettyServerBuilder server) {
         return server.bossEventLoopGroup(threads).workerEventLoopGroup(threads);
     }
 
-    /** To be called after the end of the server. The port is free when they have ended, so that is waited for. */
+    /** Call this after the server has stopped. Waits for the threads, because only then is the port free. */
     @Override
     public void close() {
         boolean unused =

@@ -2,7 +2,7 @@ package io.concordcache.raft.ratis.link;
 
 import java.io.IOException;
 
-/** The two sides of a connection do not agree on TLS, or do not trust each other: another try would end the same way. */
+/** The two sides of a connection disagree on TLS, or do not trust each other: a retry would fail in the same way. */
 public final class RefusedLinkException extends IOException {
     private static final long serialVersionUID = 1;
 
@@ -14,7 +14,7 @@ public final class RefusedLinkException extends IOException {
         super(message, cause);
     }
 
-    /** Whether this is why something failed. */
+    /** Whether this exception is in the failure's cause chain. */
     public static boolean isCauseOf(Throwable failure) {
         for (Throwable each = failure; each != null; each = each.getCause()) {
             if (each instanceof RefusedLinkException) {

@@ -12,11 +12,11 @@ import io.concordcache.raft.wire.Response;
 import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 
-/** What answers of members mean, and which answer a failure makes. */
+/** Converts between the responses of members and exceptions. */
 public final class Replies {
     private Replies() {}
 
-    /** What the answer to an {@link Request.Append} means to {@link GroupCommit}; throws what it failed with. */
+    /** Converts the response to a {@link Request.Append} for {@link GroupCommit}; throws if it is a failure. */
     public static Logged logged(@Nullable Response response, @Nullable Throwable failure) {
         if (failure != null && Causes.of(failure) instanceof NotSentException notSent) {
             throw new GroupCommit.NotAppendedException(String.valueOf(notSent.getMessage()), notSent);
@@ -28,7 +28,7 @@ public final class Replies {
             return new Logged(appended.applied(), appended.index(), appended.term());
         }
         if (response instanceof Response.NotLeader) {
-            throw new GroupCommit.NotAppendedException("the member that was asked does not lead", null);
+            throw new GroupCommit.NotAppendedException("the contacted member is not the leader", null);
         }
         StoreException told = response == null ? null : failure(response);
         if (told instanceof RequestRejectedException) {
@@ -37,12 +37,12 @@ public final class Replies {
         if (told instanceof StoreUnavailableException) {
             throw new GroupCommit.NotAppendedException(String.valueOf(told.getMessage()), null);
         }
-        throw new IllegalStateException("the leader answered " + response);
+        throw new IllegalStateException("unexpected response from the leader: " + response);
     }
 
     /**
-     * The failure that an answer stands for, null if it is none. That a member is being closed, as members of 0.1.0 say, is no
-     * reason to give up: others may answer.
+     * Returns the exception for a response, or null if it is not a failure. A member that is shutting down, which 0.1.0
+     * reports as a rejection, counts as unavailable, because others may respond.
      */
     public static @Nullable StoreException failure(Response response) {
         if (!(response instanceof Response.Failed failed)) {
@@ -54,7 +54,7 @@ public final class Replies {
             case REJECTED -> {
                 RequestRejectedException.Reason reason = reason(failed.reason());
                 yield reason == RequestRejectedException.Reason.STORE_CLOSED
-                        ? new StoreUnavailableException("the member that was asked is being closed")
+                        ? new StoreUnavailableException("the contacted member is shutting down")
                         : new RequestRejectedException(reason, failed.message());
             }
         };
@@ -64,11 +64,11 @@ public final class Replies {
         try {
             return RequestRejectedException.Reason.valueOf(name);
         } catch (IllegalArgumentException e) {
-            return RequestRejectedException.Reason.NO_CLUSTER; // of a newer server
+            return RequestRejectedException.Reason.NO_CLUSTER; // a reason from a newer server
         }
     }
 
-    /** The answer that stands for a failure; that of a store which is closed, for one that does not serve. */
+    /** Returns the response for an exception; a closed store is reported as unavailable. */
     public static Response response(StoreException failure) {
         if (failure instanceof RequestRejectedException rejected
                 && rejected.reason() != RequestRejectedException.Reason.STORE_CLOSED) {

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 public final class ReplyBuffers {
     private static final RateLimitedLogger CUT_OFF = new RateLimitedLogger(Log.of(ReplyBuffers.class));
 
-    /** Each connection may hold so much outside the pool, so that small replies never wait for other clients. */
+    /** Each connection may hold this much outside the pool, so that small replies never wait for other clients. */
     private static final long ALLOWANCE_BYTES = 64 << 10;
 
     private static final long STALLED_NANOS = TimeUnit.SECONDS.toNanos(2);
@@ -34,7 +34,7 @@ public final class ReplyBuffers {
     private final BufferPool.Account account;
     private final long maxReplyBytes;
 
-    /** Guarded by this, as the next. */
+    /** Guarded by this, as are the next fields. */
     private final Set<Reservation> reservations = new HashSet<>();
 
     private @Nullable Reservation overdraft;
@@ -48,7 +48,7 @@ public final class ReplyBuffers {
                 Math.max(JvmHeap.maxBytes() / HEAP_DIVISOR, (long) maxValueBytes + ENVELOPE_BYTES));
     }
 
-    /** Starts to count the replies of a connection; to be closed with it. */
+    /** Starts counting the replies of a connection. Close the result with the connection. */
     public Connection open(Link link, String address) {
         return new Connection(link, address);
     }
@@ -84,7 +84,7 @@ public final class ReplyBuffers {
             return maxReplyBytes;
         }
 
-        /** Null if there is no room now. */
+        /** Returns null if there is no room now. */
         @Nullable
         Runnable tryReserve(long bytes) {
             if (allowanceUsed.addAndGet(bytes) <= ALLOWANCE_BYTES) {
@@ -166,7 +166,7 @@ public final class ReplyBuffers {
         return List.copyOf(reservations);
     }
 
-    /** Returns when it is time to try again; false to give up. */
+    /** Returns true when it is time to retry, false to give up. */
     @SuppressWarnings("WaitNotInLoop") // the caller loops
     private synchronized boolean awaitRoom(long bytes) {
         if (overdraft == null || fits(bytes)) {

@@ -8,13 +8,13 @@ import java.nio.ByteBuffer;
 import org.apache.ratis.thirdparty.io.grpc.KnownLength;
 import org.apache.ratis.thirdparty.io.grpc.MethodDescriptor;
 
-/** Our method beside Ratis' own on the one port of a member: bytes for a stream of bytes. */
+/** Defines Concord's gRPC method, which shares a member's port with Ratis: one request, and a stream of responses. */
 public final class Rpc {
     static final String SERVICE = "concord.Member";
     static final MethodDescriptor<ByteBuffer, ByteBuffer> STREAM =
             method("Stream", MethodDescriptor.MethodType.SERVER_STREAMING);
 
-    /** Above the largest log entry, with what surrounds it. */
+    /** Larger than the largest log entry with its framing. */
     public static final int MAX_MESSAGE_BYTES = 64 << 20;
 
     private Rpc() {}

@@ -39,48 +39,54 @@ import org.apache.ratis.thirdparty.io.grpc.stub.StreamObserver;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
-/** Our service on a member's port: reads requests, lets a {@link Handler} answer them. Streams go over gRPC. */
+/** Concord's service on a member's port: decodes requests and passes them to a {@link Handler}. Streams use gRPC. */
 public final class RpcService {
     private static final Logger LOG = Log.of(RpcService.class);
-    /** Clients may ask so often whether the connection lives. */
+    /** The minimum interval between a client's keep-alive pings. */
     private static final long MIN_KEEP_ALIVE_MILLIS = 500;
-    /** A silent client is pinged after so long, and loses its streams after as long again; gRPC's default is two hours. */
+    /**
+     * An idle client is pinged after this long, and loses its streams after as long again; gRPC's default is two hours.
+     */
     private static final long KEEP_ALIVE_SECONDS = 30;
 
-    /** Who has not ended the handshakes of TLS and HTTP/2 by then is cut off. */
+    /** The timeout of the TLS and HTTP/2 handshakes. */
     private static final long HANDSHAKE_SECONDS = 4;
-    /** Connections without a call are closed after so long; who needs one again makes it. */
+    /** Connections without a call are closed after this long; clients reconnect on demand. */
     private static final long IDLE_HOURS = 1;
-    /** A client has one call open for each cache that it hears of. */
+    /** A client has one open call for each cache that it subscribes to. */
     private static final int MAX_CALLS = 10_000;
 
-    /** Answers requests; called by many threads, must not block for long. */
+    /** Handles requests; called by many threads, and must not block for long. */
     public interface Handler {
         CompletableFuture<Response> answer(Request request, Caller caller);
 
-        /** The answer if nothing has to be waited for, and nothing is refused; else null, and the request is to be answered. */
+        /**
+         * Returns the response if it needs no waiting and is not a rejection; otherwise null, and {@link #answer} is
+         * called.
+         */
         @Nullable
         Response answerAtOnce(Request request, Caller caller);
 
         /**
-         * Why a request is meant for another cluster or member; null if it is not. Called first, and must not block.
+         * Returns why a request is meant for another cluster or member, or null if it is not. Called first, and must
+         * not block.
          *
          * @param envelope null from a caller of release 0.2.0 or older
          */
         @Nullable
         String refusal(Request request, @Nullable Envelope envelope, Caller caller);
 
-        /** What bounds the replies that are not sent yet. */
+        /** Returns the buffers that bound unsent replies. */
         ReplyBuffers replyBuffers();
 
-        /** How to tell of what is answered. */
+        /** Returns the tracing for served requests. */
         Traces traces();
 
-        /** Answers with a stream until it is complete or cancelled. */
+        /** Streams responses until the stream is complete or cancelled. */
         void stream(Request request, Caller caller, Sink sink);
     }
 
-    /** Where a stream goes. */
+    /** The destination of a response stream. */
     public static final class Sink {
         private final ServerCallStreamObserver<ByteBuffer> observer;
         private final boolean needsValues;
@@ -125,10 +131,10 @@ public final class RpcService {
         }
     }
 
-    /** Who calls, while its request is served. */
+    /** The caller whose request is being served. */
     public static final Context.Key<Caller> CALLER = Context.key("concord-caller");
 
-    /** The token of the caller, as text. */
+    /** The caller's token, as text. */
     static final Metadata.Key<String> TOKEN = Metadata.Key.of("concord-token", Metadata.ASCII_STRING_MARSHALLER);
 
     /** The caller's cluster id, in place of an {@link Envelope}: older releases ignore a header. */
@@ -142,25 +148,25 @@ public final class RpcService {
     private static final Context.Key<Boolean> NEEDS_VALUES = Context.keyWithDefault("concord-needs-values", true);
 
     private static final RateLimitedLogger FAILED = new RateLimitedLogger(LOG);
-    /** Where gRPC tells, with a stack, of each connection that ends badly; whoever connects can cause that. */
+    /** gRPC logs a stack trace here for each connection that fails, which any client can cause. */
     private static final java.util.logging.Logger ENDED = java.util.logging.Logger.getLogger(
             NettyServerBuilder.class.getPackageName() + ".NettyServerTransport.connections");
 
     static {
-        RateLimitedLogger seldom = new RateLimitedLogger(LOG);
-        ENDED.setFilter(line -> line.getLevel().intValue() < Level.INFO.intValue() || seldom.isDue());
+        RateLimitedLogger limiter = new RateLimitedLogger(LOG);
+        ENDED.setFilter(line -> line.getLevel().intValue() < Level.INFO.intValue() || limiter.isDue());
     }
 
-    /** Ratis' protocols for clients and administration are used by nobody, and are no way around ours. */
+    /** Excludes Ratis' client and admin protocols, which are unused and must not bypass access control. */
     private static final Set<String> SERVED = Set.of(Rpc.SERVICE, RaftServerProtocolServiceGrpc.SERVICE_NAME);
 
     private RpcService() {}
 
     /**
-     * Adds our service to Ratis' port.
+     * Adds Concord's service to Ratis' port.
      *
      * @param tls null for none
-     * @param members who may use Ratis' protocol
+     * @param members decides who may use Ratis' protocol
      */
     public static GrpcServices.Customizer on(String cluster, Handler handler, @Nullable Tls tls, MemberCheck members) {
         ServerServiceDefinition service = ServerServiceDefinition.builder(Rpc.SERVICE)
@@ -221,14 +227,14 @@ public final class RpcService {
         return new ServerCall.Listener<>() {};
     }
 
-    /** One request, read and answered. */
+    /** Decodes and serves one request. */
     public static final class Call {
         private final Handler handler;
         private final Caller caller;
         private final @Nullable Request request;
         private final @Nullable String trace;
         private final boolean isOlderCaller;
-        /** The answer, if no handler is needed for it. */
+        /** The response, if it needs no handler. */
         private final @Nullable Response known;
 
         private final ReplyBuffers.Connection buffers;
@@ -267,7 +273,7 @@ public final class RpcService {
             known = refused;
         }
 
-        /** Whether {@link #answer} does not wait. */
+        /** Whether {@link #answer} does not block. */
         public boolean isQuick() {
             return request == null
                     || request instanceof Request.Append
@@ -275,7 +281,10 @@ public final class RpcService {
                     || request instanceof Request.Dropped;
         }
 
-        /** The answer if it is there without waiting, null if not. Who is in a trace is answered in full. */
+        /**
+         * Returns the response if it is available without waiting, otherwise null. Traced requests always take the full
+         * path.
+         */
         public @Nullable ByteBuffer answerAtOnce() {
             boolean isRead = request instanceof Request.Read || request instanceof Request.ReadToKeep;
             Response response =
@@ -288,7 +297,7 @@ public final class RpcService {
             return reserved == null ? null : encode(response, reserved);
         }
 
-        /** Frees the buffer of the answer; to be called once, when it has been written to the socket. */
+        /** Frees the response's buffer. Call it once, after the response has been written to the socket. */
         public void release() {
             release.run();
         }
@@ -342,12 +351,11 @@ public final class RpcService {
             return ResponseCodec.encode(isOlderCaller ? response.older() : response);
         }
 
-        /** The caller would give up the connection, and all that is under way on it, if it got too large a frame. */
+        /** An oversized frame would make the caller close the connection, failing all its calls in flight. */
         private static ByteBuffer tooLarge(long bytes, long limit) {
             return ResponseCodec.encode(new RefusedException(
                             Reason.BATCH_TOO_LARGE,
-                            "the answer has " + bytes + " bytes, and " + limit
-                                    + " go at once; ask for fewer keys at a time")
+                            "the response has " + bytes + " bytes; the limit is " + limit + ": request fewer keys at a time")
                     .response());
         }
     }

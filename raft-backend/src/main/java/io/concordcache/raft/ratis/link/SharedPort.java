@@ -27,33 +27,33 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * The one port of a member: connections that start with {@link Link#MAGIC}, or with TLS {@link Link#MAGIC_TLS}, become links,
- * all others are gRPC's, which has its own TLS. Links of the other kind are told so. Looks at
- * the first bytes on a thread of its own, so that nobody waits for one who says nothing.
+ * Multiplexes a member's single port. Connections that start with {@link Handshake#MAGIC}, or with TLS
+ * {@link Handshake#MAGIC_TLS}, become links; all others go to gRPC, which has its own TLS. A link with the wrong TLS
+ * mode is refused with a reason. A dedicated thread reads the first bytes, so that a silent client blocks no other.
  */
 public final class SharedPort extends NioServerSocketChannel {
     private static final Logger LOG = Log.of(SharedPort.class);
-    /** A connection that has said nothing for so long is closed. */
+    /** A connection that sends nothing for this long is closed. */
     private static final long SILENT_NANOS = TimeUnit.SECONDS.toNanos(3);
 
-    private static final long LOOK_MILLIS = 1000;
+    private static final long SELECT_MILLIS = 1000;
     private static final int MAX_SILENT = 1000;
-    /** What HTTP/2 starts with (RFC 9113, 3.4). */
+    /** The HTTP/2 connection preface (RFC 9113, 3.4). */
     private static final byte[] HTTP2 = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(StandardCharsets.US_ASCII);
-    /** What TLS starts with: a handshake, of version 3. */
+    /** The start of a TLS handshake record, major version 3. */
     private static final byte[] TLS = {0x16, 3};
-    /** The alert of TLS that says that the handshake failed. */
+    /** The TLS alert {@code handshake_failure}. */
     private static final byte[] ALERT = {0x15, 3, 1, 0, 2, 2, 40};
 
     private static final RateLimitedLogger TOO_MANY = new RateLimitedLogger(LOG);
     private static final RateLimitedLogger SILENT = new RateLimitedLogger(LOG);
     private static final RateLimitedLogger UNKNOWN = new RateLimitedLogger(LOG);
 
-    /** Who takes the links. */
+    /** Receives the connections that are links. */
     public interface Links {
         void accept(SocketChannel link);
 
-        /** One that has TLS where it should not, or has not where it should. */
+        /** Refuses a link that uses TLS on a plaintext port, or the reverse. */
         void refuse(SocketChannel link);
     }
 
@@ -64,13 +64,13 @@ public final class SharedPort extends NioServerSocketChannel {
     private final byte[] refused;
     private final Queue<SocketChannel> accepted = new ConcurrentLinkedQueue<>();
 
-    /** Taken from the queue and not handed on yet; a closed selector does not tell. Used by the looking thread. */
+    /** Dequeued but not yet dispatched; a closed selector does not list them. Confined to the selector thread. */
     private final Set<SocketChannel> undecided = new HashSet<>();
 
     private final Selector selector;
 
     /**
-     * Not bound yet.
+     * Creates an unbound port.
      *
      * @param secured whether links must use TLS
      */
@@ -83,7 +83,7 @@ public final class SharedPort extends NioServerSocketChannel {
         try {
             selector = Selector.open();
         } catch (IOException e) {
-            throw new java.io.UncheckedIOException("no connections can be accepted", e);
+            throw new java.io.UncheckedIOException("cannot accept connections", e);
         }
         Threads.daemon("concord-accept").newThread(this::look).start();
     }
@@ -105,13 +105,13 @@ public final class SharedPort extends NioServerSocketChannel {
         selector.close();
     }
 
-    /** What is known of a connection so far. */
+    /** The bytes read from a connection so far, and when it was accepted. */
     private record Start(ByteBuffer bytes, long since) {}
 
     private void look() {
         try (selector) {
             while (selector.isOpen()) {
-                selector.select(LOOK_MILLIS);
+                selector.select(SELECT_MILLIS);
                 for (SocketChannel next = accepted.poll(); next != null; next = accepted.poll()) {
                     undecided.add(next);
                     register(next);
@@ -122,7 +122,7 @@ public final class SharedPort extends NioServerSocketChannel {
                 selector.selectedKeys().clear();
                 if (!started.isEmpty()) {
                     started.forEach(SelectionKey::cancel);
-                    selector.selectNow(); // lets go of them
+                    selector.selectNow(); // deregisters the cancelled keys
                     started.forEach(this::hand);
                 }
                 closeSilent();
@@ -132,7 +132,7 @@ public final class SharedPort extends NioServerSocketChannel {
         } catch (java.nio.channels.ClosedSelectorException e) {
             LOG.debug("the port is closed", e);
         } catch (IOException | RuntimeException e) {
-            LOG.error("no more connections are accepted", e);
+            LOG.error("stopped accepting connections", e);
         } finally {
             accepted.forEach(SharedPort::close);
             undecided.forEach(SharedPort::close);
@@ -143,8 +143,7 @@ public final class SharedPort extends NioServerSocketChannel {
         try {
             if (selector.keys().size() >= MAX_SILENT || !connections.add(channel)) {
                 TOO_MANY.warn(
-                        "a connection from {} is closed: there are too many, from there or in all (limits.connections,"
-                                + " limits.connections-per-address); {} say nothing",
+                        "closed a connection from {}: too many connections, from this address or in total" + " (limits.connections, limits.connections-per-address); {} have not completed a handshake",
                         channel.socket().getRemoteSocketAddress(),
                         selector.keys().size());
                 close(channel);
@@ -166,7 +165,7 @@ public final class SharedPort extends NioServerSocketChannel {
         try {
             int read = channel.read(start);
             if (read >= 0 && !start.hasRemaining() && mayBeHttp2(start)) {
-                start.limit(HTTP2.length); // who starts so is to end it, too
+                start.limit(HTTP2.length); // require the whole preface
                 read = channel.read(start);
             }
             if (read >= 0) {
@@ -206,7 +205,7 @@ public final class SharedPort extends NioServerSocketChannel {
             boolean isTls = start[0] == TLS[0] && start[1] == TLS[1];
             if (secured ? !isTls : !isHttp2) {
                 UNKNOWN.warn(
-                        "a connection from {} is closed: it starts with {}, which is nothing that this port speaks",
+                        "closed a connection from {}: unknown protocol, starting with {}",
                         channel.socket().getRemoteSocketAddress(),
                         isTls
                                 ? "TLS, which this member does not use"
@@ -236,7 +235,7 @@ public final class SharedPort extends NioServerSocketChannel {
         for (SelectionKey key : selector.keys()) {
             if (key.isValid() && now - ((Start) key.attachment()).since > SILENT_NANOS) {
                 SILENT.warn(
-                        "a connection from {} is closed: within {} s it did not say what it is",
+                        "closed a connection from {}: no handshake within {} s",
                         ((SocketChannel) key.channel()).socket().getRemoteSocketAddress(),
                         TimeUnit.NANOSECONDS.toSeconds(SILENT_NANOS));
                 close((SocketChannel) key.channel());
@@ -252,7 +251,10 @@ public final class SharedPort extends NioServerSocketChannel {
         }
     }
 
-    /** A connection of which the first bytes were read already. More follow: HTTP/2 goes on with its settings. */
+    /**
+     * A connection whose first bytes have already been read. More will follow: HTTP/2 continues with its settings
+     * frame.
+     */
     private static final class Started extends NioSocketChannel {
         private byte @Nullable [] start;
 

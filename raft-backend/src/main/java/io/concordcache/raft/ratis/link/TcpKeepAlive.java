@@ -10,7 +10,10 @@ import java.util.Map;
  * system's default, that connection would hold a thread and its buffers for two hours.
  */
 final class TcpKeepAlive {
-    /** Seconds, seconds and probes. By name, because not every platform or runtime image has {@code jdk.net}'s options. */
+    /**
+     * Seconds, seconds and probes. Looked up by name, because not every platform or runtime image has {@code jdk.net}'s
+     * options.
+     */
     private static final Map<String, Integer> OPTIONS =
             Map.of("TCP_KEEPIDLE", 20, "TCP_KEEPINTERVAL", 5, "TCP_KEEPCOUNT", 8);
 
