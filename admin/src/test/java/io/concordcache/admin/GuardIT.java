@@ -177,7 +177,7 @@ class GuardIT {
             Got refused =
                     port.call("PUT", "/v1/caches/orders/entries/k", "2", "Authorization", "Bearer " + Port.READER);
             assertProblem(refused, 403, "forbidden");
-            assertThat(refused.body()).contains("token reader has not the role 'write' for the cache 'orders'");
+            assertThat(refused.body()).contains("token reader lacks role 'write' on cache 'orders'");
             assertThat(status(port, "reader", "POST", "/v1/caches/users/bulk/get", "{\"keys\":[]}"))
                     .isEqualTo(403);
             assertThat(status(port, "reader", "GET", "/v1/caches/none", null)).isEqualTo(403);
@@ -219,7 +219,7 @@ class GuardIT {
 
             replace(file, Port.grant("late", "king orders"));
             await().atMost(PATIENCE).until(() -> told.all().stream().anyMatch(line -> line.contains("refused")));
-            assertThat(told.all()).last().asString().contains("changing:1 has the role 'king'");
+            assertThat(told.all()).last().asString().contains("changing:1 has the unknown role 'king'");
             assertThat(status(port, "late", "GET", entries, null)).isEqualTo(200);
 
             replace(file, Port.grant("late", "write orders"));
@@ -261,26 +261,26 @@ class GuardIT {
             assertThat(status(port, "owner", "GET", "/v1/caches/orders/entries", null))
                     .isEqualTo(200);
 
-            String unknown = "failed: the token is not known to this member; without it the caller has not the role";
+            String unknown = "failed: the token is not known to this member; without it the caller lacks role";
             assertThat(audit.all().stream()
                             .map(line -> line.replaceAll("from=\"/127\\.0\\.0\\.1:\\d+\" ", ""))
-                            .map(line -> line.replace(" (file access.file of the member)", "")))
+                            .map(line -> line.replace(" (see the member's access.file)", "")))
                     .containsExactly(
                             "who=\"token boss\" what=\"POST /v1/caches a\" result=\"done\"",
                             "who=\"token boss\" what=\"DELETE /v1/caches/a/entries\" result=\"done\"",
                             "who=\"token boss\" what=\"DELETE /v1/caches/a?x=1\" result=\"failed: there is no parameter"
                                     + " 'x' here; the parameters are []\"",
                             "who=\"token boss\" what=\"DELETE /v1/caches/a\" result=\"done\"",
-                            "who=\"token owner\" what=\"POST /v1/caches users\" result=\"failed: token owner has not the"
-                                    + " role 'admin' for the cache 'users'\"",
-                            "who=\"token owner\" what=\"GET /v1/caches/users/entries\" result=\"failed: token owner has"
-                                    + " not the role 'read' for the cache 'users'\"",
-                            "who=\"token owner\" what=\"DELETE /v1/members/m1\" result=\"failed: token owner has not the"
-                                    + " role 'admin' for all caches (*), which administers the cluster\"",
+                            "who=\"token owner\" what=\"POST /v1/caches users\" result=\"failed: token owner lacks"
+                                    + " role 'admin' on cache 'users'\"",
+                            "who=\"token owner\" what=\"GET /v1/caches/users/entries\" result=\"failed: token owner lacks"
+                                    + " role 'read' on cache 'users'\"",
+                            "who=\"token owner\" what=\"DELETE /v1/members/m1\" result=\"failed: token owner lacks"
+                                    + " role 'admin' on all caches (*), which cluster administration requires\"",
                             "who=\"nobody\" what=\"DELETE /v1/caches/a%0d%0awho=%22boss%22\" result=\"" + unknown
-                                    + " 'admin' for the cache 'a\\\\u000D\\\\u000Awho=\\\\\\\"boss\\\\\\\"'\"",
-                            "who=\"nobody\" what=\"GET /v1/nothing\" result=\"failed: who shows neither a certificate nor"
-                                    + " a token has no role\"");
+                                    + " 'admin' on cache 'a\\\\u000D\\\\u000Awho=\\\\\\\"boss\\\\\\\"'\"",
+                            "who=\"nobody\" what=\"GET /v1/nothing\" result=\"failed: a client without a certificate or"
+                                    + " token has no role\"");
         }
     }
 
@@ -395,7 +395,7 @@ class GuardIT {
             Got refused = with(server, app, "GET", users);
             assertProblem(refused, 403, "forbidden");
             assertThat(refused.body())
-                    .contains("CN=person [App.example] has not the role 'read' for the cache 'users'");
+                    .contains("CN=person [App.example] lacks role 'read' on cache 'users'");
             assertProblem(with(server, app, "DELETE", orders), 403, "forbidden");
             assertThat(with(server, app, "GET", users, token).status()).isEqualTo(200);
             assertThat(with(server, app, "GET", orders, token).status()).isEqualTo(200);

@@ -88,7 +88,7 @@ class AccessTest {
                 CacheManager audit = manager("audit")) {
             assertThatThrownBy(() -> app.createCache("orders", strings))
                     .isInstanceOf(CacheRejectedException.class)
-                    .hasMessageContaining("CN=app has not the role 'admin' for the cache 'orders'");
+                    .hasMessageContaining("CN=app lacks role 'admin' on cache 'orders'");
             admin.createCache("orders", strings).put("1", "tea");
             Cache<String, String> orders = app.createCache("orders", strings);
             assertThat(orders.get("1")).isEqualTo("tea");
@@ -101,7 +101,7 @@ class AccessTest {
             Cache<String, String> foreign = audit.getCache("orders", String.class, String.class);
             assertThatThrownBy(() -> foreign.get("1"))
                     .isInstanceOf(CacheRejectedException.class)
-                    .hasMessageContaining("CN=audit has not the role 'read' for the cache 'orders'");
+                    .hasMessageContaining("CN=audit lacks role 'read' on cache 'orders'");
             assertThatThrownBy(() -> foreign.iterator().hasNext()).isInstanceOf(CacheRejectedException.class);
             assertThatThrownBy(() -> app.destroyCache("orders"))
                     .isInstanceOf(CacheRejectedException.class)
@@ -135,7 +135,7 @@ class AccessTest {
                     () -> fed.getAndRemove("1"))) {
                 assertThatThrownBy(read)
                         .isInstanceOf(CacheRejectedException.class)
-                        .hasMessageContaining("CN=feed has not the role 'read' for the cache 'orders'");
+                        .hasMessageContaining("CN=feed lacks role 'read' on cache 'orders'");
             }
             assertThat(orders.get("1")).isEqualTo("milk");
         }

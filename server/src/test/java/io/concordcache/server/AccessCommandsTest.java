@@ -94,10 +94,10 @@ class AccessCommandsTest {
         assertThat(out.toString()).contains("v");
         assertThat(run("cache create users" + token)).isEqualTo(1);
         assertThat(err.toString())
-                .isEqualToIgnoringNewLines("concord: token ops has not the role 'admin' for the cache 'users' (file"
-                        + " access.file of the member)");
+                .isEqualToIgnoringNewLines("concord: token ops lacks role 'admin' on cache 'users' (see"
+                        + " the member's access.file)");
         assertThat(run("leader transfer" + token)).isEqualTo(1);
-        assertThat(err.toString()).contains("'admin' for all caches").hasLineCount(1);
+        assertThat(err.toString()).contains("'admin' on all caches").hasLineCount(1);
     }
 
     @Test
@@ -108,7 +108,7 @@ class AccessCommandsTest {
                 .isEqualTo(1);
         assertThat(err.toString()).contains("the token is not known").hasLineCount(1);
         assertThat(run("cache list --token-file " + file("short", "x"))).isEqualTo(1);
-        assertThat(err.toString()).contains("holds no token").hasLineCount(1);
+        assertThat(err.toString()).contains("holds no valid token").hasLineCount(1);
         assertThat(run("cache list --token-file " + directory.resolve("none"))).isEqualTo(1);
         assertThat(err.toString()).contains("cannot be read").hasLineCount(1);
     }

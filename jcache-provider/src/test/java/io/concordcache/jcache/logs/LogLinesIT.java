@@ -28,7 +28,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag("slow")
 class LogLinesIT {
     private static final int MOST = 5;
-    private static final String LEADERLESS = "No member has led for";
+    private static final String LEADERLESS = "No leader for";
     private static final Pattern LEVEL = Pattern.compile("\\b(INFO|WARN|WARNING|ERROR|SEVERE)\\b");
     /** The first line of two, as the JDK writes them. */
     private static final Pattern HEAD =
@@ -147,7 +147,7 @@ class LogLinesIT {
         check(parts.get("two"), 2);
         assertThat(parts.get("alone"))
                 .anyMatch(line -> line.matches(
-                        ".*Concord serves after [0-9.]+ s: cluster 'concord', alone in this JVM; nothing is kept.*"));
+                        ".*Concord started in [0-9.]+ s: cluster 'concord', alone in this JVM; nothing is kept.*"));
     }
 
     @ParameterizedTest
@@ -157,7 +157,7 @@ class LogLinesIT {
         check(parts.get("first start of a cluster"), 4);
         check(parts.get("second start of a cluster"), 4);
         assertThat(parts.get("second start of a cluster"))
-                .anyMatch(line -> line.matches(".*Concord serves after .*: member .*; members .* leads; data in .*"))
+                .anyMatch(line -> line.matches(".*Concord started in .*: member .*; members .* leads; data in .*"))
                 .anyMatch(line -> line.contains("a client of cluster 'concord'"));
         assertThat(parts.get("the others are gone")).anyMatch(line -> line.contains(LEADERLESS));
     }

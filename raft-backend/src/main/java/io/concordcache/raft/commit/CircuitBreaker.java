@@ -178,7 +178,7 @@ public final class CircuitBreaker implements AutoCloseable {
 
     private void failed(String failure) {
         boolean isNew = outage == null;
-        String why = "no quorum has answered for more than " + timeout.toMillis()
+        String why = "no quorum has responded for more than " + timeout.toMillis()
                 + " ms, so calls fail at once until one does: " + failure;
         outage = why;
         if (isNew) {

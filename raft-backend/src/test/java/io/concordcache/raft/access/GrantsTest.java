@@ -114,10 +114,10 @@ class GrantsTest {
                 certified("x", "app.example"),
                 append(put(7)),
                 Reason.FORBIDDEN,
-                "CN=x [app.example] has not the role 'write' for the cache 'orders-eu'");
-        assertRefused(grants, certified("x", "app.example"), read(8), Reason.FORBIDDEN, "'read' for the cache 'users'");
+                "CN=x [app.example] lacks role 'write' on cache 'orders-eu'");
+        assertRefused(grants, certified("x", "app.example"), read(8), Reason.FORBIDDEN, "'read' on cache 'users'");
         assertRefused(grants, certified("ops"), read(8), Reason.FORBIDDEN, "'read'");
-        assertRefused(grants, certified("app.example.org"), read(7), Reason.FORBIDDEN, "has not the role 'read'");
+        assertRefused(grants, certified("app.example.org"), read(7), Reason.FORBIDDEN, "lacks role 'read'");
     }
 
     @Test
@@ -134,7 +134,7 @@ class GrantsTest {
         CallerIdentity job = new CallerIdentity(Peer.NOBODY, Token.of(TEXT));
         assertPasses(grants, job, read(7), append(put(7)), new Request.Caches());
         assertRefused(
-                grants, job, read(8), Reason.FORBIDDEN, "token job has not the role 'read' for the cache 'users'");
+                grants, job, read(8), Reason.FORBIDDEN, "token job lacks role 'read' on cache 'users'");
         CallerIdentity other = new CallerIdentity(Peer.NOBODY, Token.of(TEXT + "x"));
         assertRefused(grants, other, read(7), Reason.UNAUTHENTICATED, "token is not known");
         assertRefused(
@@ -163,7 +163,7 @@ class GrantsTest {
         grants.require(certified("a"), needs -> needs.role(Role.WRITE, "users"));
         assertThatThrownBy(() -> grants.require(certified("a"), needs -> needs.role(Role.WRITE, "orders-eu")))
                 .isInstanceOf(RequestRejectedException.class)
-                .hasMessageContaining("has not the role 'write' for the cache 'orders-eu'");
+                .hasMessageContaining("lacks role 'write' on cache 'orders-eu'");
     }
 
     @Test
@@ -186,9 +186,9 @@ class GrantsTest {
         Request remove = new Request.RemoveMember("m");
         assertPasses(grants, certified("some"), create, append(new Command.DestroyCache(7)));
         assertPasses(grants, certified("all"), create, append(new Command.DestroyCache(8)), remove);
-        assertRefused(grants, certified("some"), remove, Reason.FORBIDDEN, "'admin' for all caches");
+        assertRefused(grants, certified("some"), remove, Reason.FORBIDDEN, "'admin' on all caches");
         assertRefused(grants, certified("some"), append(new Command.DestroyCache(8)), Reason.FORBIDDEN, "'admin'");
-        assertRefused(grants, certified("rw"), create, Reason.FORBIDDEN, "'admin' for the cache 'orders-us'");
+        assertRefused(grants, certified("rw"), create, Reason.FORBIDDEN, "'admin' on cache 'orders-us'");
         assertRefused(grants, certified("rw"), remove, Reason.FORBIDDEN, "'admin'");
         assertRefused(grants, certified("all"), append(put(8)), Reason.FORBIDDEN, "'write'");
     }
@@ -225,14 +225,14 @@ class GrantsTest {
             delimiter = '|',
             value = {
                 "certificate a read | :1 is incomplete",
-                "certificate a reed * | :1 has the role 'reed'",
-                "certificate a read,,write * | :1 has the role ''",
+                "certificate a reed * | :1 has the unknown role 'reed'",
+                "certificate a read,,write * | :1 has the unknown role ''",
                 "role a read * | :1 begins with 'role'",
                 "token t read * | no line 'sha256 t HASH'",
-                "sha256 t abc | :1 is no SHA-256",
-                "sha256 t 00zz | :1 is no SHA-256",
-                "sha256 t | :1 is no name with a hash",
-                "sha256 t " + HASH + " x | :1 is no name with a hash",
+                "sha256 t abc | :1 is not a SHA-256",
+                "sha256 t 00zz | :1 is not a SHA-256",
+                "sha256 t | :1 must have a token name and one hash",
+                "sha256 t " + HASH + " x | :1 must have a token name and one hash",
             })
     void aBrokenFileIsRefusedWithItsLine(String text, String message) {
         assertThatThrownBy(() -> grants(text))
@@ -243,7 +243,7 @@ class GrantsTest {
                 .hasMessageContaining(":4 names the token t for the second time");
         assertThatThrownBy(() -> grants("sha256 t " + HASH, "sha256 u " + HASH))
                 .isInstanceOf(StartException.class)
-                .hasMessageContaining(":2 has the hash of a token that a line before has");
+                .hasMessageContaining(":2 repeats the hash of an earlier line");
     }
 
     @TempDir
@@ -258,7 +258,7 @@ class GrantsTest {
             Files.writeString(file, bad);
             assertThatThrownBy(() -> Token.read(file))
                     .isInstanceOf(StartException.class)
-                    .hasMessageContaining("holds no token")
+                    .hasMessageContaining("holds no valid token")
                     .message()
                     .doesNotContain(bad.isEmpty() ? "\n" : bad);
         }

@@ -34,9 +34,9 @@ class LifecycleLoggerTest {
             log.ended();
             assertThat(lines.all())
                     .containsExactly(
-                            "Concord serves after 1.0 s: member b; all is well",
-                            "b=127.0.0.1:7802 leads now",
-                            "Concord ended after 1 min: member b");
+                            "Concord started in 1.0 s: member b; all is well",
+                            "b=127.0.0.1:7802 is now the leader",
+                            "Concord stopped after 1 min: member b");
         }
     }
 
@@ -52,8 +52,8 @@ class LifecycleLoggerTest {
             log.leads(A);
             assertThat(lines.all())
                     .hasSize(3)
-                    .anyMatch(line -> line.startsWith("No member has led for 5.0 s, as far as member b knows"))
-                    .contains("a=127.0.0.1:7801 leads, after 10.0 s without a leader");
+                    .anyMatch(line -> line.startsWith("No leader for 5.0 s, as far as member b knows"))
+                    .contains("a=127.0.0.1:7801 is the leader, after 10.0 s without a leader");
         }
     }
 

@@ -169,8 +169,8 @@ class AccessIT {
                 await().until(() -> !heard.isEmpty());
             }
 
-            refused(Reason.FORBIDDEN, "'write' for the cache 'orders'", () -> reader.execute(put(orders, "x")));
-            refused(Reason.FORBIDDEN, "'read' for the cache 'users'", () -> reader.get(users, KEY, ReadLevel.EVENTUAL));
+            refused(Reason.FORBIDDEN, "'write' on cache 'orders'", () -> reader.execute(put(orders, "x")));
+            refused(Reason.FORBIDDEN, "'read' on cache 'users'", () -> reader.get(users, KEY, ReadLevel.EVENTUAL));
             refused(Reason.FORBIDDEN, "'read'", () -> reader.getAll(users, List.of(KEY), ReadLevel.LINEARIZABLE));
             refused(Reason.FORBIDDEN, "'read'", () -> reader.keys(users, ReadLevel.EVENTUAL));
             refused(
@@ -268,7 +268,7 @@ class AccessIT {
                 new Mutation.Put(Bytes.wrap(new byte[200 << 10]), Expiry.BY_RULE));
         try (ClientStore both = ClientStore.connect(settings)) {
             assertThat(both.execute(large).held()).isTrue();
-            refused(Reason.FORBIDDEN, "'write' for the cache 'users'", () -> both.execute(foreign));
+            refused(Reason.FORBIDDEN, "'write' on cache 'users'", () -> both.execute(foreign));
             var unused = both.execute(new Command.Write(orders, bytes("large"), Condition.ANY, Mutation.REMOVE));
         }
         assertThat(admin.get(users, bytes("large"), ReadLevel.LINEARIZABLE)).isNull();
@@ -281,7 +281,7 @@ class AccessIT {
             assertThat(job.keys(users, ReadLevel.EVENTUAL)).toIterable().isNotEmpty();
             refused(
                     Reason.FORBIDDEN,
-                    "token job has not the role 'read' for the cache 'orders'",
+                    "token job lacks role 'read' on cache 'orders'",
                     () -> job.get(orders, KEY, ReadLevel.LINEARIZABLE));
         }
         assertThatThrownBy(() -> ClientStore.connect(client("nobody")).close())
@@ -302,13 +302,13 @@ class AccessIT {
             refused(Reason.TOO_MANY_CACHES, "limits.caches is 3", () -> create(owner, "orders-3"));
             refused(
                     Reason.FORBIDDEN,
-                    "'admin' for the cache 'evil\\u000A\\u000Dwho=\\\"root\\\"'",
+                    "'admin' on cache 'evil\\u000A\\u000Dwho=\\\"root\\\"'",
                     () -> create(owner, "evil\n\rwho=\"root\""));
             refused(Reason.FORBIDDEN, "'admin'", () -> reader.execute(new Command.DestroyCache(made)));
             refused(Reason.FORBIDDEN, "'write'", () -> reader.execute(new Command.Clear(made)));
             refused(
                     Reason.FORBIDDEN,
-                    "'admin' for all caches",
+                    "'admin' on all caches",
                     () -> owner.admin().transferLeadership(null));
             assertThat(owner.execute(new Command.DestroyCache(made)).held()).isTrue();
             refused(

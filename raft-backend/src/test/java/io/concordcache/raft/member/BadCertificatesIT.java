@@ -189,7 +189,7 @@ class BadCertificatesIT extends BadInputFixture {
             assertThat(store.parts().replica.problem()).isNull();
             Files.writeString(own.resolve("tls").resolve("certificate.pem"), "-----BEGIN nonsense");
             await().atMost(20, TimeUnit.SECONDS)
-                    .until(() -> lines.all().stream().anyMatch(line -> line.contains("the new files are refused")));
+                    .until(() -> lines.all().stream().anyMatch(line -> line.contains("cannot load the changed files")));
             assertThat(serves(member, client)).isTrue();
             assertThat(lines.all()).hasSize(1);
         }

@@ -135,7 +135,7 @@ class BadInputIT extends BadInputFixture {
             RawPeer.Frame answer =
                     peer.head(Integer.MAX_VALUE, Link.Kind.CALL.ordinal()).read();
             assertThat(answer.kind()).isEqualTo(Link.Kind.FAILURE);
-            assertThat(answer.text()).startsWith("TOO_LARGE: a frame that says it has 2147483647 bytes");
+            assertThat(answer.text()).startsWith("TOO_LARGE: the frame announces 2147483647 bytes");
             assertThat(peer.isCutOff()).isTrue();
         }
         List<RawPeer> liars = new ArrayList<>();
@@ -160,7 +160,7 @@ class BadInputIT extends BadInputFixture {
         try (RawPeer peer = RawPeer.greeted(plainMember)) {
             RawPeer.Frame answer = peer.head(9, 31).read();
             assertThat(answer.kind()).isEqualTo(Link.Kind.FAILURE);
-            assertThat(answer.text()).startsWith("UNSUPPORTED: a frame of kind 31");
+            assertThat(answer.text()).startsWith("UNSUPPORTED: unknown frame kind 31");
             assertThat(peer.isCutOff()).isTrue();
         }
         byte[] request = RawPeer.bytes(RequestCodec.encode("concord", new Request.Fence()));
@@ -238,7 +238,7 @@ class BadInputIT extends BadInputFixture {
             ClientId client = registered(peer);
             Response.Failed lease = peer.call(append(1, client, new Command.RenewLease("x", 1, 3_600_000)))
                     .refusal();
-            assertThat(lease.message()).contains("CN=app is no member");
+            assertThat(lease.message()).contains("CN=app is not a member");
         }
     }
 
@@ -267,7 +267,7 @@ class BadInputIT extends BadInputFixture {
                     new Request.Snapshot(""))) {
                 Response.Failed refused = app.call(request).refusal();
                 assertThat(refused.reason()).isEqualTo("FORBIDDEN");
-                assertThat(refused.message()).contains("CN=app has not the role 'admin'");
+                assertThat(refused.message()).contains("CN=app lacks role 'admin'");
             }
             Response shown = stranger.call(new Request.Token("a token that nobody knows"))
                     .read()

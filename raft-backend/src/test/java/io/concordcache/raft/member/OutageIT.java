@@ -108,7 +108,7 @@ class OutageIT {
                         client::caches,
                         () -> client.get(1, KEY, ReadLevel.EVENTUAL),
                         () -> client.subscribe(1, change -> {}));
-                assertThat(Health.of(client).lastError()).contains("does not answer");
+                assertThat(Health.of(client).lastError()).contains("does not respond");
 
                 var unused = cluster.startMember(cluster.members().get(0));
 

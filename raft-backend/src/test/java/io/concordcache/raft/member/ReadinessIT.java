@@ -88,7 +88,7 @@ class ReadinessIT {
                 Health health = Health.of(client);
 
                 assertThat(health.healthy()).isFalse();
-                assertThat(health.lastError()).contains("does not answer");
+                assertThat(health.lastError()).contains("does not respond");
             }
         }
     }

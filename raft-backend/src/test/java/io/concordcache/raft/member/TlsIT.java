@@ -275,7 +275,7 @@ class TlsIT {
             try (LogLines lines = new LogLines(Tls.class.getName())) {
                 Files.writeString(files.resolve("key.pem"), "broken");
                 await().atMost(20, TimeUnit.SECONDS)
-                        .until(() -> lines.all().stream().anyMatch(line -> line.contains("the new files are refused")));
+                        .until(() -> lines.all().stream().anyMatch(line -> line.contains("cannot load the changed files")));
             }
             ClientStore.connect(client).close();
 

@@ -139,7 +139,7 @@ class FormsOfFilesTest {
                         own,
                         Authority.pem(
                                 "EC PRIVATE KEY", Der.element(Der.SEQUENCE, one, Der.element(Der.OCTETS, padded)))),
-                "key.pem holds a key that does not say its curve",
+                "key.pem holds a key that does not name its curve",
                 "openssl pkcs8");
     }
 
@@ -212,7 +212,7 @@ class FormsOfFilesTest {
         if (jdkAcceptsNonAsciiPasswords()) {
             refused(withPassword(settings, PASSWORD), "the password is wrong");
         } else {
-            refused(withPassword(settings, PASSWORD), "passwords of ASCII alone", "openssl pkcs8 -topk8");
+            refused(withPassword(settings, PASSWORD), "only ASCII passwords", "openssl pkcs8 -topk8");
         }
     }
 
@@ -234,7 +234,7 @@ class FormsOfFilesTest {
                 Der.element(Der.SEQUENCE, Der.element(Der.SEQUENCE, id("2b06010401da47040b")))); // scrypt
         refused(
                 withPassword(with(authority.issue("a", "a.example"), pem(unknown, new byte[16])), "x"),
-                "key.pem is encrypted in a way that is not known here",
+                "key.pem uses an unsupported encryption scheme",
                 "openssl pkcs8 -topk8");
     }
 
@@ -249,7 +249,7 @@ class FormsOfFilesTest {
                         AAECAwQFBgcICQoLDA0ODw==
                         -----END RSA PRIVATE KEY-----
                         """),
-                "key.pem holds a key that is encrypted in the old way",
+                "key.pem holds a key with OpenSSL's legacy encryption",
                 "openssl pkcs8 -topk8");
     }
 
@@ -258,12 +258,12 @@ class FormsOfFilesTest {
         Authority.Issued own = authority.issue("a", "a.example");
         refused(with(own, Authority.pem("OPENSSH PRIVATE KEY", new byte[9])), "'OPENSSH PRIVATE KEY'", "PKCS #8");
         String whole = Authority.pem("PRIVATE KEY", own.key().getEncoded());
-        refused(with(own, whole.substring(0, whole.length() - 10)), "key.pem is no PEM", "is it cut off?");
-        refused(with(own, "nothing"), "key.pem is no PEM: it has no block");
-        refused(with(own, Authority.pem("RSA PRIVATE KEY", new byte[] {48, 3, 2, 1, 9})), "damaged private key");
+        refused(with(own, whole.substring(0, whole.length() - 10)), "key.pem is not valid PEM", "is the file truncated?");
+        refused(with(own, "nothing"), "key.pem is not valid PEM: it has no -----BEGIN line");
+        refused(with(own, Authority.pem("RSA PRIVATE KEY", new byte[] {48, 3, 2, 1, 9})), "corrupt private key");
         refused(
                 withPassword(with(own, Authority.pem("ENCRYPTED PRIVATE KEY", new byte[] {48, 3, 2, 1, 9})), "x"),
-                "damaged private key");
+                "corrupt private key");
     }
 
     @Test
@@ -343,7 +343,7 @@ class FormsOfFilesTest {
             read(withPassword(ec, PASSWORD));
         }
         openssl("ec", "-in", "original.pem", "-aes256", "-passout", "pass:x", "-out", "key.pem");
-        refused(withPassword(ec, "x"), "key.pem holds a key that is encrypted in the old way");
+        refused(withPassword(ec, "x"), "key.pem holds a key with OpenSSL's legacy encryption");
         assertThat(original).exists();
     }
 
@@ -370,7 +370,7 @@ class FormsOfFilesTest {
                 "pass:x");
         TlsSettings stored = new TlsSettings(null, null, file("own.p12"), null, null, pem.trust(), true);
         read(withPassword(stored, "x"));
-        refused(withPassword(stored, PASSWORD), "own.p12 cannot be opened", "letters beyond ASCII");
+        refused(withPassword(stored, PASSWORD), "own.p12 cannot be opened", "non-ASCII characters");
         openssl("pkcs12", "-export", "-nokeys", "-in", "trust.pem", "-out", "trust.p12", "-passout", "pass:x");
         refused(
                 withPassword(TlsSettings.pem(file("certificate.pem"), file("key.pem"), file("trust.p12")), "x"),

@@ -53,7 +53,7 @@ class TlsTest {
                         directory.resolve("certificate.pem"), other.resolve("key.pem"), settings.trust())),
                 "certificate.pem",
                 "CN=a",
-                "does not belong to the private key");
+                "does not match the private key");
     }
 
     @Test
@@ -66,10 +66,10 @@ class TlsTest {
     void whatIsNoPemIsRefused() throws Exception {
         TlsSettings settings = authority.write(directory, authority.issue("a", "a.example"));
         Files.writeString(directory.resolve("trust.pem"), "rubbish");
-        refused(() -> load(settings), "trust.pem is no PEM");
+        refused(() -> load(settings), "trust.pem is not valid PEM");
         Files.writeString(
                 directory.resolve("trust.pem"), "-----BEGIN CERTIFICATE-----\nMIIB\n-----END CERTIFICATE-----");
-        refused(() -> load(settings), "trust.pem holds a damaged certificate");
+        refused(() -> load(settings), "trust.pem holds a corrupt certificate");
     }
 
     @Test

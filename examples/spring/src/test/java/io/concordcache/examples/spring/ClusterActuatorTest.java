@@ -45,7 +45,7 @@ class ClusterActuatorTest {
             }
         }
         assertThat(Files.readAllLines(log))
-                .filteredOn(line -> !line.contains(" has led for ") && !line.contains(" without a leader")) // too busy
+                .filteredOn(line -> !line.contains("No leader for ") && !line.contains(" without a leader")) // too busy
                 .isEmpty();
     }
 }

@@ -67,7 +67,7 @@ class ChannelsTest {
     /** The member did what came before the frame that it refuses, so a write must not count as never sent. */
     @Test
     void aMemberThatGivesUpAConnectionMayHaveDoneWhatCameBefore() throws Exception {
-        for (String words : List.of("TOO_LARGE: a frame that says it has 1 bytes", "UNSUPPORTED: a frame of kind 31")) {
+        for (String words : List.of("TOO_LARGE: the frame announces 1 bytes", "UNSUPPORTED: unknown frame kind 31")) {
             assertThat(failureAfter(words)).isNotInstanceOf(NotSentException.class);
         }
     }
