@@ -1,6 +1,7 @@
 package io.concordcache.raft.member.memory;
 
 import io.concordcache.raft.ratis.link.Channels;
+import io.concordcache.raft.ratis.link.Replies;
 import io.concordcache.raft.store.DataBounds;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.MemoryBudget;
@@ -118,7 +119,7 @@ public final class MemberBudgets {
         asked.remove(member.id());
         if (response instanceof Response.Memory memory) {
             reports.put(member.id(), new Report(member.name(), memory.bounds(), System.nanoTime()));
-        } else if (Channels.isNotUnderstood(response)) {
+        } else if (Replies.isNotUnderstood(response)) {
             reports.put(member.id(), new Report(member.name(), null, System.nanoTime()));
         }
         update();

@@ -9,25 +9,17 @@ import io.concordcache.raft.tls.Secret;
 import io.concordcache.raft.tls.Tls;
 import io.concordcache.raft.wire.ClusterId;
 import io.concordcache.raft.wire.CorruptDataException;
-import io.concordcache.raft.wire.Envelope;
 import io.concordcache.raft.wire.Request;
 import io.concordcache.raft.wire.RequestCodec;
 import io.concordcache.raft.wire.Response;
 import io.concordcache.raft.wire.ResponseCodec;
-import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.ratis.thirdparty.io.grpc.CallOptions;
@@ -51,19 +43,13 @@ public final class Channels implements AutoCloseable {
     private static final long KEEP_ALIVE_SECONDS = 10;
 
     private static final long KEEP_ALIVE_ANSWER_SECONDS = 1;
-    /** An upper bound for the trace context that wraps a request. */
-    private static final int TRACE_BYTES = 1 << 10;
-    /** The delay between attempts to connect to an unreachable member while a call waits for it. */
-    private static final long RECONNECT_MILLIS = 50;
-
     private final String cluster;
-    private final LinkCompression compression;
-    private final @Nullable Tls tls;
     private final @Nullable Secret token;
     private final Traces traces;
     private final @Nullable SslContext grpcTls;
     private final Map<String, ManagedChannel> channels = new ConcurrentHashMap<>();
-    private final Map<String, Line> lines = new ConcurrentHashMap<>();
+    private final Map<String, MemberConnection> connections = new ConcurrentHashMap<>();
+    private final MemberConnection.Context connectionContext;
     /** Only enforces timeouts, so it never blocks. */
     private final ScheduledThreadPoolExecutor timer;
 
@@ -89,12 +75,20 @@ public final class Channels implements AutoCloseable {
             String cluster, LinkCompression compression, @Nullable Tls tls, @Nullable Secret token, Traces traces) {
         this.cluster = cluster;
         this.traces = traces;
-        this.compression = compression;
-        this.tls = tls;
         this.token = token;
         grpcTls = tls == null ? null : GrpcTls.client(tls);
         timer = Threads.timer("concord-call-timer");
         timer.setRemoveOnCancelPolicy(true);
+        connectionContext = new MemberConnection.Context(
+                cluster,
+                compression,
+                tls,
+                token,
+                timer,
+                () -> clusterId.get(),
+                () -> closed,
+                (member, message) -> listener.told(member, message),
+                member -> listener.lost(member));
     }
 
     /** Sets the listener; initially there is none. */
@@ -116,9 +110,9 @@ public final class Channels implements AutoCloseable {
     public CompletableFuture<Response> call(Member member, Request request, Duration timeout) {
         Tracing.Step span = isOfACall(request) ? traces.request(request.name(), member) : null;
         if (span == null) {
-            return line(member).call(member, request, null, timeout, false);
+            return connection(member).call(member, request, null, timeout, false);
         }
-        CompletableFuture<Response> answer = line(member).call(member, request, span.toSend(), timeout, false);
+        CompletableFuture<Response> answer = connection(member).call(member, request, span.toSend(), timeout, false);
         var unused = answer.whenComplete(
                 (response, failure) -> span.end(response == null ? failure : Replies.failure(response)));
         return answer;
@@ -135,15 +129,12 @@ public final class Channels implements AutoCloseable {
 
     /** Sends a request to a member that may still be starting: keeps trying to connect until the timeout. */
     public CompletableFuture<Response> callPatiently(Member member, Request request, Duration timeout) {
-        return line(member).call(member, request, null, timeout, true);
+        return connection(member).call(member, request, null, timeout, true);
     }
 
     /** Closes the connection for calls, so that a load balancer can choose another member. Calls in flight fail. */
     public void reconnect(Member member) {
-        Link open = line(member).link;
-        if (open != null) {
-            open.abandon();
-        }
+        connection(member).reconnect();
     }
 
     /** New streams use a new connection, for which a load balancer can choose another member. Open streams continue. */
@@ -154,8 +145,8 @@ public final class Channels implements AutoCloseable {
         }
     }
 
-    private Line line(Member member) {
-        return lines.computeIfAbsent(member.address(), address -> new Line(member));
+    private MemberConnection connection(Member member) {
+        return connections.computeIfAbsent(member.address(), address -> new MemberConnection(member, connectionContext));
     }
 
     /**
@@ -296,280 +287,12 @@ public final class Channels implements AutoCloseable {
                 .build();
     }
 
-    /**
-     * Multiplexes the calls to one member over one {@link Link}: connects on demand, enforces timeouts, and falls back
-     * to the encodings of older releases. Thread-safe.
-     */
-    private final class Line {
-        private final Member member;
-        private final AtomicLong ids = new AtomicLong();
-        private final Map<Long, Call> calls = new ConcurrentHashMap<>();
-        private final AtomicBoolean connecting = new AtomicBoolean();
-        private final AdaptiveTimeout transferTimeout = new AdaptiveTimeout(0);
-        private volatile @Nullable Link link;
-        /** Whether the member runs an older release that does not understand all current requests. */
-        private volatile boolean older;
-
-        /** Whether it runs release 0.2.0 or older, which cannot read an {@link Envelope}. */
-        private volatile boolean readsNoEnvelope;
-
-        Line(Member member) {
-            this.member = member;
-        }
-
-        CompletableFuture<Response> call(
-                Member addressee, Request request, @Nullable String trace, Duration timeout, boolean patient) {
-            // A position counts for one specific voter; any member of the cluster may answer other requests.
-            Envelope envelope =
-                    new Envelope(clusterId.get(), request instanceof Request.Position ? addressee.id() : "");
-            ByteBuffer encoded = RequestCodec.encode(cluster, envelope, request);
-            int bytes = encoded.remaining();
-            if (bytes > Rpc.MAX_MESSAGE_BYTES - TRACE_BYTES) {
-                throw new RequestRejectedException(
-                        RequestRejectedException.Reason.BATCH_TOO_LARGE,
-                        "the request has " + bytes + " bytes; the limit is " + (Rpc.MAX_MESSAGE_BYTES - TRACE_BYTES) + ": request fewer keys at a time");
-            }
-            Call call = new Call(ids.incrementAndGet(), request, encoded, trace, patient);
-            if (closed) {
-                call.completeExceptionally(new IllegalStateException("the connections are closed"));
-                return call;
-            }
-            calls.put(call.id, call);
-            long began = System.nanoTime();
-            Duration most = timeout.plusNanos(transferTimeout.nanos(bytes));
-            Future<?> end = timer.schedule(() -> timedOut(call, most), most.toNanos(), TimeUnit.NANOSECONDS);
-            var unused = call.whenComplete((response, failure) -> {
-                if (failure == null) {
-                    transferTimeout.answered(bytes, System.nanoTime() - began);
-                }
-                end.cancel(false);
-                calls.remove(call.id);
-            });
-            send(call);
-            return call;
-        }
-
-        private void send(Call call) {
-            Link to = link;
-            if (to == null || !to.isOpen()) {
-                connect();
-            } else if (call.via.compareAndSet(null, to)) {
-                try {
-                    if (!to.send(Link.Kind.CALL, call.id, bytes(call))) {
-                        call.via.set(null);
-                        connect();
-                    }
-                } catch (IOException e) {
-                    call.completeExceptionally(new IllegalStateException(member + " may not have received the request", e));
-                }
-            }
-        }
-
-        private ByteBuffer bytes(Call call) {
-            Request plain = call.request.older();
-            boolean toOlder = older; // read once: it may change concurrently
-            call.isPlain = toOlder || (call.trace == null && plain == null);
-            call.hasEnvelope = !toOlder && !readsNoEnvelope;
-            if (!call.hasEnvelope && call.request instanceof Request.Forward forward) {
-                call.isPlain = true; // such a member cannot forward, but it may be the leader
-                return RequestCodec.encode(cluster, forward.append());
-            }
-            if (toOlder) {
-                return RequestCodec.encode(cluster, plain == null ? call.request : plain);
-            }
-            ByteBuffer encoded = call.hasEnvelope ? call.encoded : RequestCodec.encode(cluster, call.request);
-            return call.trace == null ? encoded : RequestCodec.traced(encoded, call.trace);
-        }
-
-        private void timedOut(Call call, Duration timeout) {
-            boolean late = call.completeExceptionally(
-                    new IllegalStateException("no response from " + member + " within " + timeout.toMillis() + " ms"));
-            Link silent = call.via.get();
-            if (late && silent != null) {
-                transferTimeout.late(call.encoded.remaining());
-                silent.abandon(); // if the member is alive, the next call reconnects
-            }
-        }
-
-        /** Connects on a separate thread, because connecting blocks. */
-        private void connect() {
-            if (connecting.compareAndSet(false, true)) {
-                Threads.daemon("concord-connect", timer)
-                        .newThread(this::connected)
-                        .start();
-            }
-        }
-
-        private void connected() {
-            try {
-                Answers answers = new Answers();
-                Link made = Link.connect(
-                        InetSocketAddress.createUnresolved(member.host(), member.port()),
-                        "concord-answers",
-                        timer,
-                        compression,
-                        tls,
-                        answers);
-                answers.of = made;
-                older = false; // it may have been upgraded
-                readsNoEnvelope = false;
-                if (token != null) {
-                    // The member processes later frames after the token, so there is no need to await the response.
-                    var unused = made.send(
-                            Link.Kind.CALL, 0, RequestCodec.encode(cluster, new Request.Token(token.value())));
-                }
-                link = made;
-                connecting.set(false);
-                if (closed) {
-                    made.close();
-                }
-                calls.values().forEach(this::send);
-                if (!made.isOpen()) {
-                    answers.closed();
-                }
-            } catch (IOException | RuntimeException e) {
-                connecting.set(false);
-                NotSentException failure = new NotSentException(member + " cannot be reached: " + e.getMessage(), e);
-                boolean wanted = false;
-                for (Call call : calls.values()) {
-                    if (call.via.get() == null && call.patient) {
-                        wanted = true;
-                    } else if (call.via.get() == null) {
-                        call.completeExceptionally(failure);
-                    }
-                }
-                if (wanted && !closed) {
-                    var unused = timer.schedule(this::connect, RECONNECT_MILLIS, TimeUnit.MILLISECONDS);
-                }
-            }
-        }
-
-        /** Receives the frames of one connection. */
-        private final class Answers implements Link.Receiver {
-            private volatile @Nullable Link of;
-
-            @Override
-            public void received(Link.Kind kind, long id, ByteBuffer body) throws IOException {
-                if (id == Link.UNASKED && kind == Link.Kind.ANSWER) {
-                    told(body);
-                    return;
-                }
-                Call call = calls.get(id);
-                if (call == null) {
-                    return; // the call has already completed or timed out
-                }
-                if (kind == Link.Kind.FAILURE) {
-                    call.completeExceptionally(
-                            new IllegalStateException(member + " failed: " + StandardCharsets.UTF_8.decode(body)));
-                } else if (kind == Link.Kind.ANSWER) {
-                    try {
-                        answered(call, ResponseCodec.decode(body));
-                    } catch (CorruptDataException e) {
-                        call.completeExceptionally(e);
-                    }
-                } else {
-                    throw new IOException("unexpected frame of kind " + kind);
-                }
-            }
-
-            private void told(ByteBuffer body) throws IOException {
-                try {
-                    listener.told(member, ResponseCodec.decode(body));
-                } catch (CorruptDataException e) {
-                    throw new IOException("cannot decode a pushed message", e); // continuing could serve invalidated entries
-                }
-            }
-
-            private void answered(Call call, Response response) {
-                if (call.hasEnvelope && isOtherVersion(response)) {
-                    readsNoEnvelope = true;
-                } else if (!call.hasEnvelope && !call.isPlain && isNotUnderstood(response)) {
-                    older = true;
-                } else {
-                    call.complete(response);
-                    return;
-                }
-                call.via.set(null); // the request was not executed, so it may be resent
-                send(call);
-            }
-
-            @Override
-            public void closed() {
-                listener.lost(member);
-                Link ended = of;
-                IOException refused = ended == null ? null : ended.failure();
-                for (Call call : calls.values()) {
-                    if (ended != null && call.via.get() == ended) {
-                        call.completeExceptionally(
-                                refused == null
-                                        ? new IllegalStateException("the connection to " + member + " was closed")
-                                        : new NotSentException(
-                                                member + " refuses the connection: " + refused.getMessage(), refused));
-                    }
-                }
-            }
-        }
-
-        void close() {
-            Link open = link;
-            if (open != null) {
-                open.close();
-            }
-            calls.values()
-                    .forEach(call ->
-                            call.completeExceptionally(new IllegalStateException("the connections are closed")));
-        }
-    }
-
-    /** Older releases mistake the envelope marker for a version number. */
-    private static boolean isOtherVersion(Response response) {
-        return isNotUnderstood(response)
-                && response instanceof Response.Failed failed
-                && failed.message().contains("protocol version");
-    }
-
-    /**
-     * Whether the peer does not know the request. Members of 0.1.0 use another reason code, so their message is
-     * matched.
-     */
-    public static boolean isNotUnderstood(@Nullable Response response) {
-        return response instanceof Response.Failed failed
-                && (failed.reason().equals(RequestRejectedException.Reason.NOT_UNDERSTOOD.name())
-                        || (failed.reason().equals(RequestRejectedException.Reason.NO_CLUSTER.name())
-                                && failed.message().startsWith("not understood: ")));
-    }
-
-    private static final class Call extends CompletableFuture<Response> {
-        private final long id;
-        private final Request request;
-        private final ByteBuffer encoded;
-        /** The trace context, or null. */
-        private final @Nullable String trace;
-        /** Whether members of older releases understand the encoding that was last sent. */
-        private volatile boolean isPlain;
-
-        private volatile boolean hasEnvelope;
-        /** Whether the call waits for an unreachable member instead of failing. */
-        private final boolean patient;
-
-        /** The link that it was sent on; null if it has not been sent. */
-        private final AtomicReference<@Nullable Link> via = new AtomicReference<>();
-
-        Call(long id, Request request, ByteBuffer encoded, @Nullable String trace, boolean patient) {
-            this.id = id;
-            this.request = request;
-            this.encoded = encoded;
-            this.trace = trace;
-            this.patient = patient;
-        }
-    }
-
     /** Closes all connections; calls in flight fail. */
     @Override
     public void close() {
         closed = true;
         channels.values().forEach(ManagedChannel::shutdownNow);
-        lines.values().forEach(Line::close);
+        connections.values().forEach(MemberConnection::close);
         timer.shutdownNow();
     }
 }

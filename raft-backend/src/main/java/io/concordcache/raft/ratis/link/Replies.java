@@ -82,4 +82,15 @@ public final class Replies {
                 "",
                 String.valueOf(failure.getMessage()));
     }
+
+    /**
+     * Whether the peer does not know the request. Members of 0.1.0 use another reason code, so their message is
+     * matched.
+     */
+    public static boolean isNotUnderstood(@Nullable Response response) {
+        return response instanceof Response.Failed failed
+                && (failed.reason().equals(RequestRejectedException.Reason.NOT_UNDERSTOOD.name())
+                        || (failed.reason().equals(RequestRejectedException.Reason.NO_CLUSTER.name())
+                                && failed.message().startsWith("not understood: ")));
+    }
 }

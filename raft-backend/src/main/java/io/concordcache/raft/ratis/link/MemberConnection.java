@@ -1,0 +1,335 @@
+package io.concordcache.raft.ratis.link;
+
+import io.concordcache.raft.commit.Threads;
+import io.concordcache.raft.store.Member;
+import io.concordcache.raft.store.RequestRejectedException;
+import io.concordcache.raft.tls.Secret;
+import io.concordcache.raft.tls.Tls;
+import io.concordcache.raft.wire.ClusterId;
+import io.concordcache.raft.wire.CorruptDataException;
+import io.concordcache.raft.wire.Envelope;
+import io.concordcache.raft.wire.Request;
+import io.concordcache.raft.wire.RequestCodec;
+import io.concordcache.raft.wire.Response;
+import io.concordcache.raft.wire.ResponseCodec;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Multiplexes the calls to one member over one {@link Link}: connects on demand, enforces timeouts, and falls back
+ * to the encodings of older releases. Thread-safe.
+ */
+final class MemberConnection {
+    /** An upper bound for the trace context that wraps a request. */
+    private static final int TRACE_BYTES = 1 << 10;
+    /** The delay between attempts to connect to an unreachable member while a call waits for it. */
+    private static final long RECONNECT_MILLIS = 50;
+
+    private final Context context;
+    private final Member member;
+    private final AtomicLong ids = new AtomicLong();
+    private final Map<Long, Call> calls = new ConcurrentHashMap<>();
+    private final AtomicBoolean connecting = new AtomicBoolean();
+    private final AdaptiveTimeout transferTimeout = new AdaptiveTimeout(0);
+    private volatile @Nullable Link link;
+    /** Whether the member runs an older release that does not understand all current requests. */
+    private volatile boolean older;
+
+    /** Whether it runs release 0.2.0 or older, which cannot read an {@link Envelope}. */
+    private volatile boolean readsNoEnvelope;
+
+    /**
+     * The configuration and callbacks that all connections of a node share.
+     *
+     * @param tls null for plaintext
+     * @param token the token to present to members, or null
+     * @param timer enforces timeouts; must not be blocked
+     * @param isClosed whether the node's connections have been closed
+     * @param onPush receives a member's unsolicited messages; must not block
+     * @param onDisconnect is called when a link has closed; must not block
+     */
+    record Context(
+            String cluster,
+            LinkCompression compression,
+            @Nullable Tls tls,
+            @Nullable Secret token,
+            ScheduledExecutorService timer,
+            Supplier<ClusterId> clusterId,
+            BooleanSupplier isClosed,
+            BiConsumer<Member, Response> onPush,
+            Consumer<Member> onDisconnect) {}
+
+    MemberConnection(Member member, Context context) {
+        this.context = context;
+        this.member = member;
+    }
+
+    /**
+     * Sends a request.
+     *
+     * @param trace the trace context, or null
+     * @param waitsForConnection whether to keep trying to connect until the timeout, instead of failing at once
+     * @throws RequestRejectedException if the request is too large to be sent
+     */
+    CompletableFuture<Response> call(
+            Member addressee, Request request, @Nullable String trace, Duration timeout, boolean waitsForConnection) {
+        // A position counts for one specific voter; any member of the cluster may answer other requests.
+        Envelope envelope =
+                new Envelope(context.clusterId.get(), request instanceof Request.Position ? addressee.id() : "");
+        ByteBuffer encoded = RequestCodec.encode(context.cluster, envelope, request);
+        int bytes = encoded.remaining();
+        if (bytes > Rpc.MAX_MESSAGE_BYTES - TRACE_BYTES) {
+            throw new RequestRejectedException(
+                    RequestRejectedException.Reason.BATCH_TOO_LARGE,
+                    "the request has " + bytes + " bytes; the limit is " + (Rpc.MAX_MESSAGE_BYTES - TRACE_BYTES) + ": request fewer keys at a time");
+        }
+        Call call = new Call(ids.incrementAndGet(), request, encoded, trace, waitsForConnection);
+        if (context.isClosed.getAsBoolean()) {
+            call.completeExceptionally(new IllegalStateException("the connections are closed"));
+            return call;
+        }
+        calls.put(call.id, call);
+        long began = System.nanoTime();
+        Duration most = timeout.plusNanos(transferTimeout.nanos(bytes));
+        Future<?> end = context.timer.schedule(() -> timedOut(call, most), most.toNanos(), TimeUnit.NANOSECONDS);
+        var unused = call.whenComplete((response, failure) -> {
+            if (failure == null) {
+                transferTimeout.answered(bytes, System.nanoTime() - began);
+            }
+            end.cancel(false);
+            calls.remove(call.id);
+        });
+        send(call);
+        return call;
+    }
+
+    private void send(Call call) {
+        Link to = link;
+        if (to == null || !to.isOpen()) {
+            connect();
+        } else if (call.via.compareAndSet(null, to)) {
+            try {
+                if (!to.send(Link.Kind.CALL, call.id, bytes(call))) {
+                    call.via.set(null);
+                    connect();
+                }
+            } catch (IOException e) {
+                call.completeExceptionally(new IllegalStateException(member + " may not have received the request", e));
+            }
+        }
+    }
+
+    private ByteBuffer bytes(Call call) {
+        Request plain = call.request.older();
+        boolean toOlder = older; // read once: it may change concurrently
+        call.isPlain = toOlder || (call.trace == null && plain == null);
+        call.hasEnvelope = !toOlder && !readsNoEnvelope;
+        if (!call.hasEnvelope && call.request instanceof Request.Forward forward) {
+            call.isPlain = true; // such a member cannot forward, but it may be the leader
+            return RequestCodec.encode(context.cluster, forward.append());
+        }
+        if (toOlder) {
+            return RequestCodec.encode(context.cluster, plain == null ? call.request : plain);
+        }
+        ByteBuffer encoded = call.hasEnvelope ? call.encoded : RequestCodec.encode(context.cluster, call.request);
+        return call.trace == null ? encoded : RequestCodec.traced(encoded, call.trace);
+    }
+
+    private void timedOut(Call call, Duration timeout) {
+        boolean late = call.completeExceptionally(
+                new IllegalStateException("no response from " + member + " within " + timeout.toMillis() + " ms"));
+        Link silent = call.via.get();
+        if (late && silent != null) {
+            transferTimeout.late(call.encoded.remaining());
+            silent.abandon(); // if the member is alive, the next call reconnects
+        }
+    }
+
+    /** Connects on a separate thread, because connecting blocks. */
+    private void connect() {
+        if (connecting.compareAndSet(false, true)) {
+            Threads.daemon("concord-connect", context.timer)
+                    .newThread(this::openLink)
+                    .start();
+        }
+    }
+
+    private void openLink() {
+        try {
+            ResponseReceiver receiver = new ResponseReceiver();
+            Link made = Link.connect(
+                    InetSocketAddress.createUnresolved(member.host(), member.port()),
+                    "concord-answers",
+                    context.timer,
+                    context.compression,
+                    context.tls,
+                    receiver);
+            receiver.source = made;
+            older = false; // it may have been upgraded
+            readsNoEnvelope = false;
+            Secret token = context.token;
+            if (token != null) {
+                // The member processes later frames after the token, so there is no need to await the response.
+                var unused = made.send(
+                        Link.Kind.CALL, 0, RequestCodec.encode(context.cluster, new Request.Token(token.value())));
+            }
+            link = made;
+            connecting.set(false);
+            if (context.isClosed.getAsBoolean()) {
+                made.close();
+            }
+            calls.values().forEach(this::send);
+            if (!made.isOpen()) {
+                receiver.closed();
+            }
+        } catch (IOException | RuntimeException e) {
+            connecting.set(false);
+            NotSentException failure = new NotSentException(member + " cannot be reached: " + e.getMessage(), e);
+            boolean wanted = false;
+            for (Call call : calls.values()) {
+                if (call.via.get() == null && call.waitsForConnection) {
+                    wanted = true;
+                } else if (call.via.get() == null) {
+                    call.completeExceptionally(failure);
+                }
+            }
+            if (wanted && !context.isClosed.getAsBoolean()) {
+                var unused = context.timer.schedule(this::connect, RECONNECT_MILLIS, TimeUnit.MILLISECONDS);
+            }
+        }
+    }
+
+    /** Receives the frames of one connection. */
+    private final class ResponseReceiver implements Link.Receiver {
+        private volatile @Nullable Link source;
+
+        @Override
+        public void received(Link.Kind kind, long id, ByteBuffer body) throws IOException {
+            if (id == Link.UNASKED && kind == Link.Kind.ANSWER) {
+                pushed(body);
+                return;
+            }
+            Call call = calls.get(id);
+            if (call == null) {
+                return; // the call has already completed or timed out
+            }
+            if (kind == Link.Kind.FAILURE) {
+                call.completeExceptionally(
+                        new IllegalStateException(member + " failed: " + StandardCharsets.UTF_8.decode(body)));
+            } else if (kind == Link.Kind.ANSWER) {
+                try {
+                    answered(call, ResponseCodec.decode(body));
+                } catch (CorruptDataException e) {
+                    call.completeExceptionally(e);
+                }
+            } else {
+                throw new IOException("unexpected frame of kind " + kind);
+            }
+        }
+
+        private void pushed(ByteBuffer body) throws IOException {
+            try {
+                context.onPush.accept(member, ResponseCodec.decode(body));
+            } catch (CorruptDataException e) {
+                throw new IOException("cannot decode a pushed message", e); // continuing could serve invalidated entries
+            }
+        }
+
+        private void answered(Call call, Response response) {
+            if (call.hasEnvelope && isOtherVersion(response)) {
+                readsNoEnvelope = true;
+            } else if (!call.hasEnvelope && !call.isPlain && Replies.isNotUnderstood(response)) {
+                older = true;
+            } else {
+                call.complete(response);
+                return;
+            }
+            call.via.set(null); // the request was not executed, so it may be resent
+            send(call);
+        }
+
+        @Override
+        public void closed() {
+            context.onDisconnect.accept(member);
+            Link ended = source;
+            IOException refused = ended == null ? null : ended.failure();
+            for (Call call : calls.values()) {
+                if (ended != null && call.via.get() == ended) {
+                    call.completeExceptionally(
+                            refused == null
+                                    ? new IllegalStateException("the connection to " + member + " was closed")
+                                    : new NotSentException(
+                                            member + " refuses the connection: " + refused.getMessage(), refused));
+                }
+            }
+        }
+    }
+
+    /** Aborts the current link, if any; the next call reconnects. Calls in flight fail. */
+    void reconnect() {
+        Link open = link;
+        if (open != null) {
+            open.abandon();
+        }
+    }
+
+    /** Closes the link and fails all calls. The context must report being closed by then. */
+    void close() {
+        Link open = link;
+        if (open != null) {
+            open.close();
+        }
+        calls.values()
+                .forEach(call ->
+                        call.completeExceptionally(new IllegalStateException("the connections are closed")));
+    }
+
+    /** Older releases mistake the envelope marker for a version number. */
+    private static boolean isOtherVersion(Response response) {
+        return Replies.isNotUnderstood(response)
+                && response instanceof Response.Failed failed
+                && failed.message().contains("protocol version");
+    }
+
+    private static final class Call extends CompletableFuture<Response> {
+        private final long id;
+        private final Request request;
+        private final ByteBuffer encoded;
+        /** The trace context, or null. */
+        private final @Nullable String trace;
+        /** Whether members of older releases understand the encoding that was last sent. */
+        private volatile boolean isPlain;
+
+        private volatile boolean hasEnvelope;
+        /** Whether the call waits for an unreachable member instead of failing. */
+        private final boolean waitsForConnection;
+
+        /** The link that it was sent on; null if it has not been sent. */
+        private final AtomicReference<@Nullable Link> via = new AtomicReference<>();
+
+        Call(long id, Request request, ByteBuffer encoded, @Nullable String trace, boolean waitsForConnection) {
+            this.id = id;
+            this.request = request;
+            this.encoded = encoded;
+            this.trace = trace;
+            this.waitsForConnection = waitsForConnection;
+        }
+    }
+}
