@@ -16,6 +16,7 @@ import io.concordcache.raft.access.Escaped;
 import io.concordcache.raft.access.RateLimitedLogger;
 import io.concordcache.raft.access.Token;
 import io.concordcache.raft.core.Needs;
+import io.concordcache.raft.log.DaemonThreads;
 import io.concordcache.raft.log.Log;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.RequestRejectedException;
@@ -124,11 +125,7 @@ public final class AdminServer implements AutoCloseable {
         this.payloads = new PayloadLimiter(store.memory().bufferLimit(), store.operationTimeout());
         server = tls == null ? HttpServer.create(settings.address(), 0) : secured(settings.address(), tls);
         AtomicInteger number = new AtomicInteger();
-        executor = new ThreadPoolExecutor(THREADS, THREADS, 1, TimeUnit.MINUTES, new LinkedBlockingQueue<>(), task -> {
-            Thread thread = new Thread(task, "concord-admin-" + number.incrementAndGet());
-            thread.setDaemon(true);
-            return thread;
-        });
+        executor = new ThreadPoolExecutor(THREADS, THREADS, 1, TimeUnit.MINUTES, new LinkedBlockingQueue<>(), task -> DaemonThreads.newThread("concord-admin-" + number.incrementAndGet(), task));
         executor.allowCoreThreadTimeOut(true);
         server.setExecutor(executor);
         metrics = new MetricsRoutes(new ConcordMetrics(store));

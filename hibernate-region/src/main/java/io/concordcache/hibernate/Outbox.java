@@ -5,6 +5,7 @@ import io.concordcache.raft.core.CacheInfo;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.LockId;
 import io.concordcache.raft.core.Slot;
+import io.concordcache.raft.log.DaemonThreads;
 import io.concordcache.raft.log.Log;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.StoreException;
@@ -70,11 +71,7 @@ final class Outbox implements AutoCloseable {
         insert = "insert into " + table + " (" + columns + ") values (?, ?, ?, ?)";
         select = "select " + columns + " from " + table;
         delete = "delete from " + table + " where " + id + " = ?";
-        timer = new ScheduledThreadPoolExecutor(1, task -> {
-            Thread thread = new Thread(task, "concord-hibernate-outbox");
-            thread.setDaemon(true);
-            return thread;
-        });
+        timer = new ScheduledThreadPoolExecutor(1, DaemonThreads.named("concord-hibernate-outbox"));
     }
 
     private static String column(AbstractEntityPersister row, String property) {

@@ -1,5 +1,6 @@
 package io.concordcache.hibernate;
 
+import io.concordcache.raft.log.DaemonThreads;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
@@ -12,11 +13,7 @@ final class RetryTimer implements AutoCloseable {
     /** Between attempts of work that must not be lost. */
     static final Duration RETRY_DELAY = Duration.ofMillis(500);
 
-    private final ScheduledThreadPoolExecutor executor = new ScheduledThreadPoolExecutor(1, task -> {
-        Thread thread = new Thread(task, "concord-hibernate");
-        thread.setDaemon(true);
-        return thread;
-    });
+    private final ScheduledThreadPoolExecutor executor = new ScheduledThreadPoolExecutor(1, DaemonThreads.named("concord-hibernate"));
 
     RetryTimer() {
         executor.setRemoveOnCancelPolicy(true);

@@ -12,6 +12,7 @@ import io.concordcache.raft.config.ManagerUri;
 import io.concordcache.raft.config.SettingsHolder;
 import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.CacheInfo;
+import io.concordcache.raft.log.DaemonThreads;
 import io.concordcache.raft.log.Log;
 import io.concordcache.raft.node.Nodes;
 import io.concordcache.raft.store.CacheProperty;
@@ -96,11 +97,7 @@ public final class ConcordCacheManager implements CacheManager, StoreHolder, Set
     /** Threads for listeners, {@code loadAll} and asynchronous calls, made when needed. */
     private static ExecutorService newExecutor() {
         int number = COUNTER.incrementAndGet();
-        return Executors.newCachedThreadPool(task -> {
-            Thread thread = new Thread(task, "concord-manager-" + number);
-            thread.setDaemon(true);
-            return thread;
-        });
+        return Executors.newCachedThreadPool(DaemonThreads.named("concord-manager-" + number));
     }
 
     /**

@@ -9,6 +9,7 @@ import io.concordcache.jcache.ConcordCacheManager;
 import io.concordcache.jcache.ConcordConfiguration;
 import io.concordcache.raft.core.CacheInfo;
 import io.concordcache.raft.core.Change;
+import io.concordcache.raft.log.DaemonThreads;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.ChangeListener;
 import io.concordcache.raft.store.ReadLevel;
@@ -54,11 +55,7 @@ final class FlagCache implements AutoCloseable {
     private final AtomicBoolean retryScheduled = new AtomicBoolean();
 
     /** Has a thread only while there is work. */
-    private final ScheduledThreadPoolExecutor worker = new ScheduledThreadPoolExecutor(1, task -> {
-        Thread thread = new Thread(task, "concord-flag-events");
-        thread.setDaemon(true);
-        return thread;
-    });
+    private final ScheduledThreadPoolExecutor worker = new ScheduledThreadPoolExecutor(1, DaemonThreads.named("concord-flag-events"));
 
     private volatile @Nullable ConcordCache<String, Object> current;
 

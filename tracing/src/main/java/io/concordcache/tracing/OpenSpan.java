@@ -1,5 +1,6 @@
 package io.concordcache.tracing;
 
+import io.concordcache.raft.log.Causes;
 import io.concordcache.raft.store.OutcomeUnknownException;
 import io.concordcache.raft.store.RequestRejectedException;
 import io.concordcache.raft.store.StoreException;
@@ -8,7 +9,6 @@ import io.opentelemetry.api.common.AttributeKey;
 import io.opentelemetry.api.trace.Span;
 import io.opentelemetry.api.trace.StatusCode;
 import io.opentelemetry.context.Context;
-import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 
 /** A span that has begun. */
@@ -47,8 +47,7 @@ record OpenSpan(Span span, Context context) implements Tracing.Step {
     private void failed(Throwable failure) {
         StoreException known = ofTheStore(failure);
         if (known == null) {
-            Throwable cause =
-                    failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
+            Throwable cause = Causes.of(failure);
             span.setStatus(StatusCode.ERROR)
                     .setAttribute(ERROR_TYPE, cause.getClass().getName());
             return;

@@ -1,7 +1,7 @@
 package io.concordcache.raft.client;
 
-import io.concordcache.raft.commit.Causes;
 import io.concordcache.raft.commit.CircuitBreaker;
+import io.concordcache.raft.log.Causes;
 import io.concordcache.raft.ratis.link.Channels;
 import io.concordcache.raft.ratis.link.Replies;
 import io.concordcache.raft.store.Member;

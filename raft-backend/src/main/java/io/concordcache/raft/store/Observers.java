@@ -1,8 +1,8 @@
 package io.concordcache.raft.store;
 
+import io.concordcache.raft.log.Causes;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -51,8 +51,7 @@ public final class Observers {
     }
 
     static StoreObserver.Result result(@Nullable Throwable failure) {
-        Throwable cause =
-                failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
+        Throwable cause = failure == null ? null : Causes.of(failure);
         if (cause == null) {
             return StoreObserver.Result.OK;
         }

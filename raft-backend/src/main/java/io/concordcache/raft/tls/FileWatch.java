@@ -1,5 +1,6 @@
 package io.concordcache.raft.tls;
 
+import io.concordcache.raft.log.DaemonThreads;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,11 +29,7 @@ public final class FileWatch {
 
     /** Runs a task at the polling interval on a thread of this name, until the returned executor is shut down. */
     public static ScheduledExecutorService looking(String threadName, Runnable look) {
-        ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(task -> {
-            Thread thread = new Thread(task, threadName);
-            thread.setDaemon(true);
-            return thread;
-        });
+        ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(DaemonThreads.named(threadName));
         var unused = timer.scheduleWithFixedDelay(look, LOOK_MILLIS, LOOK_MILLIS, TimeUnit.MILLISECONDS);
         return timer;
     }

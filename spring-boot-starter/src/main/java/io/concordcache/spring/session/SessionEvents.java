@@ -1,6 +1,7 @@
 package io.concordcache.spring.session;
 
 import io.concordcache.raft.core.Change;
+import io.concordcache.raft.log.DaemonThreads;
 import io.concordcache.raft.log.Log;
 import io.concordcache.raft.store.ChangeListener;
 import java.util.concurrent.ExecutorService;
@@ -27,8 +28,7 @@ final class SessionEvents implements ChangeListener, AutoCloseable {
         this.onPossibleLoss = onPossibleLoss;
         this.hearer = hearer;
         this.thread = Executors.newSingleThreadExecutor(task -> {
-            Thread made = new Thread(task, "concord-sessions");
-            made.setDaemon(true);
+            Thread made = DaemonThreads.newThread("concord-sessions", task);
             made.setContextClassLoader(loader);
             return made;
         });

@@ -1,9 +1,9 @@
 package io.concordcache.raft.member.rpc;
 
-import io.concordcache.raft.commit.Causes;
 import io.concordcache.raft.commit.GroupCommit;
 import io.concordcache.raft.commit.Logged;
 import io.concordcache.raft.core.Command;
+import io.concordcache.raft.log.Causes;
 import io.concordcache.raft.member.admin.AuditFormatter;
 import io.concordcache.raft.member.replica.Replica;
 import io.concordcache.raft.ratis.LogWriter;

@@ -1,8 +1,8 @@
 package io.concordcache.raft.ratis.link;
 
-import io.concordcache.raft.commit.Causes;
 import io.concordcache.raft.commit.GroupCommit;
 import io.concordcache.raft.commit.Logged;
+import io.concordcache.raft.log.Causes;
 import io.concordcache.raft.store.OutcomeUnknownException;
 import io.concordcache.raft.store.RequestRejectedException;
 import io.concordcache.raft.store.StoreException;

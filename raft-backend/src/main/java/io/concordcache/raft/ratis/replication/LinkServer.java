@@ -1,8 +1,8 @@
 package io.concordcache.raft.ratis.replication;
 
 import io.concordcache.raft.access.RateLimitedLogger;
-import io.concordcache.raft.commit.Causes;
 import io.concordcache.raft.commit.Threads;
+import io.concordcache.raft.log.Causes;
 import io.concordcache.raft.log.Log;
 import io.concordcache.raft.ratis.link.Caller;
 import io.concordcache.raft.ratis.link.Handshake;

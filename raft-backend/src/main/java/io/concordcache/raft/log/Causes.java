@@ -1,12 +1,12 @@
-package io.concordcache.raft.commit;
+package io.concordcache.raft.log;
 
 import java.util.concurrent.CompletionException;
 
-/** Why futures fail. */
+/** Unwraps the failures of futures. */
 public final class Causes {
     private Causes() {}
 
-    /** The cause, without the exception in which {@link java.util.concurrent.CompletableFuture} wraps it on its way. */
+    /** Returns the cause of a {@link CompletionException}, and any other failure as it is. */
     public static Throwable of(Throwable failure) {
         Throwable wrapped = failure instanceof CompletionException ? failure.getCause() : null;
         return wrapped == null ? failure : wrapped;
