@@ -28,8 +28,7 @@ public final class LinkCompression {
 
     private final Compression wanted;
     private final Set<String> refused = ConcurrentHashMap.newKeySet();
-    private final LongAdder before = new LongAdder();
-    private final LongAdder after = new LongAdder();
+    private final LongAdder saved = new LongAdder();
 
     public LinkCompression(Compression wanted) {
         this.wanted = wanted;
@@ -47,9 +46,9 @@ public final class LinkCompression {
         }
     }
 
-    /** Bytes that compression has spared so far of what this member sent. */
+    /** Returns the bytes that compression has saved on outgoing frames. For tests, which cannot otherwise tell that it is in use. */
     public long savedBytes() {
-        return before.sum() - after.sum();
+        return saved.sum();
     }
 
     /** Returns the compressed body, or null if compression does not pay. */
@@ -63,8 +62,7 @@ public final class LinkCompression {
         if (compressed.length + Integer.BYTES >= length) {
             return null;
         }
-        before.add(length);
-        after.add(compressed.length + (long) Integer.BYTES);
+        saved.add((long) length - compressed.length - Integer.BYTES);
         return ByteBuffer.allocate(compressed.length + Integer.BYTES)
                 .putInt(length)
                 .put(compressed)
