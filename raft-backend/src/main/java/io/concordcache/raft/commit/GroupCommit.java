@@ -69,7 +69,7 @@ public final class GroupCommit implements AutoCloseable {
     private final Log log;
     private final ScheduledExecutorService scheduler;
     private final long timeoutNanos;
-    private final String timeoutText;
+    private final String timedOut;
     private final long maxBytes;
     private final Traces traces;
     private final CircuitBreaker breaker;
@@ -118,7 +118,7 @@ public final class GroupCommit implements AutoCloseable {
         this.log = log;
         this.scheduler = scheduler;
         this.timeoutNanos = operationTimeout.toNanos();
-        this.timeoutText = operationTimeout.toMillis() + " ms";
+        this.timedOut = "timed out after " + operationTimeout.toMillis() + " ms waiting for the log";
         this.maxBytes = maxBytes;
     }
 
@@ -366,10 +366,10 @@ public final class GroupCommit implements AutoCloseable {
                     batch.members.get(i).answered(applied.outcomes().get(i));
                 }
             }
-            case FORGOTTEN -> fail(batch, unknown(null));
+            case FORGOTTEN -> fail(batch, unknown("the log no longer holds the outcome", null));
             case CLIENT_UNKNOWN -> {
                 if (batch.doubtful) {
-                    fail(batch, unknown(null));
+                    fail(batch, unknown("the client session expired during a retry", null));
                 } else {
                     batch.ended(new StoreUnavailableException("the client session has expired; retrying"));
                 }
@@ -421,7 +421,7 @@ public final class GroupCommit implements AutoCloseable {
             }
             next = closed == null ? takeNext() : null;
         }
-        StoreException told = batch.doubtful && !batch.registers() ? unknown(failure) : failure;
+        StoreException told = batch.doubtful && !batch.registers() ? unknown("a retry was rejected", failure) : failure;
         batch.ended(told);
         ended.forEach(pending -> pending.completeExceptionally(told));
         if (next != null) {
@@ -481,7 +481,8 @@ public final class GroupCommit implements AutoCloseable {
         Batch current;
         Throwable lastFailure;
         Batch.Pending oldest;
-        long due = breaker.outage() == null ? now : now + timeoutNanos; // in an outage all commands fail at once
+        String outage = breaker.outage();
+        long due = outage == null ? now : now + timeoutNanos; // in an outage all commands fail at once
         synchronized (this) {
             wasPaused = now - lastSweep > PAUSE_NANOS && !wasPaused;
             lastSweep = now;
@@ -504,14 +505,14 @@ public final class GroupCommit implements AutoCloseable {
         if (oldest != null) {
             breaker.waitingSince(oldest.deadlineNanos - timeoutNanos);
         }
-        queuedTooLong.forEach(pending -> pending.completeExceptionally(new StoreUnavailableException(
-                "not applied: the log took nothing in within " + timeoutText + because(lastFailure), lastFailure)));
+        String why = outage == null ? timedOut : outage;
+        queuedTooLong.forEach(pending -> pending.completeExceptionally(notApplied(why, lastFailure)));
         if (current != null) {
-            giveUpIfLate(current, due);
+            giveUpIfLate(current, due, why);
         }
     }
 
-    private void giveUpIfLate(Batch batch, long now) {
+    private void giveUpIfLate(Batch batch, long now, String why) {
         List<Batch.Pending> late;
         StoreException failure;
         boolean allLate;
@@ -524,12 +525,11 @@ public final class GroupCommit implements AutoCloseable {
                 late = batch.members.stream()
                         .filter(pending -> pending.isLate(now))
                         .toList();
-                failure = unknown(last);
+                failure = unknown(why, last);
                 allLate = late.size() == batch.members.size();
             } else {
                 late = batch.takeLate(now);
-                failure =
-                        new StoreUnavailableException("not applied within " + timeoutText + ": " + message(last), last);
+                failure = notApplied(why, last);
                 allLate = batch.members.isEmpty();
             }
         }
@@ -545,19 +545,17 @@ public final class GroupCommit implements AutoCloseable {
         }
     }
 
-    private OutcomeUnknownException unknown(@Nullable Throwable cause) {
+    private static StoreUnavailableException notApplied(String why, @Nullable Throwable cause) {
+        return new StoreUnavailableException("not applied: " + why + because(cause), cause);
+    }
+
+    private static OutcomeUnknownException unknown(String why, @Nullable Throwable cause) {
         return new OutcomeUnknownException(
-                "no answer from the log within " + timeoutText + "; the write may or may not have been applied"
-                        + because(cause),
-                cause);
+                why + "; the write may or may not have been applied" + because(cause), cause);
     }
 
     private static String because(@Nullable Throwable cause) {
-        return cause == null ? "" : " (" + message(cause) + ")";
-    }
-
-    private static String message(@Nullable Throwable failure) {
-        return failure == null ? "no answer" : String.valueOf(failure.getMessage());
+        return cause == null ? "" : " (" + cause.getMessage() + ")";
     }
 
     private static void fail(Batch batch, StoreException failure) {

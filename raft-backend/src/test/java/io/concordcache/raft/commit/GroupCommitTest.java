@@ -306,6 +306,24 @@ class GroupCommitTest {
         assertThat(log.entries).hasSize(1);
     }
 
+    @Test
+    void writesThatFailFastReportTheOutageAndNotATimeout() throws Exception {
+        CircuitBreaker breaker = CircuitBreaker.disabled(); // opened by hand
+        GroupCommit commit = new GroupCommit(log, scheduler, LONG, 1000, Traces.none(), breaker);
+        CompletableFuture<List<Outcome>> sent = commit.submit(TICK, 1);
+        CompletableFuture<List<Outcome>> queued = commit.submit(TICK, 1);
+        breaker.open("m2 does not respond");
+        commit.sweep(System.nanoTime());
+        commit.sweep(System.nanoTime()); // the first may take a slow test for a process pause
+
+        assertThat(failure(queued))
+                .isInstanceOf(StoreUnavailableException.class)
+                .hasMessage("not applied: " + breaker.outage());
+        assertThat(failure(sent))
+                .isInstanceOf(OutcomeUnknownException.class)
+                .hasMessage(breaker.outage() + "; the write may or may not have been applied");
+    }
+
     /** Nobody is told that there was no answer before there was time to read it. */
     @Test
     void afterThePauseOfAMachineTheFirstLookEndsNothing() throws Exception {
