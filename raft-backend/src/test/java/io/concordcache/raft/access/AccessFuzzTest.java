@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 import net.jqwik.api.Example;
 import net.jqwik.api.Tag;
 
-/** Whatever stands in the file of who may do what is read or refused in one line. */
+/** Any content of the access file is either parsed or rejected with a one-line message. */
 @Tag("sampled")
 class AccessFuzzTest {
     private static final String HASH = "5e884898da28047151d0e56f8dc6292773603d0d6aabbdd62a11ef721d1542d8";

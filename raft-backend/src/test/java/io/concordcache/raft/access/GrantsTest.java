@@ -62,7 +62,7 @@ class GrantsTest {
             return name == null ? null : new CacheInfo(cacheId, CacheDefinition.named(name));
         }
 
-        /** The whole is a command about the cache that is the transfer. */
+        /** The completed command refers to the cache whose id equals the transfer id. */
         @Override
         public Command completedBy(Command.Part last) {
             return last.transfer() == 0 ? null : new Command.Clear(last.transfer());
@@ -265,7 +265,7 @@ class GrantsTest {
         assertThatThrownBy(() -> Token.read(directory.resolve("none"))).isInstanceOf(StartException.class);
     }
 
-    /** The file is looked at until it has changed and settled. */
+    /** Polls until the change has settled. */
     @Test
     void aFileThatChangesCountsAndABrokenOneDoesNot() throws Exception {
         Path file = directory.resolve("access");

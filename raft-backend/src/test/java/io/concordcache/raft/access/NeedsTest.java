@@ -28,7 +28,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
-/** What each command and each request needs, and that none is left out. */
+/** Checks the roles that each command and request requires, and that none is left out. */
 class NeedsTest {
     private static final Bytes KEY = Bytes.wrap(new byte[] {1});
     private static final Slot SLOT = new Slot(7, KEY);
@@ -170,7 +170,7 @@ class NeedsTest {
         return kinds;
     }
 
-    /** Whoever has all roles for all caches but is no member may do all that members alone may not, and nothing else. */
+    /** A client with all roles on all caches may send every request except those reserved for members. */
     @Test
     void whatMembersAloneMayIsClosedToAdministrators() {
         List<Request> all = new ArrayList<>(requests().keySet());

@@ -36,12 +36,12 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Linearizable reads of clients from their own memory. */
+/** Linearizable reads from a client's near cache. */
 @Timeout(120)
 class ClientLeaseIT {
     private static final int KEYS = 4;
     private static final int CLIENTS = 3;
-    /** Of a key, by one client, before it is written again. */
+    /** Reads of a key by one client before it is written again. */
     private static final int READS = 1_000;
 
     private static final long NANOS = 5_000_000_000L;
@@ -116,7 +116,7 @@ class ClientLeaseIT {
                 Texts.put(member, cache, "k", "2");
                 assertThat(held(member)).isEqualTo(new LeasedClients(1, 0, 1, 0));
             }
-            // Who asks as those of 0.1.0 do could not read more.
+            // A 0.1.0 client could not decode the additional fields.
             assertThat(((Response.Status) ask(cluster, new Request.Status()))
                             .status()
                             .members())
@@ -152,7 +152,7 @@ class ClientLeaseIT {
                         for (int i = 1; !stop.get(); i++) {
                             Texts.put(store, cache, "k" + key, "" + i);
                             acknowledged[key].set(i);
-                            // Keys that change seldom are read from copies.
+                            // Rarely changed keys are read from the near cache.
                             var unused = key == 0 || enough[key].tryAcquire(1, TimeUnit.SECONDS);
                         }
                         return null;

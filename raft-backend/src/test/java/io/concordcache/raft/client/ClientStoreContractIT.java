@@ -17,7 +17,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** A client of a cluster keeps the contract of every store. */
+/** Runs the store contract against a client of a cluster. */
 class ClientStoreContractIT extends CacheStoreContract {
     private static LocalCluster cluster;
 

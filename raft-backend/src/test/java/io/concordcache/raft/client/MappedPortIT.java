@@ -185,7 +185,7 @@ class MappedPortIT {
         try (TcpForwarder balancer = new TcpForwarder(listening.get(follower));
                 ClientStore client = ClientStore.connect(settings(balancer.address()))) {
             for (int i = 0; i < 30; i++) {
-                // The connection ends after the entry is applied, and usually before the client has the answer.
+                // The connection closes after the entry is applied, and usually before the client has the response.
                 CompletableFuture<Void> applied = new CompletableFuture<>();
                 try (CacheStore.Subscription unused =
                         cluster.store(advertised.get(leader).id()).subscribe(cache, change -> applied.complete(null))) {

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** The copies of a client while members write. */
+/** A client's near cache while members write. */
 @Timeout(120)
 class NearReaderIT {
     private static final int KEYS = 3;
@@ -52,7 +52,7 @@ class NearReaderIT {
         cluster.close();
     }
 
-    /** Listeners are told before a write returns, but only those of the caches that it wrote to. */
+    /** Listeners are notified before a write returns, but only those of the caches that it wrote to. */
     @Test
     void aWriteWaitsForNoListenerOfAnotherCache() throws Exception {
         long heard = Texts.create(cluster.follower());
@@ -86,7 +86,7 @@ class NearReaderIT {
         }
     }
 
-    /** A JCache counts evictions so, and each write of a client would else wait for the count. */
+    /** JCache counts evictions with such a listener, and every client write would otherwise wait for it. */
     @Test
     void aWriteWaitsForNoListenerThatIsNotAwaited() throws Exception {
         long cache = cluster.follower()

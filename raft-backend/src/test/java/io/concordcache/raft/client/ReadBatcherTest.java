@@ -36,7 +36,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Reads of many threads at a member that answers when the test wants. */
+/** Concurrent reads against a member whose responses the test controls. */
 @Timeout(60)
 class ReadBatcherTest {
     private static final long CACHE = 7;

@@ -82,7 +82,7 @@ class ServersTest {
         }
     }
 
-    /** One that lags knows an older list; so does a cluster that began anew after the other had ended. */
+    /** A lagging member knows an older list; so does a cluster that was recreated after the first had stopped. */
     @Test
     void anOlderListCountsWhenNobodyConfirmsTheNewerOne() {
         try (Channels channels = new Channels("c", LinkCompression.OFF, null, null, Traces.none())) {

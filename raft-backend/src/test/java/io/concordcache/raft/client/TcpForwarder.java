@@ -45,7 +45,7 @@ public final class TcpForwarder implements AutoCloseable {
         backend = next;
     }
 
-    /** Ends each connection of a client before the backend sees a request. */
+    /** Closes each client connection before the backend sees a request. */
     void blockClients() {
         blocksClients = true;
     }

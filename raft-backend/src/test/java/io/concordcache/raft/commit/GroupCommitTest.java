@@ -36,13 +36,13 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Joining, retrying and giving up, over a log that answers when the test says so. */
+/** Batching, retries and timeouts, over a log whose responses the test controls. */
 class GroupCommitTest {
     private static final long CACHE = 1;
     private static final Command TICK = new Command.Tick();
     private static final Duration LONG = Duration.ofSeconds(30);
 
-    /** Takes entries in and holds their answers back; those to registrations only if told. */
+    /** Accepts entries and holds back their responses; those to registrations only on request. */
     private static final class HeldLog implements GroupCommit.Log {
         private final List<LogEntry> entries = new CopyOnWriteArrayList<>();
         private final List<CompletableFuture<Applied>> answers = new CopyOnWriteArrayList<>();
@@ -101,18 +101,18 @@ class GroupCommitTest {
         assertThat(answer.get(10, TimeUnit.SECONDS)).singleElement().matches(Outcome::held);
     }
 
-    /** A process that nobody uses is to sleep. */
+    /** An idle process must not wake up. */
     @Test
     void nobodyWatchesWhileNobodyWaits() {
         GroupCommit commit = commit(LONG);
         assertThat(scheduler.getQueue()).isEmpty();
         for (int i = 0; i < 2; i++) {
             CompletableFuture<List<Outcome>> answer = commit.submit(TICK, 1);
-            Awaitility.await().until(() -> scheduler.getQueue().size() == 1); // but while it runs
+            Awaitility.await().until(() -> scheduler.getQueue().size() == 1); // except the sweep that is running
             log.apply(i);
             assertThat(answer).isDone();
             Awaitility.await().until(() -> {
-                var unused = scheduler.submit(() -> {}).get(); // what ran before has ended
+                var unused = scheduler.submit(() -> {}).get(); // earlier tasks have finished
                 return scheduler.getQueue().isEmpty();
             });
         }
@@ -204,7 +204,7 @@ class GroupCommitTest {
         assertThat(conditions()).containsExactly(Condition.ABSENT, new Condition.VersionIs(0));
     }
 
-    /** The third has the effect of the second in its value, so it must not follow the first. */
+    /** The third write's value includes the effect of the second, so it must not follow the first. */
     @Test
     void aSmallWriteDoesNotOvertakeOneThatGoesInParts() {
         Writes writes = new Writes(commit(LONG), new SizeLimits(100, 1 << 20, 64 << 10), LONG, new Observers());
@@ -213,7 +213,7 @@ class GroupCommitTest {
         var unused = writes.submit(put(1, Condition.ABSENT), succession);
         unused = writes.submit(new Command.Write(CACHE, Bytes.EMPTY, Condition.ANY, large), succession);
         unused = writes.submit(put(3, Condition.ANY), succession);
-        for (int entry = 0; entry < 3; entry++) { // the first, and two parts
+        for (int entry = 0; entry < 3; entry++) { // the first write, and two chunks
             store(entry, 7 + entry);
         }
         assertThat(conditions()).containsExactly(Condition.ABSENT, new Condition.VersionIs(9));
@@ -226,7 +226,7 @@ class GroupCommitTest {
         Awaitility.await()
                 .pollInterval(Duration.ofMillis(1))
                 .until(
-                        () -> { // two callers without pause, until they share an entry
+                        () -> { // two back-to-back callers, until they share an entry
                             int last = log.entries.size() - 1;
                             if (last == 0) {
                                 var second = commit.submit(TICK, 1);
@@ -258,7 +258,7 @@ class GroupCommitTest {
     @Test
     void aFailedEntryIsSentAgainUnderItsNumberAndAppliedOnce() throws Exception {
         CompletableFuture<List<Outcome>> answer = commit(LONG).submit(TICK, 1);
-        log.machine.apply(log.entries.get(0)); // it reached the log, the answer was lost
+        log.machine.apply(log.entries.get(0)); // it reached the log, but the response was lost
         log.answers.get(0).completeExceptionally(new RuntimeException("lost"));
 
         Awaitility.await().until(() -> log.entries.size() == 2);
@@ -274,7 +274,7 @@ class GroupCommitTest {
         CompletableFuture<List<Outcome>> answer = commit.submit(TICK, 1);
 
         assertThat(failure(answer)).isInstanceOf(OutcomeUnknownException.class).hasMessageContaining("100 ms");
-        // and the next ones go on
+        // later commands proceed
         var unused = commit.submit(TICK, 1);
         Awaitility.await().until(() -> log.entries.size() == 2);
         assertThat(log.entries.get(1).sequence()).isEqualTo(2);
@@ -324,7 +324,7 @@ class GroupCommitTest {
                 .hasMessage(breaker.outage() + "; the write may or may not have been applied");
     }
 
-    /** Nobody is told that there was no answer before there was time to read it. */
+    /** No command times out before there was time to read its response. */
     @Test
     void afterThePauseOfAMachineTheFirstLookEndsNothing() throws Exception {
         GroupCommit commit =
@@ -358,7 +358,7 @@ class GroupCommitTest {
     void aRegistrationThatFailsIsSentAgain() {
         log.holdsRegistrations = true;
         CompletableFuture<List<Outcome>> answer = commit(LONG).submit(TICK, 1);
-        log.machine.apply(log.entries.get(0)); // it reached the log, the answer was lost
+        log.machine.apply(log.entries.get(0)); // it reached the log, but the response was lost
         log.answers.get(0).completeExceptionally(new RuntimeException("lost"));
         Awaitility.await().until(() -> log.entries.size() == 2);
         log.answers.get(1).completeExceptionally(new GroupCommit.NotAppendedException("no leader", null));
@@ -385,7 +385,7 @@ class GroupCommitTest {
         assertThat(log.entries).containsOnly(LogEntry.registration(0));
     }
 
-    /** A registration that is never answered holds nobody up for ever, and is not repeated for nobody. */
+    /** A registration without a response does not block callers forever, and is not retried once nobody waits. */
     @Test
     void anUnansweredRegistrationIsGivenUp() throws Exception {
         log.holdsRegistrations = true;
@@ -454,7 +454,7 @@ class GroupCommitTest {
         assertThat(queued).isDone();
     }
 
-    /** The clock jumps, and somebody else's entry makes the log forget this client. */
+    /** The clock jumps, and another client's entry expires this client's session. */
     private void forget() {
         log.clockMillis = Duration.ofHours(2).toMillis();
         log.machine.apply(LogEntry.registration(log.clockMillis));
@@ -551,7 +551,7 @@ class GroupCommitTest {
         assertThat(failure(answer)).isInstanceOf(OutcomeUnknownException.class).hasMessageContaining("not for you");
     }
 
-    /** One entry in flight that joins a command which runs out of time at the moment returned, and one which does not yet. */
+    /** Sets up one entry in flight with two commands: one times out at the returned time, the other later. */
     private long twoInOneEntry(
             GroupCommit commit, List<CompletableFuture<List<Outcome>>> answers, CountDownLatch retryHeldBack) {
         var first = commit.submit(TICK, 1);
@@ -575,7 +575,7 @@ class GroupCommitTest {
     }
 
     private static void look(GroupCommit commit, long now) {
-        commit.sweep(now); // leaves it to the next, because it comes late
+        commit.sweep(now); // a late sweep defers to the next one
         commit.sweep(now);
     }
 

@@ -18,7 +18,9 @@ class LingerTest {
         linger.answered(callers, now);
     }
 
-    /** One caller is answered while another is in the queue, and is back after so long. Returns whether that one waited. */
+    /**
+     * One caller completes while another is queued, and returns after this long. Returns whether the queued one waited.
+     */
     private boolean round(long away) {
         answer(1, ROUND);
         boolean waits = linger.waits(now);

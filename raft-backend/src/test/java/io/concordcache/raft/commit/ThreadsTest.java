@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Which store hears of an {@link Error} on a thread. */
+/** Checks which store records an {@link Error} on a thread. */
 @Timeout(60)
 class ThreadsTest {
     private final FatalErrors own = new FatalErrors();

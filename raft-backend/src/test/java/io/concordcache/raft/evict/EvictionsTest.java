@@ -25,7 +25,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/** A leader that writes down what the policy chooses keeps its caches within their bounds. */
+/** A leader that logs the policy's victims keeps its caches within their bounds. */
 class EvictionsTest {
     private final CacheMachine machine = new CacheMachine(CommandCodec::decodeCommand);
     private final Set<String> causes = new LinkedHashSet<>();
@@ -95,7 +95,7 @@ class EvictionsTest {
         assertThat(machine.state().size(cache)).isBetween(40, 50);
     }
 
-    /** Evictions and writes of callers come to the log by ways of their own, in any order. */
+    /** Evictions and user writes reach the log separately, in any order. */
     @Test
     void anEvictionLeavesWhatWasWrittenMeanwhile() {
         long cache = create("c", 1, CacheDefinition.UNBOUNDED);
@@ -209,7 +209,10 @@ class EvictionsTest {
         from.takeReads(Integer.MAX_VALUE, machine.state()).forEach(evictions::learnReads);
     }
 
-    /** Hits in a hundred when members read through in turn; those that do not lead tell of it once in so many requests. */
+    /**
+     * Returns the hit ratio in percent when members read through in turn; followers report their reads at this interval
+     * of requests.
+     */
     private double hitRatio(int[] requests, int maxEntries, List<Evictions> members, int tellAfter) {
         long cache = create("c" + machine.state().caches().size(), maxEntries, 64 << 20);
         int hits = 0;
@@ -228,7 +231,7 @@ class EvictionsTest {
         return 100.0 * hits / requests.length;
     }
 
-    /** Within a point of Caffeine, wherever is read; and far from it if the leader did not hear of it. */
+    /** Within a point of Caffeine whichever member reads, and far from it if reads were not reported to the leader. */
     @Test
     void theHitRatioIsThatOfCaffeine() {
         int[] requests = Workload.zipf(10_000, 100_000);
@@ -256,7 +259,7 @@ class EvictionsTest {
         assertThat(evictions.takeReads(1000, machine.state())).isEmpty();
     }
 
-    /** When bytes bind later, what was useful before stays. */
+    /** When the byte limit is reached later, the hot entries stay. */
     @Test
     void largeEntriesDriveOutTheLeastUsefulOnes() {
         long cache = create("c", 1000, 100_000);

@@ -61,7 +61,7 @@ class ReadKeysTest {
         assertThat(wakes).hasValue(2);
     }
 
-    /** Keys may be lost where readers meet, but none is made up, and a reader alone loses none. */
+    /** Racing readers may lose keys, but none is invented, and a single reader loses none. */
     @Test
     void readersThatMeetDoNoHarm() throws InterruptedException {
         List<Thread> readers = new ArrayList<>();
@@ -80,7 +80,7 @@ class ReadKeysTest {
         assertThat(drained(Integer.MAX_VALUE)).isEqualTo(keys(7, 9));
     }
 
-    /** Else the thread that drains, which applies the log, would count around to it: some seconds. */
+    /** Otherwise the draining thread, which applies the log, would wrap around to that index, which takes seconds. */
     @Test
     void aNumberThatWasSetBackHasNothingToDrain() {
         assertThat(ReadKeys.oldest(10, 5)).isEqualTo(5);

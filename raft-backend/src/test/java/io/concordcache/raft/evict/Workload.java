@@ -5,7 +5,7 @@ import com.github.benmanes.caffeine.cache.Caffeine;
 import java.util.Arrays;
 import java.util.SplittableRandom;
 
-/** Requests by Zipf's law, the same at each run, and how Caffeine itself does with them. */
+/** A deterministic Zipf workload, and Caffeine's own hit ratio on it. */
 public final class Workload {
     private static final long SEED = 107;
 
@@ -28,7 +28,7 @@ public final class Workload {
         return drawn;
     }
 
-    /** Hits in a hundred of a plain Caffeine of so many entries that is read through. */
+    /** Returns the hit ratio in percent of a plain read-through Caffeine cache of this size. */
     public static double caffeine(int[] requests, int maxEntries) {
         Cache<Integer, Integer> cache = Caffeine.newBuilder()
                 .maximumSize(maxEntries)

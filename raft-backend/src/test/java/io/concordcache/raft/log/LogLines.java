@@ -7,7 +7,7 @@ import java.util.logging.Level;
 import java.util.logging.LogRecord;
 import java.util.logging.Logger;
 
-/** What a logger, or one below it, writes from now on. */
+/** Captures the output of a logger and its descendants. */
 public final class LogLines extends Handler implements AutoCloseable {
     private final List<String> lines = new CopyOnWriteArrayList<>();
     private final Logger logger;
@@ -27,7 +27,7 @@ public final class LogLines extends Handler implements AutoCloseable {
         }
     }
 
-    /** So far. */
+    /** Returns the lines captured so far. */
     public List<String> all() {
         return lines;
     }

@@ -117,7 +117,7 @@ class NearCopiesTest {
         assertThat(get()).isNull();
     }
 
-    /** What was told by a member that was further is told again by the next. */
+    /** The next member repeats the changes that a more advanced member has delivered. */
     @Test
     void aChangeThatIsToldAgainPassesAReadToo() {
         feed(6, put(KEY, 4));
@@ -155,7 +155,7 @@ class NearCopiesTest {
         NearCopies.Fence fence = copies.fence(BOUND);
         copies.missed();
         copies.loaded(load, entry(3), 5);
-        feed(4); // of a member that lags
+        feed(4); // from a lagging member
         load(3, 4);
         assertThat(get()).as("nothing is known of how fresh this feed is").isNull();
         copies.answered(fence, 5);
@@ -164,7 +164,7 @@ class NearCopiesTest {
         assertThat(copies.get(KEY, 0, BOUND)).isEqualTo(entry(3));
     }
 
-    /** However long copies may be served: else there would be none for a third of that time. */
+    /** Whatever the staleness bound: otherwise nothing would be served for a third of it. */
     @Test
     void thereAreCopiesAgainAtOnceAfterAGap() {
         feed(5);

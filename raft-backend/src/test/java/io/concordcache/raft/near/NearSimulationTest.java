@@ -23,8 +23,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * A client with copies, three members that lag, one of them cut off now and then, messages that are late, lost feeds: under
- * a seeded schedule, with the seed in the failure. No copy that is served was overwritten longer ago than the bound, or is
+ * Simulates a client with a near cache and three lagging members, with partitions, delayed messages and lost feeds,
+ * under a seeded schedule; a failure reports the seed. No served entry was overwritten longer ago than the bound, or is
  * older than what the client has seen.
  */
 @Tag("sampled")
@@ -34,10 +34,10 @@ class NearSimulationTest {
     private static final int HISTORIES = (int) (Long.getLong("history.seeds", 100_000) / 1000);
     private static final int SEEDS = (int) SampleSize.of("concord.near.seeds", 3000);
 
-    /** An entry of the log: a key and what it then has, nothing for removed; no key for a clear. */
+    /** A log entry: a key and its new value, which is absent for a removal; no key for a clear. */
     private record Written(long index, int key, boolean removed, long at) {}
 
-    /** So many units of the recorder in one of the world: writes at the same time have an order. */
+    /** Recorder time units per simulated unit, so that simultaneous writes have an order. */
     private static final long FINE = 10_000;
 
     private static class World {
@@ -64,12 +64,12 @@ class NearSimulationTest {
             copies = new NearCopies(new NearBounds(100, bound), new NearCachePool(() -> Long.MAX_VALUE));
         }
 
-        /** Whether the client hears of this change. */
+        /** Whether the client receives this change. */
         boolean tells(Written written) {
             return true;
         }
 
-        /** Whether it ends with the first that is wrong. */
+        /** Whether the run stops at the first violation. */
         boolean endsWithTheFirst() {
             return true;
         }
@@ -78,7 +78,7 @@ class NearSimulationTest {
             return Bytes.wrap(new byte[] {(byte) key});
         }
 
-        /** What a key has after this index, null for nothing. */
+        /** Returns a key's value after this index, or null. */
         private @Nullable Entry entry(int key, long upTo) {
             for (int i = (int) upTo - 1; i >= 0; i--) {
                 Written written = log.get(i);
@@ -112,7 +112,7 @@ class NearSimulationTest {
             } else if (dice < 101) {
                 loseFeed();
             } else if (dice < 103) {
-                cutOff = random.nextInt(5) - 1; // whom, or nobody
+                cutOff = random.nextInt(5) - 1; // the partitioned member, or none
             } else if (dice < 115) {
                 load();
             } else if (dice >= 160) {
@@ -155,10 +155,10 @@ class NearSimulationTest {
             }
         }
 
-        /** The feed brings what its member has applied, or a part: messages come in order. */
+        /** The feed delivers all or a prefix of what its member has applied, in order. */
         private void tell() {
             if (feedNumber == 0 || fedTo > applied[feedFrom]) {
-                return; // a member that lags behind what was told has nothing to tell
+                return; // a member that lags behind the feed has nothing to deliver
             }
             if (!feeding) {
                 feeding = true;
@@ -286,7 +286,7 @@ class NearSimulationTest {
         assertThat(verdict.isOk()).as(what + ": " + verdict).isEqualTo(!world.stale);
     }
 
-    /** By the reads and writes alone, without a look at the log. */
+    /** Checks the history of reads and writes alone, without the log. */
     @Test
     void theHistoryOfCopiesIsWithinTheirBound() {
         for (int seed = 0; seed < HISTORIES; seed++) {
@@ -297,7 +297,7 @@ class NearSimulationTest {
         }
     }
 
-    /** The canary: some changes do not invalidate what the client has. */
+    /** The canary: some changes do not invalidate the client's entries. */
     @Test
     void theHistoryTellsOfSkippedInvalidations() {
         int caught = 0;
@@ -321,7 +321,7 @@ class NearSimulationTest {
         assertThat(caught).isPositive();
     }
 
-    /** The canary: the bound of the copies is another than that which is checked. */
+    /** The canary: the near cache has a different bound from the one that is checked. */
     @Test
     void withoutTheBoundSomeWouldBe() {
         int wrong = 0;

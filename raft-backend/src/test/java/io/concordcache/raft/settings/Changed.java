@@ -7,12 +7,14 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Settings that tests change in one component or a few. */
+/** Copies settings records with some components changed. */
 public final class Changed {
     private Changed() {}
 
-    /** The same, with other values for the components of these names; {@code a.b} is one of the record {@code a}. */
-    @SuppressWarnings("unchecked") // it makes one of the same class
+    /**
+     * Returns a copy with other values for the named components; {@code a.b} is a component of the record {@code a}.
+     */
+    @SuppressWarnings("unchecked") // the copy has the same class
     public static <R extends Record> R with(R settings, Map<String, ?> changes) {
         RecordComponent[] components = settings.getClass().getRecordComponents();
         List<String> names =

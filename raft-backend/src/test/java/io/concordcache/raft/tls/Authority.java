@@ -23,7 +23,7 @@ import java.time.format.DateTimeFormatter;
 import java.util.Arrays;
 import java.util.Base64;
 
-/** An authority for tests: makes certificates of its own, as DER by hand, since the JDK has no way to. */
+/** A CA for tests. It encodes certificates as DER by hand, because the JDK has no API to issue them. */
 public final class Authority {
     private static final byte[] ECDSA_WITH_SHA256 = sequence(der(0x06, 0x2a, 0x86, 0x48, 0xce, 0x3d, 0x04, 0x03, 0x02));
     private static long serial = System.nanoTime();
@@ -41,19 +41,19 @@ public final class Authority {
     @SuppressWarnings("ArrayRecordComponent") // never compared
     public record Issued(byte[] certificate, PrivateKey key) {}
 
-    /** For these hosts: addresses, or names. */
+    /** Issues a certificate for these addresses or host names. */
     public Issued issue(String subject, String... hosts) {
         return issue(subject, Duration.ofDays(1), hosts);
     }
 
-    /** For a key of any kind. */
+    /** Issues a certificate for a key of any algorithm. */
     public Issued issue(String subject, KeyPair own, String... hosts) {
         return new Issued(
                 certificate(subject, keys, own.getPublic().getEncoded(), Duration.ofDays(1), false, hosts),
                 own.getPrivate());
     }
 
-    /** One that ended so long ago. */
+    /** Issues a certificate that expired this long ago. */
     public Issued expired(String subject, Duration since, String... hosts) {
         return issue(subject, since.negated(), hosts);
     }
@@ -64,7 +64,7 @@ public final class Authority {
                 certificate(subject, keys, own.getPublic().getEncoded(), valid, false, hosts), own.getPrivate());
     }
 
-    /** Writes PEM files into a directory, over those that are there, and returns settings that name them. */
+    /** Writes PEM files into a directory, replacing existing ones, and returns settings that name them. */
     public TlsSettings write(Path directory, Issued issued) throws IOException {
         Files.createDirectories(directory);
         replace(directory.resolve("certificate.pem"), pem("CERTIFICATE", issued.certificate));
@@ -109,7 +109,7 @@ public final class Authority {
         }
     }
 
-    /** @param valid from now on; negative: until so long ago */
+    /** @param valid how long from now; if negative, the certificate expired that long ago */
     private byte[] certificate(
             String subject, KeyPair signer, byte[] publicKey, Duration valid, boolean authority, String... hosts) {
         Instant end = Instant.now().plus(valid);

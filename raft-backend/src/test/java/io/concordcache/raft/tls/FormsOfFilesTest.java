@@ -80,7 +80,7 @@ class FormsOfFilesTest {
                 true);
     }
 
-    /** Reads all files; that the key is the certificate's is checked by signing with it. */
+    /** Loads all files, which verifies by a signature that the key matches the certificate. */
     private static void read(TlsSettings settings) {
         try (Tls tls = Tls.open(settings)) {
             assertThat(tls.context()).isNotNull();
@@ -152,7 +152,7 @@ class FormsOfFilesTest {
                 "ENCRYPTED PRIVATE KEY", Der.element(Der.SEQUENCE, algorithm, Der.element(Der.OCTETS, encrypted)));
     }
 
-    /** By PBES2 (RFC 8018), with the cipher of this id. */
+    /** Encrypts with PBES2 (RFC 8018) and the cipher of this id. */
     private static String encrypted(PrivateKey key, String cipher, int keyBytes, String id, String password)
             throws Exception {
         byte[] salt = {1, 2, 3, 4, 5, 6, 7, 8};

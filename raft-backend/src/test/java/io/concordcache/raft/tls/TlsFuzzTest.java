@@ -8,11 +8,11 @@ import java.util.List;
 import net.jqwik.api.Example;
 import net.jqwik.api.Tag;
 
-/** Whatever stands in the files of certificates and keys is read or refused in one line. */
+/** Any content of the certificate and key files is either loaded or rejected with a one-line message. */
 @Tag("sampled")
 class TlsFuzzTest {
     private static final int SHARE = 40;
-    /** To open a store takes long, so that passwords cannot be guessed. */
+    /** Opening a key store is deliberately slow, to hinder password guessing. */
     private static final int SHARE_OF_STORES = 200;
 
     private interface Test {
@@ -76,7 +76,7 @@ class TlsFuzzTest {
             Authority.writeStore(store, own, "secret");
             Path password = Files.writeString(directory.resolve("password"), "secret\n");
             TlsSettings stored = new TlsSettings(null, null, store, password, null, settings.trust(), true);
-            // A store is authenticated as a whole, so a damaged one is hardly ever decoded.
+            // A store is authenticated as a whole, so a corrupt one is hardly ever decoded.
             loading(store, List.of(), stored)
                     .alsoOf(List.of(Files.readAllBytes(store)))
                     .share(SHARE_OF_STORES)

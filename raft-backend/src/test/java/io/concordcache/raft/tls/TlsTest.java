@@ -114,7 +114,7 @@ class TlsTest {
         }
     }
 
-    /** By its own looks. */
+    /** Through its own polling. */
     private static SSLContext awaitOther(Tls tls, SSLContext than) {
         await().until(() -> tls.context() != than);
         return tls.context();

@@ -11,7 +11,7 @@ class AdaptiveTimeoutTest {
 
     private final AdaptiveTimeout patience = new AdaptiveTimeout(WORK);
 
-    /** How often a message is sent until the answer is awaited for as long as it takes. */
+    /** Returns how many attempts a message needs until the timeout covers its transfer time. */
     private int attempts(long bytes, long takesMillis) {
         int attempts = 1;
         for (; patience.nanos(bytes) < TimeUnit.MILLISECONDS.toNanos(takesMillis); attempts++) {

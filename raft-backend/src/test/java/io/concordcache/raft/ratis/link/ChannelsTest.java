@@ -45,13 +45,13 @@ class ChannelsTest {
         listener.close();
     }
 
-    /** What a call fails with when the member says this and closes the connection, once the call has reached it. */
+    /** Returns the failure of a call when the member receives it, sends this message and closes the connection. */
     private Throwable failureAfter(String words) throws Exception {
         CompletableFuture<Response> call = channels.call(member, new Request.Probe(null), TIMEOUT);
         try (Socket socket = listener.accept()) {
             assertThat(socket.getInputStream().readNBytes(Handshake.MAGIC.length))
                     .isEqualTo(Handshake.MAGIC);
-            assertThat(socket.getInputStream().read()).isZero(); // its frame has begun to come
+            assertThat(socket.getInputStream().read()).isZero(); // its frame has started to arrive
             socket.getInputStream().skipNBytes(socket.getInputStream().available());
             socket.getOutputStream().write(Link.refusal(words).array());
             socket.shutdownOutput();
@@ -64,7 +64,7 @@ class ChannelsTest {
         }
     }
 
-    /** The member did what came before the frame that it refuses, so a write must not count as never sent. */
+    /** The member processed the frames before the rejected one, so a write must not count as never sent. */
     @Test
     void aMemberThatGivesUpAConnectionMayHaveDoneWhatCameBefore() throws Exception {
         for (String words : List.of("TOO_LARGE: the frame announces 1 bytes", "UNSUPPORTED: unknown frame kind 31")) {
@@ -79,7 +79,7 @@ class ChannelsTest {
                 .hasMessageContaining("speaks TLS alone");
     }
 
-    /** It would cost all others their connection. */
+    /** It would close the connection for all other calls. */
     @Test
     void aRequestThatNoMemberTakesIsNotSent() {
         Bytes key = Bytes.wrap(new byte[1 << 20]);

@@ -15,14 +15,14 @@ import net.jqwik.api.Provide;
 import net.jqwik.api.constraints.IntRange;
 import net.jqwik.api.constraints.Size;
 
-/** Bodies of frames come back whole; damaged ones do no harm. */
+/** Frame bodies survive a round trip; corrupt ones do no harm. */
 class LinkCompressionTest {
     @Provide
     Arbitrary<Compression> libraries() {
         return Arbitraries.of(Compression.LZ4, Compression.ZSTD);
     }
 
-    /** Some pattern again and again, so that it can be made smaller; or noise. */
+    /** A repeated pattern, which compresses, or noise. */
     private static byte[] body(byte[] pattern, int length) {
         byte[] body = new byte[length];
         for (int i = 0; i < length; i++) {

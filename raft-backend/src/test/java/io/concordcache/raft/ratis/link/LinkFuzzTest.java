@@ -10,7 +10,7 @@ import java.util.Objects;
 import net.jqwik.api.Example;
 import net.jqwik.api.Tag;
 
-/** Bodies of frames as another side compressed them. */
+/** Fuzzes the decompression of frame bodies. */
 @Tag("sampled")
 class LinkFuzzTest {
     private static byte[] compressed(Compression how, int length) {
@@ -36,7 +36,7 @@ class LinkFuzzTest {
         bodies(Compression.LZ4, 100_000, 1);
     }
 
-    /** A few bytes may stand for a whole frame, which takes its time. */
+    /** A few bytes may expand to a whole frame, which is slow. */
     @Example
     void bodiesOfZstandard() throws Exception {
         bodies(Compression.ZSTD, Rpc.MAX_MESSAGE_BYTES + 100_000, 20);

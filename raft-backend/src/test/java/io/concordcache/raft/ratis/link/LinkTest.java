@@ -51,7 +51,7 @@ class LinkTest {
         timer.shutdownNow();
     }
 
-    /** Remembers what came. */
+    /** Records the received frames. */
     private static final class Seen implements Link.Receiver {
         private final Map<Long, byte[]> bodies = new ConcurrentHashMap<>();
         private final CountDownLatch closed = new CountDownLatch(1);
@@ -93,7 +93,7 @@ class LinkTest {
         return ByteBuffer.wrap(bytes);
     }
 
-    /** A peer that gives a connection up during a partition cannot say so, and the default for finding out is two hours. */
+    /** A peer that abandons a connection during a partition cannot say so, and by default detection takes two hours. */
     @Test
     void aHalfOpenConnectionIsProbedWithinAMinute() throws Exception {
         try (Socket peer = new Socket(listener.getInetAddress(), listener.getLocalPort());
@@ -146,7 +146,7 @@ class LinkTest {
         }
     }
 
-    /** A text as values often are: some hundred bytes with much that comes again. */
+    /** A typical value: a few hundred bytes of repetitive text. */
     private static ByteBuffer text(long id) {
         return ByteBuffer.wrap(("{\"id\":" + id + ",\"name\":\"anna\",\"visits\":[1,2,3]},")
                 .repeat((int) (id % 100))
@@ -190,7 +190,7 @@ class LinkTest {
         }
     }
 
-    /** A frame as it comes out of the socket. */
+    /** A raw frame from the socket. */
     private record Raw(int kind, byte[] body) {
         static Raw read(DataInputStream in) throws IOException {
             int length = in.readInt() - 9;
@@ -220,7 +220,7 @@ class LinkTest {
             Raw question = Raw.read(in);
             assertThat(question.kind).isEqualTo(COMPRESS);
             assertThat(question.body).containsExactly(0x20);
-            assertThat(from.send(Link.Kind.CALL, 1, text(50))).isTrue(); // before the answer
+            assertThat(from.send(Link.Kind.CALL, 1, text(50))).isTrue(); // before the response
             assertThat(Raw.read(in).kind).isEqualTo(CALL);
             new Raw(COMPRESS_REPLY, "\0no such library".getBytes(StandardCharsets.UTF_8))
                     .write(new DataOutputStream(other.getOutputStream()));
@@ -253,7 +253,7 @@ class LinkTest {
         }
     }
 
-    /** Whoever can read compressed frames does, be they agreed on or not; what they say of their size is not believed. */
+    /** Compressed frames are accepted even without negotiation, but their announced size is not trusted. */
     @Test
     void compressedFramesAreBounded() throws Exception {
         ByteBuffer packed = new LinkCompression(Compression.ZSTD).compress(Compression.ZSTD, text(50));

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** A client of this release and a member of release 0.1.0, which ends a connection with a frame that it does not know. */
+/** A current client against a 0.1.0 member, which closes the connection on an unknown frame. */
 @Timeout(30)
 class OlderMemberTest {
     /** Frames of 0.1.0: from APPEND_ENTRIES to COMPRESS_REPLY. */
@@ -47,7 +47,7 @@ class OlderMemberTest {
 
     private static final Request.Forward FORWARD = new Request.Forward(LogEntry.registration(0));
 
-    /** What it understands, and what it answers. */
+    /** The requests that it understands, and their responses. */
     private static final Map<Request, Response> KNOWN = Map.of(
             new Request.Fence(),
             new Response.Done(),
@@ -56,7 +56,7 @@ class OlderMemberTest {
             FORWARD.append(),
             new Response.NotLeader(null));
 
-    /** Answers calls as one would; those that it does not understand, too. */
+    /** Responds to calls as a 0.1.0 member would, including those that it does not understand. */
     private static void serve(ServerSocket listener) {
         try (Socket socket = listener.accept();
                 DataInputStream in = new DataInputStream(socket.getInputStream());

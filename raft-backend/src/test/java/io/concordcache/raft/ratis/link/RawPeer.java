@@ -21,7 +21,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import javax.net.ssl.SSLException;
 
-/** Somebody at the port of a member who need not keep to the protocol. Waits five seconds for each answer. */
+/** A test client of a member's port that may violate the protocol. Waits five seconds for each response. */
 public final class RawPeer implements Closeable {
     public static final byte[] MAGIC = Handshake.MAGIC;
     public static final byte[] MAGIC_TLS = Handshake.MAGIC_TLS;
@@ -40,19 +40,19 @@ public final class RawPeer implements Closeable {
         out = new DataOutputStream(socket.getOutputStream());
     }
 
-    /** Connected; has said nothing. */
+    /** Connects without sending anything. */
     public static RawPeer silent(Member to) throws IOException {
         return new RawPeer(new Socket(to.host(), to.port()));
     }
 
-    /** One that has greeted as a link does. */
+    /** Connects and performs the link handshake. */
     public static RawPeer greeted(Member to) throws IOException {
         RawPeer peer = silent(to);
         peer.out.write(Handshake.MAGIC);
         return peer;
     }
 
-    /** The same through TLS. */
+    /** Connects and performs the link handshake over TLS. */
     public static RawPeer greeted(Member to, TlsSettings as) throws IOException {
         RawPeer peer = silent(to);
         peer.out.write(Handshake.MAGIC_TLS);
@@ -72,7 +72,7 @@ public final class RawPeer implements Closeable {
         return this;
     }
 
-    /** The head of a frame, whatever follows. */
+    /** A frame header, regardless of what follows. */
     public RawPeer head(int length, int kind) throws IOException {
         out.write(ByteBuffer.allocate(5).putInt(length).put((byte) kind).array());
         return this;
@@ -102,7 +102,7 @@ public final class RawPeer implements Closeable {
         return bytes;
     }
 
-    /** What came. */
+    /** A received frame. */
     @SuppressWarnings("ArrayRecordComponent") // never compared
     public record Frame(Link.Kind kind, byte[] body) {
         public String text() {
@@ -124,7 +124,7 @@ public final class RawPeer implements Closeable {
         return frame;
     }
 
-    /** The refusal of a request. */
+    /** The rejection of a request. */
     public Response.Failed refusal() throws IOException {
         Response response = read().response();
         assertThat(response).isInstanceOf(Response.Failed.class);
@@ -133,7 +133,7 @@ public final class RawPeer implements Closeable {
         return failed;
     }
 
-    /** Whether the other side has ended the connection, or does in time; what it says before is read. */
+    /** Whether the peer closes the connection within the timeout; reads anything that it sends first. */
     public boolean isCutOff() throws IOException {
         long deadline = System.nanoTime() + PATIENCE_MILLIS * 1_000_000L;
         byte[] some = new byte[1 << 10];

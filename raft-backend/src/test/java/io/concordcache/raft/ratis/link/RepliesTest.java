@@ -16,7 +16,7 @@ class RepliesTest {
         return Replies.response(new RequestRejectedException(reason, "words"));
     }
 
-    /** Else the callers of a client would be told that their own store is closed. */
+    /** Otherwise a client's callers would conclude that their own store is closed. */
     @Test
     void aMemberThatIsBeingClosedIsOneThatDoesNotServe() {
         Response ofAnOlderMember =

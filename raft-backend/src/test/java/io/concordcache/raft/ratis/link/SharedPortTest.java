@@ -24,7 +24,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** That gRPC works on the shared port is shown by every test of a cluster. */
+/** Every cluster test also covers gRPC on the shared port. */
 @Timeout(30)
 class SharedPortTest {
     private final BlockingQueue<SocketChannel> links = new LinkedBlockingQueue<>();
@@ -111,7 +111,7 @@ class SharedPortTest {
     void whoSpeaksHttp2GetsTheAnswerOfGrpc() throws Exception {
         try (Socket from = connected()) {
             from.getOutputStream().write("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\nand then something else".getBytes());
-            // Frames of HTTP/2 that say why it ends, and the end.
+            // HTTP/2 frames with the reason for closing, then the end of the stream.
             assertThat(from.getInputStream().readAllBytes()).isNotEmpty();
             assertThat(links).isEmpty();
         }
@@ -125,13 +125,13 @@ class SharedPortTest {
         }
         try (Socket from = connected()) {
             from.getOutputStream().write(new byte[] {0x16, 3, 1, 0});
-            // The alert that the handshake failed.
+            // The handshake_failure alert.
             assertThat(from.getInputStream().readAllBytes()).containsExactly(0x15, 3, 1, 0, 2, 2, 40);
         }
         assertThat(links).isEmpty();
     }
 
-    /** Closed with bytes unread a connection is reset. */
+    /** Closing with unread bytes resets the connection. */
     private static boolean ended(Socket socket) throws IOException {
         try {
             return socket.getInputStream().read() < 0;
@@ -163,7 +163,7 @@ class SharedPortTest {
     @Test
     void whoIsGoneMakesRoom() throws Exception {
         for (int i = 0; i < 20; i++) {
-            // One after the other: six at a time would be too many.
+            // Sequentially: six at a time would exceed the limit.
             await().until(this::isServed);
         }
     }
@@ -175,7 +175,7 @@ class SharedPortTest {
                 return link != null;
             }
         } catch (java.net.SocketException e) {
-            return false; // closed before it said a word
+            return false; // closed before it sent anything
         }
     }
 

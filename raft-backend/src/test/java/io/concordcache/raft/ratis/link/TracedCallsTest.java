@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** What is asked within a trace, of members that know of traces and of those that do not. */
+/** Traced calls to members with and without support for tracing. */
 @Timeout(60)
 class TracedCallsTest {
     private static final String CONTEXT = "00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01";
@@ -60,7 +60,7 @@ class TracedCallsTest {
         timer.shutdownNow();
     }
 
-    /** A thread that is in a trace, and how what it asked for ended. */
+    /** Simulates a traced thread, and records how its requests ended. */
     private static final class Told implements Tracing {
         private final List<String> requests = new CopyOnWriteArrayList<>();
         private final List<String> ends = new CopyOnWriteArrayList<>();
@@ -157,7 +157,7 @@ class TracedCallsTest {
                 this.to = to;
             }
 
-            /** As a member does: one that knows no traces takes their mark for a version. */
+            /** Behaves as a member: one without tracing mistakes the trace marker for a version. */
             @Override
             public void received(Link.Kind kind, long id, ByteBuffer body) throws IOException {
                 boolean isNewer = body.get(body.position()) != RequestCodec.VERSION
