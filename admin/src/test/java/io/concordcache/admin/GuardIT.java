@@ -218,7 +218,7 @@ class GuardIT {
             assertThat(status(port, "reader", "GET", entries, null)).isEqualTo(401);
 
             replace(file, Port.grant("late", "king orders"));
-            await().atMost(PATIENCE).until(() -> told.all().stream().anyMatch(line -> line.contains("refused")));
+            await().atMost(PATIENCE).until(() -> told.all().stream().anyMatch(line -> line.contains("cannot load")));
             assertThat(told.all()).last().asString().contains("changing:1 has the unknown role 'king'");
             assertThat(status(port, "late", "GET", entries, null)).isEqualTo(200);
 

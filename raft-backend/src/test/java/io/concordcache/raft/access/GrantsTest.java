@@ -138,7 +138,7 @@ class GrantsTest {
         CallerIdentity other = new CallerIdentity(Peer.NOBODY, Token.of(TEXT + "x"));
         assertRefused(grants, other, read(7), Reason.UNAUTHENTICATED, "token is not known");
         assertRefused(
-                grants, new CallerIdentity(Peer.NOBODY, null), read(7), Reason.UNAUTHENTICATED, "neither", "'read'");
+                grants, new CallerIdentity(Peer.NOBODY, null), read(7), Reason.UNAUTHENTICATED, "without a certificate or token", "'read'");
         assertThat(grants.name(job)).isEqualTo("token job");
         assertThat(grants + " " + job).doesNotContain(hash(TEXT));
     }

@@ -246,7 +246,7 @@ class LinkTest {
                     Raw reply = Raw.read(new DataInputStream(from.getInputStream()));
                     assertThat(reply.kind).isEqualTo(COMPRESS_REPLY);
                     assertThat(reply.body[0]).isZero();
-                    assertThat(new String(reply.body, StandardCharsets.UTF_8)).contains("update");
+                    assertThat(new String(reply.body, StandardCharsets.UTF_8)).contains("upgrade");
                 }
                 assertThat(to.isOpen()).isTrue();
             }
