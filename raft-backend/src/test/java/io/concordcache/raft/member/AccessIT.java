@@ -323,11 +323,11 @@ class AccessIT {
                     .anyMatch(
                             text -> text.matches(line.formatted("CN=owner", "create cache orders-3", "failed: not cr")))
                     .anyMatch(text -> text.matches(
-                            line.formatted("CN=reader", "destroy cache orders-2", "failed: CN=reader has not")))
+                            line.formatted("CN=reader", "destroy cache orders-2", "failed: CN=reader lacks role")))
                     .anyMatch(text -> text.matches(
-                            line.formatted("CN=reader", "clear cache orders-2", "failed: CN=reader has not")))
+                            line.formatted("CN=reader", "clear cache orders-2", "failed: CN=reader lacks role")))
                     .anyMatch(text -> text.matches(
-                            line.formatted("CN=owner", "transfer lead to any", "failed: CN=owner has not")))
+                            line.formatted("CN=owner", "transfer lead to any", "failed: CN=owner lacks role")))
                     .anyMatch(text -> text.matches(line.formatted("CN=owner", "destroy cache orders-2", "done\"")))
                     .anyMatch(
                             text -> text.matches(line.formatted("CN=boss", "remove member m9", "failed: there is no")))
