@@ -1,5 +1,6 @@
 package io.concordcache.hibernate;
 
+import io.concordcache.raft.log.Causes;
 import io.concordcache.raft.config.ConcordSettings;
 import io.concordcache.raft.config.ConfigurationException;
 import io.concordcache.raft.config.ManagerUri;
@@ -25,7 +26,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -278,25 +278,20 @@ final class RegionStore implements AutoCloseable {
         offered.incrementAndGet();
         return store.submit(command).whenComplete((outcomes, failure) -> {
             offered.decrementAndGet();
-            if (failure instanceof RequestRejectedException e && isTooLarge(e)) {
+            if (failure != null && Causes.of(failure) instanceof RequestRejectedException e && isTooLarge(e)) {
                 warnTooLarge(region, e);
             } else if (failure != null && isFull(failure)) {
                 warn(
                         "Loads are not cached while the store is full (region " + region.getName() + ")",
-                        cause(failure));
+                        Causes.of(failure));
             }
         });
     }
 
     /** Returns whether a command failed because the store has reached its budget. */
     static boolean isFull(Throwable failure) {
-        return cause(failure) instanceof RequestRejectedException e
+        return Causes.of(failure) instanceof RequestRejectedException e
                 && e.reason() == RequestRejectedException.Reason.STORE_FULL;
-    }
-
-    private static Throwable cause(Throwable failure) {
-        Throwable cause = failure.getCause();
-        return failure instanceof CompletionException && cause != null ? cause : failure;
     }
 
     private static boolean isTooLarge(RequestRejectedException e) {
