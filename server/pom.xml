@@ -60,7 +60,7 @@
       <artifactId>concord-openfeature</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- what a user of tracing adds -->
+    <!-- the libraries that a user adds for tracing -->
     <dependency>
       <groupId>io.opentelemetry</groupId>
       <artifactId>opentelemetry-sdk-extension-autoconfigure</artifactId>
@@ -107,6 +107,11 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <groupId>com.tngtech.archunit</groupId>
+      <artifactId>archunit-junit5</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>org.awaitility</groupId>
       <artifactId>awaitility</artifactId>
       <scope>test</scope>
@@ -114,7 +119,7 @@
   </dependencies>
 
   <profiles>
-    <!-- what is built only where tests are -->
+    <!-- dependencies that exist only if tests are built -->
     <profile>
       <id>tests</id>
       <activation>
@@ -161,7 +166,7 @@
 
   <build>
     <plugins>
-      <!-- target/concord: bin/concord and all that it needs -->
+      <!-- target/concord: bin/concord and its libraries -->
       <plugin>
         <artifactId>maven-jar-plugin</artifactId>
         <configuration>

@@ -1,24 +1,52 @@
 package io.concordcache.admin;
 
-import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
+import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 
-/** What this module may see. */
+/** The dependency rules of this module. */
 @AnalyzeClasses(packages = "io.concordcache.admin", importOptions = ImportOption.DoNotIncludeTests.class)
 class ArchitectureTest {
     @ArchTest
-    static final ArchRule NOBODY_SEES_RATIS_OR_JCACHE = noClasses()
+    static final ArchRule USES_ONLY_ALLOWED_PACKAGES = classes()
             .should()
-            .dependOnClassesThat()
+            .onlyDependOnClassesThat()
             .resideInAnyPackage(
-                    "org.apache.ratis..",
-                    "io.concordcache.raft.ratis..",
-                    "io.concordcache.raft.member..",
-                    "io.concordcache.raft.client..",
-                    "io.concordcache.jcache..",
-                    "javax.cache..");
+                    "java..",
+                    "javax.net.ssl",
+                    "com.sun.net.httpserver",
+                    "org.jspecify..",
+                    "org.slf4j",
+                    "com.google.gson..",
+                    "io.micrometer..",
+                    "io.concordcache.admin..",
+                    "io.concordcache.metrics",
+                    "io.concordcache.raft.access",
+                    "io.concordcache.raft.config",
+                    "io.concordcache.raft.core",
+                    "io.concordcache.raft.log",
+                    "io.concordcache.raft.marshal..",
+                    "io.concordcache.raft.store",
+                    "io.concordcache.raft.tls");
+
+    @ArchTest
+    static final ArchRule SHARED_WRITES_USE_ONLY_THE_STORE_SPI = classes()
+            .that()
+            .resideInAPackage("io.concordcache.admin.write")
+            .should()
+            .onlyDependOnClassesThat()
+            .resideInAnyPackage(
+                    "java..",
+                    "org.jspecify..",
+                    "io.concordcache.admin.write",
+                    "io.concordcache.raft.core",
+                    "io.concordcache.raft.store");
+
+    @ArchTest
+    static final ArchRule PACKAGES_HAVE_NO_CYCLES =
+            slices().matching("io.concordcache.(**)").should().beFreeOfCycles();
 }
