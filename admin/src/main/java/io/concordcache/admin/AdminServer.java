@@ -44,9 +44,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * The admin port of a member: an API over HTTP, health, metrics and the console; {@code docs/admin.md} says how they are used.
- * Thread-safe. Answers on threads of its own, {@value #THREADS} at most; requests that do not come whole within {@value
- * #REQUEST_SECONDS} s, and answers that are not taken within {@value #ANSWER_SECONDS} s, end with their connection.
+ * Serves a member's admin port: the HTTP API, health, metrics and the console; see {@code docs/admin.md}. Thread-safe.
+ * Uses up to {@value #THREADS} threads of its own. Closes a connection whose request is not received within
+ * {@value #REQUEST_SECONDS} s, or whose response is not consumed within {@value #ANSWER_SECONDS} s.
  */
 public final class AdminServer implements AutoCloseable {
     private static final Logger LOG = Log.of(AdminServer.class);
@@ -58,14 +58,14 @@ public final class AdminServer implements AutoCloseable {
     private static final int ANSWER_SECONDS = 120;
 
     private static final int IDLE_SECONDS = 30;
-    /** So many a second are told one by one. */
+    /** The most refusals per second that are logged individually. */
     private static final int REFUSALS = 20;
 
     private static final String POLICY = "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self';"
             + " connect-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
 
     static {
-        // The JDK's server has its limits for the whole JVM, and takes them from here alone.
+        // The JDK's HTTP server reads its limits only from system properties, for the whole JVM.
         limit("sun.net.httpserver.maxReqTime", REQUEST_SECONDS);
         limit("sun.net.httpserver.maxRspTime", ANSWER_SECONDS);
         limit("sun.net.httpserver.idleInterval", IDLE_SECONDS);
@@ -96,8 +96,8 @@ public final class AdminServer implements AutoCloseable {
     /**
      * Opens the port.
      *
-     * @param store of the member, which is not closed with the port
-     * @throws StartException if the port is taken, or a file that the settings name is not as it should be
+     * @param store the member's store; closing the port does not close it
+     * @throws StartException if the port is in use, or a TLS or access file is invalid
      */
     public static AdminServer start(CacheStore store, AdminSettings settings) {
         Access access = settings.accessFile() == null ? null : Access.open(settings.accessFile());
@@ -111,7 +111,7 @@ public final class AdminServer implements AutoCloseable {
             InetSocketAddress at = settings.address();
             throw new StartException(
                     "the admin port cannot listen on " + at.getHostString() + ":" + at.getPort() + " (" + e.getMessage()
-                            + "); choose another, or end what has it",
+                            + "); choose another port, or stop the process that uses it",
                     e);
         }
     }
@@ -161,12 +161,12 @@ public final class AdminServer implements AutoCloseable {
         return server;
     }
 
-    /** Where it listens. */
+    /** Returns the bound address. */
     public InetSocketAddress address() {
         return server.getAddress();
     }
 
-    /** Where the console is, for people. */
+    /** Returns the URL of the console. */
     public String url() {
         return (tls == null ? "http://" : "https://") + inNumbers(address()) + "/";
     }
@@ -185,7 +185,7 @@ public final class AdminServer implements AutoCloseable {
                 PayloadLimiter.Reservation memory = payloads.open()) {
             send(exchange, answer(exchange, memory));
         } catch (IOException e) {
-            LOG.debug("a caller went away", e);
+            LOG.debug("a caller disconnected", e);
         }
     }
 
@@ -202,10 +202,10 @@ public final class AdminServer implements AutoCloseable {
         } catch (IllegalArgumentException e) {
             return Problem.bad(String.valueOf(e.getMessage())).answer(path);
         } catch (IOException e) {
-            return Problem.bad("the body did not come whole").answer(path);
+            return Problem.bad("request body is incomplete").answer(path);
         } catch (RuntimeException | Error e) {
             LOG.error("{} {} failed", exchange.getRequestMethod(), Escaped.of(path), e);
-            return Problem.of(500, "failed", "this failed; the log of the server says why")
+            return Problem.of(500, "failed", "internal error; see the server log")
                     .answer(path);
         }
     }
@@ -224,9 +224,9 @@ public final class AdminServer implements AutoCloseable {
                 allowed.add(route.method());
             }
         }
-        require(exchange, caller(exchange), Needs::anyRole); // nobody else is told what there is
+        require(exchange, caller(exchange), Needs::anyRole); // only authorized callers may learn which routes exist
         throw allowed.isEmpty()
-                ? Problem.notFound("there is nothing here; /openapi.json tells what there is")
+                ? Problem.notFound("no such route; see /openapi.json")
                 : Problem.wrongMethod(String.join(", ", allowed));
     }
 
@@ -267,7 +267,7 @@ public final class AdminServer implements AutoCloseable {
                 HttpRequest.parameters(exchange.getRequestURI().getRawQuery());
         for (String name : query.keySet()) {
             if (!route.parameters().contains(name)) {
-                throw Problem.bad("there is no parameter '" + name + "' here; the parameters are "
+                throw Problem.bad("unknown parameter '" + name + "'; the parameters are "
                         + route.parameters().stream().sorted().toList());
             }
         }
@@ -283,8 +283,9 @@ public final class AdminServer implements AutoCloseable {
     }
 
     /**
-     * Pages of others in a browser on this machine reach the port too. Without roles only what is addressed to this machine by
-     * its own name is answered, so that no name of theirs leads here; and nothing is changed for a page of another origin.
+     * Guards against DNS rebinding and cross-site request forgery, since foreign pages in a local browser can reach the
+     * port. Without access control, the Host header must name this machine. A page of another origin may never change
+     * anything.
      */
     private void checkOrigin(HttpExchange exchange) {
         Headers headers = exchange.getRequestHeaders();
@@ -292,20 +293,20 @@ public final class AdminServer implements AutoCloseable {
         if (access == null && !isOwn(host)) {
             throw refused(
                     exchange,
-                    Problem.of(403, "wrong-host", "without access.file this is served under its own address alone"));
+                    Problem.of(403, "wrong-host", "without access.file, the Host header must be localhost or the port's own address"));
         }
         boolean changes = !Set.of("GET", "HEAD").contains(exchange.getRequestMethod());
         String origin = headers.getFirst("Origin");
         boolean foreign = (origin != null && !origin.equals((tls == null ? "http://" : "https://") + host))
                 || "cross-site".equals(headers.getFirst("Sec-Fetch-Site"));
         if (changes && foreign) {
-            throw refused(exchange, Problem.of(403, "wrong-origin", "a page of another origin may not do this"));
+            throw refused(exchange, Problem.of(403, "wrong-origin", "cross-origin requests may not change anything"));
         }
     }
 
     private boolean isOwn(@Nullable String host) {
         if (host == null) {
-            return true; // no browser
+            return true; // not a browser
         }
         try {
             String name = URI.create("http://" + host).getHost();
@@ -332,7 +333,9 @@ public final class AdminServer implements AutoCloseable {
         }
     }
 
-    /** The address alone. With TLS the JDK also knows a name for it, which others choose in DNS. */
+    /**
+     * Returns the numeric address only. With TLS the JDK also resolves a host name, which the caller's DNS controls.
+     */
     private static String from(HttpExchange exchange) {
         return "/" + inNumbers(exchange.getRemoteAddress());
     }
@@ -357,14 +360,14 @@ public final class AdminServer implements AutoCloseable {
             return;
         }
         exchange.sendResponseHeaders(answer.status(), answer.body().length);
-        // In slices: the JDK's server keeps a buffer of twice the largest write for each connection.
+        // Writes in slices, because the JDK's server keeps a buffer of twice the largest write for each connection.
         for (int from = 0; from < answer.body().length; from += SLICE_BYTES) {
             exchange.getResponseBody().write(answer.body(), from, Math.min(SLICE_BYTES, answer.body().length - from));
         }
         exchange.getResponseBody().close();
     }
 
-    /** Closes the port; requests under way end. */
+    /** Closes the port and aborts requests in flight. */
     @Override
     public void close() {
         server.stop(0);

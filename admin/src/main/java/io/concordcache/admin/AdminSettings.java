@@ -8,10 +8,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * Settings of an admin port.
  *
- * @param address where to listen; port 0 for any that is free
- * @param tls certificates, null for plain HTTP. Callers may show one in place of a token; whether they must, it says, too
- * @param accessFile what callers may do, null if whoever reaches the port may do all
- * @param maxBody largest body of a request in bytes (default 16 MiB); each of 32 requests at a time may take as much memory
+ * @param address where to listen; port 0 picks a free port
+ * @param tls the TLS settings, or null for plain HTTP. Callers may present a certificate instead of a token; the
+ *     settings say whether one is required
+ * @param accessFile the file that grants roles, or null to allow every caller everything
+ * @param maxBody the largest request body in bytes (default 16 MiB); each of 32 concurrent requests may use that much
+ *     memory
  */
 public record AdminSettings(
         InetSocketAddress address,
@@ -23,25 +25,24 @@ public record AdminSettings(
     public AdminSettings {
         if (address.isUnresolved()) {
             throw new IllegalArgumentException("the admin port cannot listen at '" + address.getHostString()
-                    + "': there is no such host; name an address of this machine");
+                    + "': unknown host; specify an address of this machine");
         }
         if (tls != null && !tls.hasCertificate()) {
             throw new IllegalArgumentException(
-                    "the admin port needs a certificate to use TLS: give --tls-certificate and"
+                    "the admin port needs a certificate to use TLS: specify --tls-certificate and"
                             + " --tls-key, or --tls-keystore");
         }
         if (!address.getAddress().isLoopbackAddress() && (tls == null || accessFile == null)) {
-            throw new IllegalArgumentException("an admin port that other machines reach (" + address.getHostString()
+            throw new IllegalArgumentException("an admin port on a non-loopback address (" + address.getHostString()
                     + ":" + address.getPort()
-                    + ") needs TLS (--tls) and a file of roles (--access-file); without them"
-                    + " it listens on a loopback address alone");
+                    + ") needs TLS (--tls) and an access file (--access-file)");
         }
         if (maxBody < 1) {
             throw new IllegalArgumentException("maxBody must be positive, not " + maxBody);
         }
     }
 
-    /** With the default limit. */
+    /** Creates settings with the default body limit. */
     public static AdminSettings of(InetSocketAddress address, @Nullable TlsSettings tls, @Nullable Path accessFile) {
         return new AdminSettings(address, tls, accessFile, MAX_BODY);
     }

@@ -4,7 +4,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.Map;
 
-/** What is sent back. The bytes must not be changed any more. */
+/** An HTTP response. The body must not be modified. */
 @SuppressWarnings("ArrayRecordComponent") // never compared
 record Answer(int status, String type, byte[] body, Map<String, String> headers) {
     private static final byte[] NOTHING = new byte[0];

@@ -20,10 +20,10 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Several entries of one cache in one call, which is seen whole or not at all. */
+/** The routes that read or write several entries of one cache atomically. */
 final class BulkRoutes {
     private static final int MAX_KEYS = 10_000;
-    /** With its copies, a quarter of the heap. */
+    /** Limits a response, with its in-memory copies, to a quarter of the heap. */
     private static final long MAX_RESPONSE_BYTES = JvmHeap.maxBytes() / 4 / PayloadLimiter.COPIES;
 
     private static final String KEYS = "keys";
@@ -49,7 +49,7 @@ final class BulkRoutes {
         List<Bytes> keys = new ArrayList<>();
         for (JsonElement each : Json.list(body, KEYS, MAX_KEYS)) {
             if (!each.isJsonPrimitive() || !each.getAsJsonPrimitive().isString()) {
-                throw Problem.bad("a key must be a text");
+                throw Problem.bad("a key must be a string");
             }
             keys.add(EntryText.key(cache.definition(), type, each.getAsString()));
         }
@@ -70,7 +70,7 @@ final class BulkRoutes {
                     413,
                     "body-too-large",
                     "these values have " + bytes + " bytes, and this server's heap allows " + MAX_RESPONSE_BYTES
-                            + " in one response; ask for fewer keys at a time");
+                            + " in one response; request fewer keys at a time");
         }
         request.willRespondWith(bytes);
         List<@Nullable Map<String, @Nullable Object>> shown = new ArrayList<>();
@@ -123,7 +123,7 @@ final class BulkRoutes {
         try {
             batch = new Command.Batch(cache.id(), writes);
         } catch (IllegalArgumentException e) {
-            throw Problem.bad("a key stands twice in the list");
+            throw Problem.bad("the list contains a duplicate key");
         }
         return new CacheUpdater(store, cache).writeAll(batch);
     }

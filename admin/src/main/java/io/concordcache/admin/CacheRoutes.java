@@ -25,7 +25,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Caches as a whole. */
+/** The routes that list, create, describe, clear and destroy caches. */
 final class CacheRoutes {
     private final CacheStore store;
 
@@ -42,12 +42,12 @@ final class CacheRoutes {
                 Route.write("DELETE", "/v1/caches/{cache}/entries", this::clear).withAudit());
     }
 
-    /** The cache of this name, which must exist. */
+    /** Returns the named cache, or fails with 404. */
     static CacheInfo existing(CacheStore store, String name) {
         return existing(store, name, ReadLevel.LINEARIZABLE);
     }
 
-    /** The same for a read of this level. */
+    /** Returns the named cache as of this read level, or fails with 404. */
     static CacheInfo existing(CacheStore store, String name, ReadLevel level) {
         CacheInfo info = store.cache(name, level);
         if (info == null) {
@@ -60,7 +60,7 @@ final class CacheRoutes {
         return Problem.of(404, "no-such-cache", "there is no cache '" + name + "'");
     }
 
-    /** Those for which the caller has a role. */
+    /** Lists the caches on which the caller has a role. */
     private Answer list(HttpRequest request) {
         Map<String, CacheMetrics> counted = counted();
         List<Map<String, @Nullable Object>> caches = new ArrayList<>();
@@ -128,7 +128,7 @@ final class CacheRoutes {
         CacheDefinition definition = CacheResolver.merge(given, store.serverDefinition(given.name()));
         Outcome created = store.execute(new Command.CreateCache(definition));
         if (!created.held()) {
-            throw Problem.of(409, "cache-exists", "there is a cache '" + definition.name() + "' already");
+            throw Problem.of(409, "cache-exists", "cache '" + definition.name() + "' already exists");
         }
         return Answer.json(201, shown(request, new CacheInfo(created.afterVersion(), definition), null));
     }

@@ -12,17 +12,17 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Caches as people describe them. */
+/** Parses and formats cache definitions for the command line and the HTTP API. */
 public final class CacheText {
     private CacheText() {}
 
     /**
-     * A cache for keys and values of any type.
+     * Returns the definition of a cache for keys and values of any type.
      *
      * @param maxEntries null for no bound
-     * @param maxBytes of keys and values; null for no bound
-     * @param timeToLive after creation and update; null for ever
-     * @throws IllegalArgumentException if the name or a bound is not allowed
+     * @param maxBytes the bound on keys and values; null for no bound
+     * @param timeToLive the TTL after creation or update; null for no expiry
+     * @throws IllegalArgumentException if the name or a bound is invalid
      */
     public static CacheDefinition definition(
             String name, @Nullable Long maxEntries, @Nullable Long maxBytes, @Nullable Duration timeToLive) {
@@ -47,9 +47,9 @@ public final class CacheText {
     }
 
     /**
-     * Reads a duration as {@link Durations} has it, which is not negative.
+     * Parses a non-negative duration in the syntax of {@link Durations}.
      *
-     * @throws IllegalArgumentException if it is none; the message says how to write one
+     * @throws IllegalArgumentException if the text is invalid; the message shows the syntax
      */
     public static Duration duration(String text) {
         try {
@@ -60,12 +60,12 @@ public final class CacheText {
             return duration;
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException(
-                    "'" + text + "' is no duration; write a number with a unit, for example 250ms, 30s, 5m, 2h or 1d",
+                    "'" + text + "' is not a valid duration; write a number with a unit, for example 250ms, 30s, 5m, 2h or 1d",
                     e);
         }
     }
 
-    /** {@code never}, {@code unchanged}, or a duration. */
+    /** Formats an expiry as {@code never}, {@code unchanged} or a duration. */
     public static String shown(Expiry expiry) {
         if (expiry.equals(Expiry.ETERNAL)) {
             return "never";

@@ -19,9 +19,9 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Status, members, lead and health. */
+/** The routes for status, membership, leadership and health. */
 final class ClusterRoutes {
-    /** Whoever asks within this time is told the same: health is asked for by anybody. */
+    /** How long a health result is cached, since unauthenticated callers can request it. */
     private static final long FRESH_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
     private final CacheStore store;
@@ -96,7 +96,7 @@ final class ClusterRoutes {
                         .toList()));
     }
 
-    /** As {@code access.file} has them. */
+    /** Returns the role names as {@code access.file} spells them. */
     static List<String> roles(Set<Role> roles) {
         return roles.stream().sorted().map(ClusterRoutes::lower).toList();
     }
@@ -124,15 +124,17 @@ final class ClusterRoutes {
                     "memory", memory(member.memory()),
                     "problem", member.problem()));
         }
+        // Without a leader the member may not have replayed its log yet, so its level is only a lower bound.
+        boolean isLevelKnown = status.leader() != null || status.featureLevel() >= FeatureLevel.LATEST;
         return Answer.json(Json.object(
                 "cluster",
                 status.cluster(),
                 "clusterId",
                 status.id(),
                 "featureLevel",
-                status.featureLevel(),
+                isLevelKnown ? status.featureLevel() : null,
                 "featuresOff",
-                FeatureLevel.disabledAt(status.featureLevel()),
+                isLevelKnown ? FeatureLevel.disabledAt(status.featureLevel()) : List.of(),
                 "memoryWarning",
                 status.memoryWarning(),
                 "self",

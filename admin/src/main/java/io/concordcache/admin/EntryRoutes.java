@@ -27,11 +27,11 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Single entries, and pages of them. */
+/** The routes that read, write and scan entries. */
 final class EntryRoutes {
     private static final int PAGE = 100;
     private static final int LONGEST_PAGE = 1000;
-    /** So much of a value is shown in a page. */
+    /** Values in a page are truncated to this length. */
     private static final int SHOWN_CHARS = 1000;
 
     private static final String KEY_TYPE = "key-type";
@@ -39,7 +39,7 @@ final class EntryRoutes {
     private static final String TTL_HEADER = "Concord-TTL";
     private static final String LEVEL = "level";
     private static final Pattern ETAG = Pattern.compile("\"?(\\d{1,19})\"?");
-    /** One of a list (RFC 9110, 8.8.3); weak or strong is the same where nothing is to be changed. */
+    /** One entity tag of a list (RFC 9110, 8.8.3). Reads use weak comparison. */
     private static final Pattern ENTITY_TAG = Pattern.compile("(?:W/)?(\"[^\"]*\")");
 
     private final CacheStore store;
@@ -59,7 +59,7 @@ final class EntryRoutes {
                 Route.write("PUT", one + "/ttl", this::touch, KEY_TYPE, TTL));
     }
 
-    /** Null if none is given, so that the cache's key type applies. */
+    /** Parses a key type. Returns null if none is given, so that the cache's key type applies. */
     static EntryText.@Nullable KeyType keyType(@Nullable String text) {
         if (text == null) {
             return null;
@@ -69,7 +69,7 @@ final class EntryRoutes {
                 return type;
             }
         }
-        throw Problem.bad("a key has the type string, long, int, uuid or hex, not '" + text + "'");
+        throw Problem.bad("the key type must be string, long, int, uuid or hex, not '" + text + "'");
     }
 
     static ReadLevel level(@Nullable String text) {
@@ -81,10 +81,10 @@ final class EntryRoutes {
                 return level;
             }
         }
-        throw Problem.bad("a read has the level linearizable, session or eventual, not '" + text + "'");
+        throw Problem.bad("the read level must be linearizable, session or eventual, not '" + text + "'");
     }
 
-    /** {@code never}, a duration, or what the cache says if null. */
+    /** Parses {@code never} or a duration; null means the cache's expiry rule. */
     static Expiry expiry(@Nullable String ttl) {
         if (ttl == null) {
             return Expiry.BY_RULE;
@@ -102,7 +102,7 @@ final class EntryRoutes {
         return Problem.of(
                 404,
                 "no-such-entry",
-                "there is no entry of key '" + request.path("key") + "' in cache '" + request.path("cache") + "'");
+                "there is no entry for key '" + request.path("key") + "' in cache '" + request.path("cache") + "'");
     }
 
     private static @Nullable Object millisLeft(CacheStore store, Entry entry) {
@@ -111,7 +111,7 @@ final class EntryRoutes {
                 : Math.max(0, entry.expiresAtMillis() - store.nowMillis());
     }
 
-    /** An entry as JSON; its value as it is if JSON has the like, else as text. */
+    /** Returns an entry as a JSON object. A value without a JSON counterpart is rendered as text. */
     static Map<String, @Nullable Object> shown(CacheStore store, Bytes key, Entry entry, int maxChars) {
         Object value = EntryText.read(entry.value());
         boolean plain = value instanceof String
@@ -143,7 +143,7 @@ final class EntryRoutes {
                 "size",
                 entry.value().length(),
                 "version",
-                String.valueOf(entry.version()), // JavaScript has no integers that large
+                String.valueOf(entry.version()), // too large for a JavaScript number
                 "ttlMillis",
                 millisLeft(store, entry));
     }
@@ -164,7 +164,7 @@ final class EntryRoutes {
         return (left == null ? answer : answer.with(TTL_HEADER, left + "ms")).with("ETag", tag);
     }
 
-    /** Whether the caller has what this tag names, as far as {@code If-None-Match} tells. */
+    /** Returns whether an {@code If-None-Match} header matches this tag. */
     private static boolean has(String known, String tag) {
         return known.strip().equals("*")
                 || ENTITY_TAG
@@ -197,12 +197,14 @@ final class EntryRoutes {
                 throw Problem.of(
                         415,
                         "wrong-media-type",
-                        "a value is application/json, text/plain (UTF-8), or application/octet-stream for the bytes as"
-                                + " they are stored");
+                        "the content type must be application/json, text/plain (UTF-8), or application/octet-stream for raw bytes");
         };
     }
 
-    /** Of the cache's value type. Without one: texts, numbers and booleans as Java has them; of objects and lists their JSON. */
+    /**
+     * Converts JSON to the cache's value type. Without one, strings, numbers and booleans become their Java
+     * counterparts, and objects and arrays their JSON text.
+     */
     static Bytes value(JsonElement json, CacheInfo cache) {
         if (json.isJsonNull()) {
             throw Problem.bad("a value cannot be null");
@@ -216,7 +218,7 @@ final class EntryRoutes {
         String parameter = request.query(TTL);
         String header = request.header(TTL_HEADER);
         if (parameter != null && header != null && !parameter.equals(header)) {
-            throw Problem.bad("the time to live is given twice, as a parameter and as " + TTL_HEADER + ", and differs");
+            throw Problem.bad("the parameter ttl and the header " + TTL_HEADER + " differ");
         }
         return parameter == null ? header : parameter;
     }
@@ -225,7 +227,7 @@ final class EntryRoutes {
         String match = request.header("If-Match");
         String none = request.header("If-None-Match");
         if (match != null && none != null) {
-            throw Problem.bad("If-Match and If-None-Match do not go together");
+            throw Problem.bad("If-Match and If-None-Match cannot be combined");
         }
         if (none != null) {
             if (!none.strip().equals("*")) {
@@ -241,12 +243,12 @@ final class EntryRoutes {
         }
         Matcher version = ETAG.matcher(match.strip());
         if (!version.matches()) {
-            throw Problem.bad("If-Match must be * or the version of the entry, as its ETag has it");
+            throw Problem.bad("If-Match must be * or the entry's version, as in its ETag");
         }
         try {
             return new Condition.VersionIs(Long.parseLong(version.group(1)));
         } catch (NumberFormatException e) {
-            throw Problem.bad("If-Match must be * or the version of the entry, as its ETag has it");
+            throw Problem.bad("If-Match must be * or the entry's version, as in its ETag");
         }
     }
 
@@ -260,8 +262,8 @@ final class EntryRoutes {
                 412,
                 "version-differs",
                 outcome.existed()
-                        ? "there is an entry, of version " + outcome.beforeVersion()
-                        : "there is no entry of this key");
+                        ? "the entry exists with version " + outcome.beforeVersion()
+                        : "there is no entry for this key");
     }
 
     private Answer put(HttpRequest request) throws IOException {
@@ -310,7 +312,7 @@ final class EntryRoutes {
         return Answer.json(Json.object("ttlMillis", millisLeft(store, entry)));
     }
 
-    /** In the order of the bytes of keys, so that a page can begin where the last one ended. */
+    /** Returns a page in key byte order, so that the next page can continue after the last key. */
     private Answer scan(HttpRequest request) {
         int limit = limit(request.query("limit"));
         String after = request.query("after");
@@ -356,8 +358,8 @@ final class EntryRoutes {
                 return limit;
             }
         } catch (NumberFormatException e) {
-            // told below
+            // reported below
         }
-        throw Problem.bad("a page has from 1 to " + LONGEST_PAGE + " entries");
+        throw Problem.bad("limit must be from 1 to " + LONGEST_PAGE);
     }
 }

@@ -14,11 +14,11 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keys and values as text, for people. They have the bytes that JCache gives them. Of values only what has a short form and
- * classes of the JDK that do nothing are read: no class of an application is loaded.
+ * Converts keys and values between text and the bytes that JCache stores. Unmarshals only short forms and harmless JDK
+ * classes, and never loads an application class.
  */
 public final class EntryText {
-    /** The largest that the settings allow. */
+    /** The maximum of {@code limits.value}. */
     private static final int MAX_VALUE_BYTES = 128 << 20;
 
     private static final int SHOWN_BYTES = 32;
@@ -32,7 +32,7 @@ public final class EntryText {
 
     private EntryText() {}
 
-    /** What a key is written as. */
+    /** How the text of a key is interpreted. */
     public enum KeyType {
         STRING,
         LONG,
@@ -43,9 +43,9 @@ public final class EntryText {
     }
 
     /**
-     * The bytes of a key.
+     * Marshals a key.
      *
-     * @throws IllegalArgumentException if the text is none of this type
+     * @throws IllegalArgumentException if the text is not a valid key of this type
      */
     public static Bytes key(KeyType type, String text) {
         try {
@@ -59,17 +59,17 @@ public final class EntryText {
                     });
         } catch (NumberFormatException e) {
             throw new IllegalArgumentException(
-                    "'" + text + "' is no key of type " + type.name().toLowerCase(java.util.Locale.ROOT)
-                            + ": it must be a whole number in its range",
+                    "'" + text + "' is not a valid key of type " + type.name().toLowerCase(java.util.Locale.ROOT)
+                            + ": it must be a whole number within the type's range",
                     e);
         }
     }
 
     /**
-     * The bytes of a key of this cache.
+     * Marshals a key of this cache.
      *
      * @param type null for the {@linkplain #declaredKeyType declared key type}, or a string if there is none
-     * @throws IllegalArgumentException if the text is not of this type
+     * @throws IllegalArgumentException if the text is not a valid key of this type
      */
     public static Bytes key(CacheDefinition cache, @Nullable KeyType type, String text) {
         if (type != null) {
@@ -80,12 +80,15 @@ public final class EntryText {
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException(
                     "'" + text + "' is not a valid " + cache.attributes().get(KEY_TYPE) + ", the key type of cache '"
-                            + cache.name() + "'; for a key that was stored as a string, specify the key type string",
+                            + cache.name() + "'; to read or remove an old entry that was stored under a string key, specify the key type string",
                     e);
         }
     }
 
-    /** The key type that a cache declares; null if it takes keys of any type, or of a type that has no text form. */
+    /**
+     * Returns the key type that a cache declares, or null if it takes keys of any type, or of a type that has no text
+     * form.
+     */
     public static @Nullable KeyType declaredKeyType(CacheDefinition cache) {
         return switch (cache.attributes().getOrDefault(KEY_TYPE, "")) {
             case "java.lang.String" -> KeyType.STRING;
@@ -96,12 +99,12 @@ public final class EntryText {
         };
     }
 
-    /** The bytes of a value of a simple type. */
+    /** Marshals a value of a simple type. */
     public static Bytes value(Object value) {
         return Bytes.wrap(MARSHALLER.marshal(value));
     }
 
-    /** The value, if it can be read without classes of an application; else null. */
+    /** Unmarshals a value, or returns null if that needs application classes. */
     public static @Nullable Object read(Bytes bytes) {
         try {
             return MARSHALLER.unmarshal(bytes.unwrap());
@@ -110,7 +113,7 @@ public final class EntryText {
         }
     }
 
-    /** A key or a value for people: its text, its fields, or at least its first bytes. */
+    /** Formats a key or value for display: its text, its fields, or its first bytes in hex. */
     public static String shown(Bytes bytes) {
         Object value = read(bytes);
         if (value != null && !value.getClass().isArray()) {

@@ -13,19 +13,23 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who calls, and what the caller may do at this moment.
+ * A caller's identity and the grants in effect for its request.
  *
- * @param grants null if whoever reaches the port may do all
+ * @param grants null if access control is off
  */
 record HttpCaller(CallerIdentity who, @Nullable Grants grants) {
     private static final Set<Role> ALL = EnumSet.allOf(Role.class);
 
-    /** How the audit log calls them. */
+    /** Returns the caller's name for the audit log. */
     String name() {
         return grants == null ? "anybody" : grants.name(who);
     }
 
-    /** @throws RequestRejectedException if the caller may not; the message says which role is missing */
+    /**
+     * Checks that the caller has the required roles.
+     *
+     * @throws RequestRejectedException if it does not; the message names the missing role
+     */
     void require(Consumer<Needs> asked) {
         if (grants != null) {
             grants.require(who, asked);

@@ -13,7 +13,7 @@ import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** A request, read and decoded as far as it is asked for. */
+/** An HTTP request whose body is read on demand. */
 final class HttpRequest {
     private final HttpExchange exchange;
     private final int maxBody;
@@ -47,7 +47,7 @@ final class HttpRequest {
         return caller;
     }
 
-    /** What the audit log should tell of the body. */
+    /** Sets the detail from the body that the audit log records. */
     void note(@Nullable String text) {
         note = text == null ? "" : text;
     }
@@ -56,11 +56,11 @@ final class HttpRequest {
         return note;
     }
 
-    /** A part of the path that the route names. */
+    /** Returns a path variable of the route. */
     String path(String name) {
         String value = path.get(name);
         if (value == null) {
-            throw new IllegalStateException("the route has no " + name);
+            throw new IllegalStateException("the route has no path variable " + name);
         }
         return value;
     }
@@ -75,26 +75,26 @@ final class HttpRequest {
         return exchange.getRequestHeaders().getFirst(name);
     }
 
-    /** All headers of this name as one list; empty if there is none. */
+    /** Returns all values of this header, joined by commas; empty if there is none. */
     String headers(String name) {
         return String.join(", ", exchange.getRequestHeaders().getOrDefault(name, List.of()));
     }
 
-    /** The type of the body without parameters, in lower case; empty if it is not said. */
+    /** Returns the content type in lower case and without parameters; empty if there is none. */
     String mediaType() {
         String type = header("Content-Type");
         return type == null ? "" : type.split(";", 2)[0].strip().toLowerCase(Locale.ROOT);
     }
 
-    /** The whole body, which must be JSON by its type. */
+    /** Reads the whole body, whose content type must be JSON. */
     byte[] jsonBody() throws IOException {
         if (!mediaType().equals(Answer.JSON)) {
-            throw Problem.of(415, "wrong-media-type", "the body must be " + Answer.JSON);
+            throw Problem.of(415, "wrong-media-type", "the content type must be " + Answer.JSON);
         }
         return body();
     }
 
-    /** The whole body; waits for it. */
+    /** Reads the whole body. Blocks. */
     byte[] body() throws IOException {
         if (declared() <= maxBody) {
             memory.require(header("Transfer-Encoding") == null ? declared() : maxBody);
@@ -105,16 +105,16 @@ final class HttpRequest {
             if (declared() <= 2L * maxBody) {
                 drain(in);
             }
-            throw Problem.of(413, "body-too-large", "the body is larger than " + maxBody + " bytes");
+            throw Problem.of(413, "body-too-large", "request body is larger than " + maxBody + " bytes");
         }
         return body;
     }
 
-    /** So that a sender who is in the midst of it gets to see the answer. */
+    /** Discards the rest of the body, so that a caller that is still sending receives the response. */
     private void drain(InputStream in) throws IOException {
-        byte[] piece = new byte[1 << 13];
+        byte[] buffer = new byte[1 << 13];
         for (long left = maxBody; left > 0; ) {
-            int count = in.read(piece);
+            int count = in.read(buffer);
             if (count < 0) {
                 return;
             }
@@ -127,11 +127,11 @@ final class HttpRequest {
         try {
             return length == null ? 0 : Long.parseLong(length.strip());
         } catch (NumberFormatException e) {
-            throw Problem.bad("the length of the body is no number");
+            throw Problem.bad("Content-Length is not a number");
         }
     }
 
-    /** The parts between the slashes. */
+    /** Splits a path into its decoded segments. */
     static List<String> segments(String rawPath) {
         List<String> segments = new ArrayList<>();
         for (String segment : rawPath.substring(1).split("/", -1)) {
@@ -140,7 +140,7 @@ final class HttpRequest {
         return segments;
     }
 
-    /** Parameters; each may be given once. */
+    /** Parses the query parameters; each may be given once. */
     static Map<String, String> parameters(@Nullable String rawQuery) {
         Map<String, String> parameters = new LinkedHashMap<>();
         if (rawQuery == null || rawQuery.isEmpty()) {
@@ -156,7 +156,7 @@ final class HttpRequest {
         return parameters;
     }
 
-    private static String decode(String text, boolean plusIsBlank) {
+    private static String decode(String text, boolean plusIsSpace) {
         byte[] bytes = new byte[text.length() * 3];
         int count = 0;
         for (int i = 0; i < text.length(); i++) {
@@ -165,12 +165,12 @@ final class HttpRequest {
                 if (i + 2 >= text.length()
                         || Character.digit(text.charAt(i + 1), 16) < 0
                         || Character.digit(text.charAt(i + 2), 16) < 0) {
-                    throw Problem.bad("the address has a % that is followed by no two hex digits");
+                    throw Problem.bad("the URL has a % that is not followed by two hex digits");
                 }
                 bytes[count++] = (byte) Integer.parseInt(text.substring(i + 1, i + 3), 16);
                 i += 2;
             } else {
-                byte[] utf8 = String.valueOf(c == '+' && plusIsBlank ? ' ' : c).getBytes(StandardCharsets.UTF_8);
+                byte[] utf8 = String.valueOf(c == '+' && plusIsSpace ? ' ' : c).getBytes(StandardCharsets.UTF_8);
                 System.arraycopy(utf8, 0, bytes, count, utf8.length);
                 count += utf8.length;
             }
@@ -181,7 +181,7 @@ final class HttpRequest {
                     .decode(ByteBuffer.wrap(bytes, 0, count))
                     .toString();
         } catch (CharacterCodingException e) {
-            throw Problem.bad("the address is not UTF-8");
+            throw Problem.bad("the URL is not valid UTF-8");
         }
     }
 }

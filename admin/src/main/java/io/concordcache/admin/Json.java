@@ -21,7 +21,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** JSON (RFC 8259), read strictly. */
+/** Writes and strictly parses JSON (RFC 8259). */
 final class Json {
     private static final Gson GSON = new GsonBuilder()
             .serializeNulls()
@@ -35,7 +35,10 @@ final class Json {
 
     private Json() {}
 
-    /** An object from names and values in turn; values are texts, numbers, booleans, null, lists and maps of these. */
+    /**
+     * Builds an object from alternating names and values. Values are strings, numbers, booleans, null, or lists and
+     * maps of these.
+     */
     static Map<String, @Nullable Object> object(@Nullable Object... namesAndValues) {
         Map<String, @Nullable Object> object = new LinkedHashMap<>();
         for (int i = 0; i < namesAndValues.length; i += 2) {
@@ -52,25 +55,25 @@ final class Json {
         try {
             JsonElement parsed = GSON.fromJson(utf8(body), JsonElement.class);
             if (parsed == null) {
-                throw Problem.bad("the body is empty; it must be JSON");
+                throw Problem.bad("request body is empty; it must be JSON");
             }
             return parsed;
         } catch (JsonParseException | NumberFormatException e) {
-            throw Problem.bad("the body is no JSON: " + reason(e));
+            throw Problem.bad("request body is not valid JSON: " + reason(e));
         }
     }
 
-    /** The place of the error. Gson's own message is for programmers, not for callers. */
+    /** Returns the position of the error, without Gson's advice to programmers. */
     private static String reason(RuntimeException e) {
         Matcher place = PLACE.matcher(String.valueOf(e.getMessage()));
-        return place.find() ? "look at " + place.group() : "it cannot be read";
+        return place.find() ? "error at " + place.group() : "it cannot be parsed";
     }
 
-    /** An object with these fields at most. */
+    /** Parses an object that may have only the known fields. */
     static JsonObject object(byte[] body, Set<String> known) {
         JsonElement parsed = parse(body);
         if (!parsed.isJsonObject()) {
-            throw Problem.bad("the body must be a JSON object");
+            throw Problem.bad("request body must be a JSON object");
         }
         return known(parsed.getAsJsonObject(), known);
     }
@@ -78,14 +81,14 @@ final class Json {
     static JsonObject known(JsonObject object, Set<String> known) {
         for (String name : object.keySet()) {
             if (!known.contains(name)) {
-                throw Problem.bad("there is no field '" + name + "' here; the fields are "
+                throw Problem.bad("unknown field '" + name + "'; the fields are "
                         + known.stream().sorted().toList());
             }
         }
         return object;
     }
 
-    /** A text that must be there. */
+    /** Returns a required string field. */
     static String string(JsonObject object, String name) {
         String value = optional(object, name);
         if (value == null) {
@@ -100,7 +103,7 @@ final class Json {
             return null;
         }
         if (!value.isJsonPrimitive() || !value.getAsJsonPrimitive().isString()) {
-            throw Problem.bad("the field '" + name + "' must be a text");
+            throw Problem.bad("the field '" + name + "' must be a string");
         }
         return value.getAsString();
     }
@@ -119,18 +122,18 @@ final class Json {
     static List<JsonElement> list(JsonObject object, String name, int max) {
         JsonElement value = object.get(name);
         if (value == null || !value.isJsonArray()) {
-            throw Problem.bad("the field '" + name + "' must be a list");
+            throw Problem.bad("the field '" + name + "' must be an array");
         }
         if (value.getAsJsonArray().size() > max) {
-            throw Problem.bad("the list '" + name + "' has "
+            throw Problem.bad("the array '" + name + "' has "
                     + value.getAsJsonArray().size() + " elements; at most " + max + " are allowed in one call");
         }
         return new ArrayList<>(value.getAsJsonArray().asList());
     }
 
     /**
-     * A text, a number, or a boolean, as Java has it: a {@code Long} or a {@code Double}, and what these would round a {@code
-     * BigInteger} or {@code BigDecimal}.
+     * Converts a primitive to a {@code String}, {@code Boolean}, {@code Long} or {@code Double}. A number that these
+     * would round becomes a {@code BigInteger} or {@code BigDecimal}.
      */
     static Object simple(JsonPrimitive value) {
         if (value.isString()) {
@@ -165,7 +168,7 @@ final class Json {
                     .decode(ByteBuffer.wrap(bytes))
                     .toString();
         } catch (CharacterCodingException e) {
-            throw Problem.bad("the body is not UTF-8");
+            throw Problem.bad("request body is not valid UTF-8");
         }
     }
 }

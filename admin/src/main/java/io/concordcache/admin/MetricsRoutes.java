@@ -10,18 +10,18 @@ import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.util.List;
 
-/** What Prometheus asks for: the meters of the store, and of this JVM. */
+/** The Prometheus endpoint, with the meters of the store and of this JVM. */
 final class MetricsRoutes implements AutoCloseable {
     private static final String TYPE = "text/plain; version=0.0.4; charset=utf-8";
 
     private final PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
-    private final JvmGcMetrics garbage = new JvmGcMetrics();
+    private final JvmGcMetrics gcMetrics = new JvmGcMetrics();
     private final ConcordMetrics store;
 
     MetricsRoutes(ConcordMetrics store) {
         this.store = store;
         store.bindTo(registry);
-        garbage.bindTo(registry);
+        gcMetrics.bindTo(registry);
         new JvmMemoryMetrics().bindTo(registry);
         new JvmThreadMetrics().bindTo(registry);
         new ProcessorMetrics().bindTo(registry);
@@ -40,7 +40,7 @@ final class MetricsRoutes implements AutoCloseable {
     @Override
     public void close() {
         store.close();
-        garbage.close();
+        gcMetrics.close();
         registry.close();
     }
 }

@@ -5,22 +5,27 @@ import io.concordcache.raft.core.Role;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/** What a caller must be allowed to do; the description of the API has the names in lower case. */
+/** The permission that a route requires. The OpenAPI document has these names in lower case. */
 enum Need {
-    /** For anybody. */
+    /** No authentication. */
     NONE,
-    /** Some role for some cache. */
+    /** Any role on any cache. */
     ANY,
-    /** See the entries of the cache. */
+    /** Read the entries of the cache. */
     READ,
-    /** Change them. */
+    /** Write the entries of the cache. */
     WRITE,
     /** Create and destroy the cache. */
     ADMIN,
     /** Administer the cluster. */
     CLUSTER;
 
-    /** @param cache that the path names; null if it stands in the body, of which the handler judges */
+    /**
+     * Adds the required role to {@code needs}.
+     *
+     * @param cache the cache named in the path; null if it is named in the body, in which case the handler checks the
+     *     role
+     */
     void tell(Needs needs, @Nullable String cache) {
         switch (this) {
             case NONE -> {}

@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** The console, the page to try calls, and the description of the API: files of this package and nothing else. */
+/** Serves the console, the API explorer and the OpenAPI document from a fixed list of resources. */
 final class Pages {
     private static final String HTML = "text/html; charset=utf-8";
     private static final String SCRIPT = "text/javascript; charset=utf-8";

@@ -4,7 +4,10 @@ import java.time.Duration;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
-/** Bounds the heap that requests with large bodies or responses take at the same time. The others wait their turn. Thread-safe. */
+/**
+ * Bounds the heap that concurrent requests with large bodies or responses use. Further requests wait in FIFO order.
+ * Thread-safe.
+ */
 final class PayloadLimiter {
     /** A value exists as bytes, as text, in a JSON tree, in a growing buffer, and encoded. */
     static final int COPIES = 8;
@@ -16,19 +19,19 @@ final class PayloadLimiter {
     private final Semaphore free;
     private final Duration maxWait;
 
-    /** @param heapBytes for all requests together; a larger one runs alone */
+    /** @param heapBytes the budget of all requests together; a larger request runs alone */
     PayloadLimiter(long heapBytes, Duration maxWait) {
         this.permits = (int) Math.max(1, heapBytes / COPIES / UNIT_BYTES);
         this.free = new Semaphore(permits, true);
         this.maxWait = maxWait;
     }
 
-    /** An empty reservation for one request. */
+    /** Returns an empty reservation for one request. */
     Reservation open() {
         return new Reservation();
     }
 
-    /** What one request holds until its response is sent. For one thread. */
+    /** The memory that one request holds until its response is sent. Not thread-safe. */
     final class Reservation implements AutoCloseable {
         private int held;
 
@@ -44,7 +47,7 @@ final class PayloadLimiter {
             if (needed <= held) {
                 return;
             }
-            close(); // two requests that each hold a part must not wait for each other
+            close(); // two requests with partial reservations would deadlock
             try {
                 if (free.tryAcquire(needed, maxWait.toNanos(), TimeUnit.NANOSECONDS)) {
                     held = needed;
@@ -53,7 +56,7 @@ final class PayloadLimiter {
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
             }
-            throw Problem.of(503, "unavailable", "other large requests take the memory for this one; try again");
+            throw Problem.of(503, "unavailable", "other large requests are using the available memory; retry later");
         }
 
         @Override

@@ -7,7 +7,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 import java.util.Map;
 
-/** A request that is answered by a problem (RFC 9457). Has no stack trace: it is not for people who mend this program. */
+/**
+ * An error that is sent as a problem details response (RFC 9457). It has no stack trace, because it does not indicate a
+ * bug.
+ */
 final class Problem extends RuntimeException {
     private static final long serialVersionUID = 1;
     private static final String TYPE = "application/problem+json";
@@ -23,7 +26,7 @@ final class Problem extends RuntimeException {
         this.headers = headers;
     }
 
-    /** @param code names the kind of problem, for programs */
+    /** @param code the machine-readable kind of problem */
     static Problem of(int status, String code, String detail) {
         return new Problem(status, code, detail, Map.of());
     }
@@ -41,7 +44,7 @@ final class Problem extends RuntimeException {
     }
 
     static Problem wrongMethod(String allowed) {
-        return new Problem(405, "wrong-method", "only " + allowed + " is possible here", Map.of("Allow", allowed));
+        return new Problem(405, "wrong-method", "method not allowed; use " + allowed, Map.of("Allow", allowed));
     }
 
     static Problem of(StoreException failure) {

@@ -13,7 +13,10 @@ import javax.net.ssl.SSLSocketFactory;
 import javax.net.ssl.TrustManager;
 import org.jspecify.annotations.Nullable;
 
-/** {@link Tls} as the JDK's server takes it, which asks for a context once: each connection uses the files as they are now. */
+/**
+ * Delegates to the current context of {@link Tls}. The JDK's server obtains its context only once, but each new
+ * connection must use the reloaded certificates.
+ */
 final class ReloadedContext extends SSLContext {
     ReloadedContext(Tls tls) {
         super(new Spi(tls), tls.context().getProvider(), tls.context().getProtocol());
@@ -30,7 +33,7 @@ final class ReloadedContext extends SSLContext {
         protected void engineInit(
                 KeyManager @Nullable [] keys, TrustManager @Nullable [] trust, @Nullable SecureRandom random)
                 throws KeyManagementException {
-            throw new KeyManagementException("it is set up already");
+            throw new KeyManagementException("already initialized");
         }
 
         @Override

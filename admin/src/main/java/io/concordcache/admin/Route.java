@@ -8,12 +8,12 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One thing that can be asked for.
+ * An HTTP method and path with its handler.
  *
- * @param path {@code /v1/caches/{cache}}, for example
- * @param need what the caller must be allowed to do
- * @param audited whether the audit log hears of it
- * @param parameters those that may follow the question mark
+ * @param path a template such as {@code /v1/caches/{cache}}
+ * @param need the permission that the caller must have
+ * @param audited whether calls are written to the audit log
+ * @param parameters the allowed query parameters
  */
 record Route(String method, String path, Need need, boolean audited, Set<String> parameters, Handler handler) {
 
@@ -49,7 +49,7 @@ record Route(String method, String path, Need need, boolean audited, Set<String>
         return new Route(method, path, need, true, parameters, handler);
     }
 
-    /** The named parts if the path fits, else null. */
+    /** Returns the path variables if the path matches, else null. */
     @Nullable
     Map<String, String> match(List<String> segments) {
         String[] parts = path.substring(1).split("/", -1);

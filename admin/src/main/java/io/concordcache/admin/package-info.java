@@ -1,6 +1,6 @@
 /**
- * The admin port of a server: an API over HTTP, health, metrics and a console, over the store port. The one room that knows
- * HTTP; of Raft and of JCache it knows nothing.
+ * The admin port of a server: the HTTP API, health, metrics and the console, on top of the store SPI. The only package
+ * that uses HTTP; it depends on neither Ratis nor JCache.
  */
 @NullMarked
 package io.concordcache.admin;

@@ -21,7 +21,7 @@ function field(text, input) {
   return label;
 }
 
-/** A form that makes one call and shows the answer. */
+/** Builds a form that sends one request and shows the response. */
 function operation(method, path, about) {
   const box = element('details');
   box.className = 'operation';
@@ -94,4 +94,4 @@ fetch('/openapi.json').then(got => got.json()).then(api => {
     }
   }
 }).catch(() => document.getElementById('operations').append(
-  element('p', 'The description of the API could not be read: this member does not answer. Load the page again.')));
+  element('p', 'The API description could not be loaded: this member does not respond. Reload the page.')));

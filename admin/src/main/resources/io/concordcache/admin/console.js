@@ -6,7 +6,7 @@ const MINUTES = Math.round(EVERY_MS * POINTS / 60_000);
 const LOOK_MS = 15_000;
 /** Longer than it takes to add a member. */
 const CHANGE_MS = 130_000;
-const NO_TOKEN = 'This server shows nothing without a token that it knows. Press Token to give one.';
+const NO_TOKEN = 'This server requires a valid token. Press Token to enter one.';
 const $ = id => document.getElementById(id);
 
 // Theme
@@ -50,7 +50,7 @@ function askToken(why) {
   return asking;
 }
 
-/** JSON, with numbers that JavaScript would round as texts. */
+/** Parses JSON, keeping numbers that JavaScript would round as strings. */
 function parsed(json) {
   return JSON.parse(json.replace(/"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]{15,}/g, part =>
     part[0] === '"' || String(Number(part)) === part ? part : '"' + part + '"'));
@@ -73,17 +73,17 @@ async function call(method, path, body) {
     const isJson = (answer.headers.get('Content-Type') || '').includes('json');
     return {status: answer.status, ok: answer.ok, isJson, content: isJson ? parsed(text) : text};
   } catch (e) {
-    throw new NoAnswer('This member does not answer.');
+    throw new NoAnswer('This member does not respond.');
   }
 }
 
-/** Parsed JSON, or text; asks for a token when the server wants one. */
+/** Returns parsed JSON or text; prompts for a token if the server requires one. */
 async function ask(method, path, body) {
   const used = token();
   const answer = await call(method, path, body);
   if (answer.status === 401 && !declined) {
-    if (token() !== used || await askToken(used ? 'This server does not know that token. Try another.'
-      : 'This server wants one.')) {
+    if (token() !== used || await askToken(used ? 'This server rejected the token. Try another.'
+      : 'This server requires a token.')) {
       return ask(method, path, body);
     }
     declined = true;
@@ -93,12 +93,12 @@ async function ask(method, path, body) {
   }
   if (!answer.ok) {
     throw new Error(answer.isJson && answer.content.detail ? answer.content.detail
-      : 'The server answered ' + answer.status + '.');
+      : 'The server responded with status ' + answer.status + '.');
   }
   return answer.content;
 }
 
-/** What went wrong with what the user asked for. */
+/** Shows the error of a user action. */
 function say(text) {
   banner($('message'), text);
 }
@@ -110,7 +110,7 @@ function banner(place, text) {
   place.hidden = !text;
 }
 
-/** Runs what a user asked for, and says what went wrong. */
+/** Runs a user action and reports its failure. */
 async function act(what) {
   try {
     say('');
@@ -137,7 +137,7 @@ function confirmed(what) {
     }, {once: true}));
 }
 
-// Who
+// Identity
 
 let grants = [];
 const administers = () => grants.some(each => each.caches === '*' && each.roles.includes('admin'));
@@ -159,7 +159,7 @@ function showWhatMayBeDone() {
 showWhatMayBeDone();
 
 $('token').addEventListener('click', async () => {
-  if (await askToken('It is sent with each call of this page.')) {
+  if (await askToken('The token is sent with each request from this page.')) {
     await act(() => {});
   }
 });
@@ -208,7 +208,7 @@ function bytes(value) {
 
 function life(millis) {
   if (millis === null || millis === undefined) {
-    return 'for ever';
+    return 'no expiry';
   }
   const seconds = millis / 1000;
   return seconds < 120 ? seconds.toFixed(1) + ' s'
@@ -272,13 +272,13 @@ function memberRow(member) {
   if (administers()) {
     if (member.role === 'follower') {
       actions.append(named(button('Make leader', '', () => act(async () => {
-        if (await confirmed('Hand the lead to ' + member.id + '?')) {
+        if (await confirmed('Transfer leadership to ' + member.id + '?')) {
           await ask('POST', '/v1/leader', {member: member.id});
         }
       })), 'lead ' + member.id));
     }
     actions.append(named(button('Remove', 'danger', () => act(async () => {
-      if (await confirmed('End the membership of ' + member.id + '? It comes back only with an empty directory.')) {
+      if (await confirmed('Remove the member ' + member.id + '? It can rejoin only with an empty directory.')) {
         await ask('DELETE', '/v1/members/' + encodeURIComponent(member.id));
       }
     })), 'remove ' + member.id));
@@ -403,7 +403,7 @@ function chart(text) {
       quantile(last.samples, now.samples, 'concord_append_seconds', 0.95)]);
   }
   last = now;
-  draw('operations', ['writes', 'reads here']);
+  draw('operations', ['writes', 'local reads']);
   draw('latency', ['p50', 'p95']);
   draw('lag', ['lag']);
 }
@@ -554,7 +554,7 @@ $('add-member').addEventListener('submit', event => {
   });
 });
 
-// The loop
+// Polling
 
 function pill(good, text) {
   $('health').className = 'pill ' + (good ? 'good' : 'bad');
@@ -563,13 +563,13 @@ function pill(good, text) {
   }
 }
 
-/** What is wrong with the cluster, in a sentence; empty if nothing is. */
+/** Describes the cluster's problem in a sentence; empty if there is none. */
 function condition(health, members, full) {
   const away = members.filter(member => member.role === 'unreachable').map(member => member.id);
   const names = (away.length === 1 ? 'Member ' : 'Members ') + away.join(', ')
-    + (away.length === 1 ? ' does' : ' do') + ' not answer';
+    + (away.length === 1 ? ' does' : ' do') + ' not respond';
   if (away.length && away.length * 2 >= members.length) {
-    return names + ': without a majority nothing is read or written until more members are back.';
+    return names + ': without a quorum, reads and writes fail until more members are back.';
   }
   if (!health.leader) {
     return 'The members are electing a leader; reads and writes wait for it.';
@@ -577,7 +577,7 @@ function condition(health, members, full) {
   if (!health.healthy) {
     return 'This member cannot serve' + (health.lastError ? ': ' + health.lastError : '.');
   }
-  const other = away.length ? names + '; the others read and write.' : health.lastError || '';
+  const other = away.length ? names + '; the others still serve reads and writes.' : health.lastError || '';
   if (!full) {
     return other;
   }
@@ -610,7 +610,7 @@ async function look() {
 }
 
 let seen = null;
-/** Shows how things are; never throws. */
+/** Refreshes the page; never throws. */
 async function refresh() {
   let text = NO_TOKEN;
   if (!declined) {
@@ -622,10 +622,10 @@ async function refresh() {
     } catch (e) {
       text = e.message;
       if (e instanceof NoAnswer) {
-        pill(false, 'no answer');
+        pill(false, 'no response');
         document.body.classList.toggle('stale', seen !== null);
-        text += (seen ? ' What you see is of ' + seen.toLocaleTimeString() + '.' : '')
-          + ' It is asked again every ' + EVERY_MS / 1000 + ' seconds.';
+        text += (seen ? ' The data shown is from ' + seen.toLocaleTimeString() + '.' : '')
+          + ' Retrying every ' + EVERY_MS / 1000 + ' seconds.';
       }
     }
   }

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The API of a port that anybody may use. */
+/** The HTTP API without access control. */
 @Timeout(180)
 class AdminIT {
     private static Port port;
@@ -56,7 +56,7 @@ class AdminIT {
         return JsonParser.parseString(got.body()).getAsJsonObject();
     }
 
-    /** The answer is a problem of this status and kind, and nothing of the inside shows. */
+    /** Asserts that the response is a problem of this status and code, and leaks no internals. */
     static void assertProblem(Got got, int status, String code) {
         assertThat(got.status()).as(got.body()).isEqualTo(status);
         assertThat(got.type()).isEqualTo("application/problem+json");
@@ -161,14 +161,14 @@ class AdminIT {
                 "{\"name\":\"\"} | is empty",
                 "{\"name\":\"a\\u0000b\"} | control characters",
                 "{\"name\":\"a\\r\\nb\"} | control characters",
-                "{\"name\":7} | must be a text",
-                "{\"name\":\"x\",\"ttl\":\"soon\"} | is no duration",
+                "{\"name\":7} | must be a string",
+                "{\"name\":\"x\",\"ttl\":\"soon\"} | is not a valid duration",
                 "{\"name\":\"x\",\"maxEntries\":0} | must be positive",
                 "{\"name\":\"x\",\"maxEntries\":1.5} | must be a whole number",
                 "{\"name\":\"x\",\"maxEntires\":5} | no field 'maxEntires'",
                 "[] | must be a JSON object",
-                "{\"name\":\"x\" | is no JSON",
-                "{'name':'x'} | is no JSON",
+                "{\"name\":\"x\" | is not valid JSON",
+                "{'name':'x'} | is not valid JSON",
             })
     void saysWhatIsWrongWithACache(String body, String message) throws Exception {
         Got got = port.call("POST", "/v1/caches", body);
@@ -255,7 +255,7 @@ class AdminIT {
                 port.call("PUT", "/v1/caches/orders/entries/a?ttl=1m", "1", "Concord-TTL", "2m"), 400, "bad-request");
         assertThat(port.call("PUT", "/v1/caches/orders/entries/a/ttl?ttl=0ms", "")
                         .status())
-                .isEqualTo(404); // it has ended
+                .isEqualTo(404); // it has expired
         assertProblem(get("a"), 404, "no-such-entry");
     }
 
@@ -470,7 +470,7 @@ class AdminIT {
 
     @Test
     void anEmptyHostInThePathLeadsNowhere() throws Exception {
-        assertThat(port.get("//openapi.json").status()).isEqualTo(404); // the JDK's server says so by itself
+        assertThat(port.get("//openapi.json").status()).isEqualTo(404); // the JDK's server rejects this itself
     }
 
     @Test
@@ -578,7 +578,7 @@ class AdminIT {
             assertThat(client.metrics().commit().queued()).isZero();
             assertThat(Health.of(client).healthy()).isTrue();
         }
-        assertThat(get("a").status()).isEqualTo(200); // to look is not to use
+        assertThat(get("a").status()).isEqualTo(200); // inspection does not count as use
         JsonObject after = json(port.get("/v1/caches/orders"));
         assertThat(after.get("hits").getAsLong() - before.get("hits").getAsLong())
                 .isEqualTo(2);

@@ -46,7 +46,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Who may do what. */
+/** Authentication, authorization and auditing on the admin port. */
 @Timeout(180)
 class GuardIT {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
@@ -93,7 +93,7 @@ class GuardIT {
     void eachRouteIsForItsRoleAlone() throws Exception {
         for (Route route : guarded.server().routes()) {
             if (route.method().equals("DELETE") && route.path().equals("/v1/caches/{cache}")) {
-                continue; // ends the cache that the others need; below
+                continue; // would destroy the cache that the other routes need; tested below
             }
             if (route.need() == Need.NONE) {
                 assertThat(as(null, route).status()).as(route.path()).isEqualTo(200);
@@ -268,8 +268,7 @@ class GuardIT {
                     .containsExactly(
                             "who=\"token boss\" what=\"POST /v1/caches a\" result=\"done\"",
                             "who=\"token boss\" what=\"DELETE /v1/caches/a/entries\" result=\"done\"",
-                            "who=\"token boss\" what=\"DELETE /v1/caches/a?x=1\" result=\"failed: there is no parameter"
-                                    + " 'x' here; the parameters are []\"",
+                            "who=\"token boss\" what=\"DELETE /v1/caches/a?x=1\" result=\"failed: unknown parameter 'x'; the parameters are []\"",
                             "who=\"token boss\" what=\"DELETE /v1/caches/a\" result=\"done\"",
                             "who=\"token owner\" what=\"POST /v1/caches users\" result=\"failed: token owner has not the"
                                     + " role 'admin' for the cache 'users'\"",
@@ -302,11 +301,11 @@ class GuardIT {
         for (Object[] each : new Object[][] {{null, null}, {tls, null}, {null, access}}) {
             assertThatThrownBy(() -> AdminSettings.of(everywhere, (TlsSettings) each[0], (Path) each[1]))
                     .isInstanceOf(IllegalArgumentException.class)
-                    .hasMessageContaining("needs TLS (--tls) and a file of roles (--access-file)");
+                    .hasMessageContaining("needs TLS (--tls) and an access file (--access-file)");
         }
         assertThat(AdminSettings.of(everywhere, tls, access).address()).isEqualTo(everywhere);
         assertThatThrownBy(() -> AdminSettings.of(InetSocketAddress.createUnresolved("nowhere", 1), tls, access))
-                .hasMessageContaining("no such host");
+                .hasMessageContaining("unknown host");
         TlsSettings bare = new TlsSettings(null, null, null, null, null, directory.resolve("x"), false);
         assertThatThrownBy(() -> AdminSettings.of(everywhere, bare, access))
                 .hasMessageContaining("needs a certificate");
@@ -367,7 +366,7 @@ class GuardIT {
         }
     }
 
-    /** A server that asks for certificates, but does without. */
+    /** A server that requests client certificates but does not require them. */
     private static TlsSettings optional(TlsSettings files) {
         return new TlsSettings(files.certificate(), files.key(), null, null, null, files.trust(), false);
     }
@@ -441,7 +440,7 @@ class GuardIT {
                 .build();
     }
 
-    /** Sends a request as a browser would that a page of somebody else has sent here. */
+    /** Sends a request as a browser does for a page of another origin. */
     private static String raw(Port to, String request) throws IOException {
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), to.number())) {
             socket.setSoTimeout(30_000);

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Callers that are slow, greedy, or make no sense. */
+/** Slow callers, oversized requests and malformed input. */
 @Timeout(400)
 @Tag("slow")
 class LimitsIT {
@@ -56,7 +56,7 @@ class LimitsIT {
         return socket;
     }
 
-    /** What comes until the other side ends the connection, in whatever way. */
+    /** Reads until the peer closes or resets the connection. */
     private static String rest(Socket socket) throws IOException {
         StringBuilder found = new StringBuilder();
         byte[] piece = new byte[4096];
@@ -69,7 +69,7 @@ class LimitsIT {
         } catch (SocketTimeoutException e) {
             throw new AssertionError("the connection is still open; it sent: " + found, e);
         } catch (SocketException e) {
-            // ended by a reset
+            // connection reset
         }
         return found.toString();
     }
@@ -84,7 +84,7 @@ class LimitsIT {
                     "PUT /v1/caches/orders/entries/a HTTP/1.1\r\nHost: 127.0.0.1\r\nContent-Type: text/plain\r\n"
                             + "Content-Length: 100\r\n\r\nhalf"));
         }
-        slow.add(connect()); // says nothing at all
+        slow.add(connect()); // sends nothing
         assertThat(port.get("/health/live").status()).isEqualTo(200);
         for (Socket socket : slow) {
             assertThat(rest(socket)).doesNotContain("HTTP/1.1 2", "HTTP/1.1 5", "\tat ");
@@ -129,7 +129,7 @@ class LimitsIT {
         }
     }
 
-    /** The same for the same seed. */
+    /** Generates requests, deterministically for a seed. */
     private static final class Fuzz {
         private static final List<String> METHODS = List.of(
                 "GET", "GET", "GET", "PUT", "PUT", "POST", "POST", "DELETE", "HEAD", "PATCH", "OPTIONS", "BREW");
@@ -276,7 +276,7 @@ class LimitsIT {
                 for (int i = random.nextInt(7); i >= 0; i--) {
                     path.append('/').append(one(WORDS));
                 }
-            } else { // near to what there is
+            } else { // close to a valid value
                 Route route = port.server()
                         .routes()
                         .get(random.nextInt(port.server().routes().size()));
@@ -307,7 +307,7 @@ class LimitsIT {
                     .toString();
         }
 
-        /** Any bytes, or a request of which some bytes are others. */
+        /** Returns random bytes, or a request with some bytes mutated. */
         String noise() {
             byte[] bytes = random.nextBoolean()
                     ? new byte[random.nextInt(300)]
@@ -336,7 +336,7 @@ class LimitsIT {
                     answers = rest(socket);
                     i++;
                 } else {
-                    // One after the other: whoever sends ahead learns nothing of requests behind one that is refused.
+                    // No pipelining: requests queued behind a refused one get no response.
                     StringBuilder all = new StringBuilder();
                     Answers from = new Answers(socket);
                     for (int n = 0; n < batch && i < REQUESTS; n++, i++) {
@@ -352,7 +352,7 @@ class LimitsIT {
                     answers = all.toString();
                 }
                 answered += answers.split("HTTP/1\\.1 \\d\\d\\d ", -1).length - 1;
-                // what the JDK's server says of an address that is none
+                // the JDK server's response to a malformed URI
                 assertThat(answers.replace("URISyntaxException thrown", ""))
                         .as("seed " + SEED + ", at " + i + ": " + sent)
                         .doesNotContain("HTTP/1.1 500", "\tat ", "Exception", "io.concordcache.");
@@ -364,7 +364,7 @@ class LimitsIT {
         assertThat(port.get("/v1/caches/orders").status()).isIn(200, 404);
     }
 
-    /** Sends requests on one connection and takes the answers apart as far as their length needs. */
+    /** Sends requests on one connection, and parses just enough of each response to find its end. */
     private static final class Answers {
         private final Socket socket;
 
@@ -372,7 +372,7 @@ class LimitsIT {
             this.socket = socket;
         }
 
-        /** Whether the connection goes on after the answer. */
+        /** Returns whether the connection stays open after the response. */
         boolean ask(String request, StringBuilder into) throws IOException {
             try {
                 socket.getOutputStream().write(request.getBytes(StandardCharsets.ISO_8859_1));

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Three members, each with an admin port; what one is told, all do. */
+/** Three members, each with an admin port; a change through one is visible on all. */
 @Timeout(240)
 class MembersIT {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
@@ -94,7 +94,7 @@ class MembersIT {
         assertThat(call(0, "POST", "v1/members", "{\"member\":\"" + members.get(3) + "\"}")
                         .status())
                 .isEqualTo(201);
-        await().atMost(PATIENCE) // each says what it has heard
+        await().atMost(PATIENCE) // each member reports its own view
                 .until(() -> json(1, "v1/members").getAsJsonArray("members").size() == 4);
         assertThat(call(2, "DELETE", "v1/members/m4", "").status()).isEqualTo(204);
         await().atMost(PATIENCE)
@@ -105,7 +105,7 @@ class MembersIT {
         assertThat(call(0, "PUT", "v1/caches/orders/entries/k", "\"shipped\"").status())
                 .isBetween(200, 204);
 
-        // Without the two others nobody is ready, and says why.
+        // Without the two others the survivor is not ready, and says why.
         servers.subList(1, 3).forEach(AdminServer::close);
         stores.subList(1, 4).parallelStream().forEach(MemberStore::close);
         await().atMost(PATIENCE).until(() -> call(0, "GET", "health/ready", "").status() == 503);

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Timeout;
 import org.snakeyaml.engine.v2.api.Load;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 
-/** What the dashboard, the alert rules and the manual name is what Prometheus gets. */
+/** Checks that the metrics named by the dashboard, the alert rules and the manual are exported. */
 @Timeout(180)
 class MonitoringIT {
     private static final Path DOCS = Path.of("..", "docs");
@@ -41,7 +41,7 @@ class MonitoringIT {
             for (StoreObserver.Use use : StoreObserver.Use.values()) {
                 port.store().used("orders", use, 1_000_000);
             }
-            System.gc(); // so that there was a pause to tell of
+            System.gc(); // so that there is a GC pause to report
             // The JVM reports it on another thread.
             await().until(() -> port.get("/metrics").body().contains("jvm_gc_pause_seconds_sum"));
             scraped = port.get("/metrics")
@@ -106,13 +106,13 @@ class MonitoringIT {
                 .collect(Collectors.toCollection(TreeSet::new));
         Set<String> all = scraped.stream()
                 .filter(name -> name.startsWith("concord_"))
-                // of a timer the manual names the whole
+                // the manual names a timer without its suffixes
                 .map(name -> name.replaceAll("_seconds_(bucket|count|sum|max)$", "_seconds"))
                 .collect(Collectors.toCollection(TreeSet::new));
         assertThat(names).isEqualTo(all);
     }
 
-    /** Prometheus asks for {@code /metrics} unless it is told otherwise. */
+    /** Prometheus scrapes {@code /metrics} by default. */
     @Test
     void theManualHasAJobThatPrometheusReads() throws Exception {
         Matcher block = Pattern.compile("```yaml\n(.*?)```", Pattern.DOTALL)

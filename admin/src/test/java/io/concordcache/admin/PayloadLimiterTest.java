@@ -18,7 +18,7 @@ class PayloadLimiterTest {
             first.require(MB);
             second.require(MB);
             third.require(1_000);
-            assertThatThrownBy(() -> third.require(MB)).hasMessageContaining("try again");
+            assertThatThrownBy(() -> third.require(MB)).hasMessageContaining("retry later");
         }
     }
 

@@ -23,7 +23,7 @@ import java.util.HexFormat;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A member alone with its admin port on loopback, and somebody who calls it. */
+/** A single node with its admin port on loopback, and an HTTP client for it. */
 final class Port implements AutoCloseable {
     static final String READER = "reader-token";
     static final String WRITER = "writer-token";
@@ -37,7 +37,7 @@ final class Port implements AutoCloseable {
     private final MemberStore store;
     private final AdminServer server;
 
-    /** What came back. */
+    /** A response. */
     record Got(int status, String type, String body, HttpHeaders headers) {}
 
     private Port(MemberStore store, AdminServer server) {
@@ -67,7 +67,7 @@ final class Port implements AutoCloseable {
         return new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
     }
 
-    /** @param access null for a port that anybody may use */
+    /** @param access null for no access control */
     static Port start(@Nullable Path access) throws IOException {
         return start(memberAlone(), access);
     }

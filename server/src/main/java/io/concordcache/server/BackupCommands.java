@@ -16,13 +16,13 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** Commands about backups of a whole cluster. */
+/** The backup and restore commands. */
 final class BackupCommands {
     private BackupCommands() {}
 
     @Command(
             name = "backup",
-            description = "Writes all caches, as of one moment, to a file.",
+            description = "Writes a point-in-time backup of all caches to a file.",
             footerHeading = "%nExamples:%n",
             footer = {"  concord backup monday.concord.gz", "  concord backup monday.concord.gz --servers a:7800,b:7800"
             })
@@ -60,10 +60,10 @@ final class BackupCommands {
         @Parameters(paramLabel = "FILE", description = "the backup")
         private Path file;
 
-        @Option(names = "--check", description = "only look whether the backup is whole, and show what it holds")
+        @Option(names = "--check", description = "only verify the backup and list its contents")
         private boolean check;
 
-        @Option(names = "--replace", description = "replace caches of the backup that exist, and discard their entries")
+        @Option(names = "--replace", description = "replace existing caches of the same names, discarding their entries")
         private boolean replace;
 
         @Override
@@ -95,7 +95,7 @@ final class BackupCommands {
                             .getErr()
                             .println(
                                     "concord: " + restored.evicted()
-                                            + " of the restored entries are gone again, evicted from bounded caches; raise memory.max and the heap to keep them all");
+                                            + " of the restored entries were evicted from bounded caches; raise memory.max and the heap to keep them all");
                 }
                 return 0;
             }

@@ -24,10 +24,10 @@ import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** A simple load, to see what a cluster does on this network: a closed loop of threads in one client. */
+/** Measures throughput and latency with a closed loop of threads in one client. */
 @picocli.CommandLine.Command(
         name = "bench",
-        description = "Reads and writes for some seconds, after as long a warm-up, in a cache of its own.",
+        description = "Measures throughput and latency in a temporary cache, after a warm-up of the same duration.",
         footerHeading = "%nExamples:%n",
         footer = "  concord bench --threads 32 --seconds 10 --reads 90")
 final class BenchCommand implements Callable<Integer> {
@@ -36,19 +36,19 @@ final class BenchCommand implements Callable<Integer> {
     @Mixin
     private Target target;
 
-    @Option(names = "--threads", defaultValue = "16", description = "callers at a time (${DEFAULT-VALUE})")
+    @Option(names = "--threads", defaultValue = "16", description = "concurrent callers (${DEFAULT-VALUE})")
     private int threads;
 
-    @Option(names = "--seconds", defaultValue = "5", description = "how long (${DEFAULT-VALUE})")
+    @Option(names = "--seconds", defaultValue = "5", description = "duration in seconds (${DEFAULT-VALUE})")
     private int seconds;
 
-    @Option(names = "--keys", defaultValue = "10000", description = "different keys (${DEFAULT-VALUE})")
+    @Option(names = "--keys", defaultValue = "10000", description = "number of distinct keys (${DEFAULT-VALUE})")
     private int keys;
 
-    @Option(names = "--value-size", defaultValue = "100", description = "bytes of a value (${DEFAULT-VALUE})")
+    @Option(names = "--value-size", defaultValue = "100", description = "value size in bytes (${DEFAULT-VALUE})")
     private int valueSize;
 
-    @Option(names = "--reads", defaultValue = "80", description = "percent of reads (${DEFAULT-VALUE})")
+    @Option(names = "--reads", defaultValue = "80", description = "percentage of reads (${DEFAULT-VALUE})")
     private int reads;
 
     @Override

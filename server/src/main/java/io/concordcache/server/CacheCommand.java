@@ -4,7 +4,7 @@ import io.concordcache.raft.client.ClientStore;
 import io.concordcache.raft.core.CacheInfo;
 import picocli.CommandLine.Parameters;
 
-/** A command about one cache, which exists. */
+/** A command that operates on one existing cache. */
 abstract class CacheCommand extends StoreCommand {
     @Parameters(index = "0", paramLabel = "CACHE")
     protected String cacheName;

@@ -25,7 +25,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Commands about caches. */
+/** The {@code concord cache} commands. */
 final class CacheCommands {
 
     private CacheCommands() {}
@@ -64,7 +64,7 @@ final class CacheCommands {
 
     @Command(
             name = "describe",
-            description = "Shows how a cache is defined, and where each value came from.",
+            description = "Shows a cache's definition and the origin of each value.",
             footerHeading = "%nExamples:%n",
             footer = "  concord cache describe orders")
     static final class CacheDescribe extends CacheCommand {
@@ -90,7 +90,7 @@ final class CacheCommands {
 
     @Command(
             name = "stats",
-            description = "Shows how much a cache holds. Hits and misses are counted by each application for itself.",
+            description = "Shows the number of entries. Each application counts its own hits and misses.",
             footerHeading = "%nExamples:%n",
             footer = "  concord cache stats orders")
     static final class CacheStats extends CacheCommand {
@@ -109,17 +109,17 @@ final class CacheCommands {
         @Parameters(paramLabel = "CACHE")
         private String name;
 
-        @Option(names = "--max-entries", description = "bound on entries (default: the server's setting, else none)")
+        @Option(names = "--max-entries", description = "maximum number of entries (default: the server's setting, else unlimited)")
         private @Nullable Long maxEntries;
 
         @Option(
                 names = "--max-bytes",
-                description = "bound on bytes of keys and values (default: the server's setting, else none)")
+                description = "maximum total bytes of keys and values (default: the server's setting, else unlimited)")
         private @Nullable Long maxBytes;
 
         @Option(
                 names = "--ttl",
-                description = "life after creation and update, as 30m (default: the server's setting, else for ever)")
+                description = "TTL after creation or update, such as 30m (default: the server's setting, else none)")
         private @Nullable Duration timeToLive;
 
         @Override
@@ -128,7 +128,7 @@ final class CacheCommands {
             Outcome created = store.execute(new io.concordcache.raft.core.Command.CreateCache(
                     CacheResolver.merge(given, store.serverDefinition(name))));
             if (!created.held()) {
-                throw new IllegalArgumentException("there is a cache '" + name + "' already");
+                throw new IllegalArgumentException("cache '" + name + "' already exists");
             }
             print("created", name);
             return 0;
@@ -138,9 +138,9 @@ final class CacheCommands {
     @Command(
             name = "alter",
             description = {
-                "Changes the bounds of a cache, or how long its entries live, for all who use it.",
-                "Entries stay, and end when they would have ended until they are written again. What is given here"
-                        + " counts until settings or code of an application say something else than before."
+                "Changes the bounds or the TTL of a cache for all its users.",
+                "Existing entries keep their expiry until they are written again. The new values apply until an"
+ + " application's settings or code change them."
             },
             footerHeading = "%nExamples:%n",
             footer = {
@@ -151,21 +151,21 @@ final class CacheCommands {
         private static final String UNLIMITED = "unlimited";
         private static final String NONE = "none";
 
-        @Option(names = "--max-entries", description = "bound on entries, or unlimited")
+        @Option(names = "--max-entries", description = "maximum number of entries, or unlimited")
         private @Nullable String maxEntries;
 
-        @Option(names = "--max-bytes", description = "bound on bytes of keys and values, or unlimited")
+        @Option(names = "--max-bytes", description = "maximum total bytes of keys and values, or unlimited")
         private @Nullable String maxBytes;
 
-        @Option(names = "--ttl", description = "life after creation and update, as 30m, or none for no end")
+        @Option(names = "--ttl", description = "TTL after creation or update, such as 30m, or none")
         private @Nullable String timeToLive;
 
         @Override
         public Integer call() {
             if (maxEntries == null && maxBytes == null && timeToLive == null) {
-                throw new IllegalArgumentException("say what to change: --max-entries, --max-bytes or --ttl");
+                throw new IllegalArgumentException("nothing to change; specify --max-entries, --max-bytes or --ttl");
             }
-            CacheDefinition wanted = wanted(); // fails before the cluster is asked
+            CacheDefinition wanted = wanted(); // validates the options before connecting
             if (CacheDefinition.isTimestampsRegion(cacheName)
                     && (wanted.isBounded() || !wanted.expiry().equals(ExpiryRule.ETERNAL))) {
                 throw new IllegalArgumentException(
@@ -229,7 +229,7 @@ final class CacheCommands {
 
     @Command(
             name = "destroy",
-            description = "Ends a cache, with all entries, for everybody.",
+            description = "Destroys a cache and all its entries, for all its users.",
             footerHeading = "%nExamples:%n",
             footer = "  concord cache destroy orders --yes")
     static final class CacheDestroy extends CacheCommand {
@@ -238,7 +238,7 @@ final class CacheCommands {
 
         @Override
         public Integer call() {
-            confirmation.ask("end the cache '" + cacheName + "' and all its entries");
+            confirmation.ask("destroy the cache '" + cacheName + "' and all its entries");
             return super.call();
         }
 

@@ -20,11 +20,11 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** Commands about members. */
+/** The commands that inspect and administer the cluster. */
 final class ClusterCommands {
     private ClusterCommands() {}
 
-    /** A word that only groups others. */
+    /** A command that only groups subcommands. */
     abstract static class Group implements Runnable {
         @Spec
         private CommandSpec spec;
@@ -39,9 +39,8 @@ final class ClusterCommands {
             name = "status",
             description = {
                 "Shows the leader and the progress of each member. Works without a quorum; exits with 1 if there is no leader.",
-                "clients: how many answer reads from copies, under a lease of the member; copies: keys that they may hold;"
-                        + " drops: how often one was told to drop copies; awaited: drops that are not answered, for which"
-                        + " writes wait.",
+                "clients: clients with a read lease from the member; copies: keys that their near caches may hold;"
+ + " drops: invalidations sent; awaited: unacknowledged invalidations, which delay writes.",
                 "memory: estimated heap use and the budget, memory.max; data: the replicated data and its limit."
             },
             footerHeading = "%nExamples:%n",
@@ -82,7 +81,7 @@ final class ClusterCommands {
                                     "cluster-id",
                                     status.id(),
                                     "feature-level",
-                                    status.featureLevel(),
+                                    featureLevel(status, target.output()),
                                     "features-off",
                                     featuresOff(status),
                                     "memory-warning",
@@ -127,7 +126,7 @@ final class ClusterCommands {
 
     @Command(
             name = "add",
-            description = "Takes in a member, which was started with --join and an empty directory.",
+            description = "Adds a member that was started with --join and an empty directory.",
             footerHeading = "%nExamples:%n",
             footer = "  concord members add d=10.0.0.4:7800")
     static final class MembersAdd extends StoreCommand {
@@ -144,7 +143,7 @@ final class ClusterCommands {
 
     @Command(
             name = "remove",
-            description = "Ends the membership of one, which may be dead.",
+            description = "Removes a member, which may be unreachable.",
             footerHeading = "%nExamples:%n",
             footer = "  concord members remove d --yes")
     static final class MembersRemove extends StoreCommand {
@@ -185,7 +184,7 @@ final class ClusterCommands {
         @Override
         public Integer call() {
             confirmation.ask(
-                    "continue without the members that do not answer; if they are still running, there will be two clusters");
+                    "continue without the unreachable members; if they are still running, there will be two clusters");
             return super.call();
         }
 
@@ -197,10 +196,18 @@ final class ClusterCommands {
         }
     }
 
-    /** Null if none are. */
+    /** Without a leader the member may not have replayed its log yet, so its level is only a lower bound. */
+    private static @Nullable Object featureLevel(ClusterStatus status, Output output) {
+        if (status.leader() != null || status.featureLevel() >= FeatureLevel.LATEST) {
+            return status.featureLevel();
+        }
+        return output.isJson() ? null : "unknown without a leader (at least " + status.featureLevel() + ")";
+    }
+
+    /** Returns the disabled features with a hint, or null if there are none or the level is unknown. */
     private static @Nullable String featuresOff(ClusterStatus status) {
         List<String> off = FeatureLevel.disabledAt(status.featureLevel());
-        return off.isEmpty() ? null : String.join(", ", off) + " (run: concord upgrade finalize)";
+        return off.isEmpty() || status.leader() == null ? null : String.join(", ", off) + " (run: concord upgrade finalize)";
     }
 
     @Command(
@@ -238,14 +245,14 @@ final class ClusterCommands {
 
     @Command(
             name = "leader",
-            description = "Moves the lead.",
+            description = "Transfers leadership.",
             footerHeading = "%nExamples:%n",
             footer = {"  concord leader transfer", "  concord leader transfer b:7800"})
     static final class Leader extends Group {}
 
     @Command(
             name = "transfer",
-            description = "Hands the lead to a member, or to the one that is most up to date.",
+            description = "Transfers leadership to the given member, or to the most up-to-date one.",
             footerHeading = "%nExamples:%n",
             footer = "  concord leader transfer b:7800")
     static final class LeaderTransfer extends StoreCommand {
@@ -263,7 +270,7 @@ final class ClusterCommands {
 
     @Command(
             name = "snapshot",
-            description = "Makes a member, or all, take a snapshot and shorten the log.",
+            description = "Takes a snapshot and compacts the log, on one member or on all.",
             footerHeading = "%nExamples:%n",
             footer = {"  concord snapshot", "  concord snapshot a:7800"})
     static final class TakeSnapshot extends SingleServerCommand {
@@ -279,7 +286,7 @@ final class ClusterCommands {
         }
     }
 
-    /** @param id null for none in particular */
+    /** Fails if the cluster has no member with this id. Accepts null. */
     private static void requireMember(ClusterAdmin admin, @Nullable String id) {
         if (id == null) {
             return;

@@ -3,24 +3,24 @@ package io.concordcache.server;
 import java.io.Console;
 import picocli.CommandLine.Option;
 
-/** The question before a command that cannot be taken back. */
+/** The confirmation prompt of an irreversible command. */
 final class Confirmation {
-    @Option(names = "--yes", description = "do not ask")
+    @Option(names = "--yes", description = "skip the confirmation prompt")
     private boolean yes;
 
-    /** Asks on a terminal; without one the option must be given. */
-    @SuppressWarnings("SystemConsoleNull") // from JDK 22 on there is one without a terminal, which answers nothing
+    /** Prompts on the terminal; without a terminal, requires {@code --yes}. */
+    @SuppressWarnings("SystemConsoleNull") // from JDK 22 on a console may exist without a terminal; it reads null
     void ask(String what) {
         if (yes) {
             return;
         }
         Console console = System.console();
         if (console == null) {
-            throw new IllegalArgumentException("this would " + what + "; say --yes if you mean it");
+            throw new IllegalArgumentException("this would " + what + "; add --yes to confirm");
         }
-        String answer = console.readLine("This will %s. Go on? [y/N] ", what);
+        String answer = console.readLine("This will %s. Continue? [y/N] ", what);
         if (!"y".equalsIgnoreCase(answer)) {
-            throw new IllegalArgumentException("not done");
+            throw new IllegalArgumentException("canceled");
         }
     }
 }

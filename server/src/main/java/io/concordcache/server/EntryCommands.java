@@ -21,11 +21,11 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Commands about single entries, for inspection. Keys and values have the bytes that JCache gives them. */
+/** The commands that read and write single entries. Keys and values are marshalled as JCache marshals them. */
 final class EntryCommands {
     private EntryCommands() {}
 
-    /** A command about one key of a cache. */
+    /** A command that operates on one key of a cache. */
     abstract static class OneKey extends CacheCommand {
         @Option(
                 names = "--key-type",
@@ -42,7 +42,7 @@ final class EntryCommands {
         }
 
         Main.NotFoundException notFound() {
-            return new Main.NotFoundException("there is no entry of key '" + key + "' in cache '" + cacheName + "'");
+            return new Main.NotFoundException("there is no entry for key '" + key + "' in cache '" + cacheName + "'");
         }
     }
 
@@ -78,22 +78,22 @@ final class EntryCommands {
 
     @picocli.CommandLine.Command(
             name = "put",
-            description = "Stores a text, or a value of the cache's value type such as Long or Boolean.",
+            description = "Stores a string, or a value of the cache's value type such as Long or Boolean.",
             footerHeading = "%nExamples:%n",
             footer = {"  concord put orders order-17 shipped", "  concord put orders order-17 shipped --ttl 10m"})
     static final class Put extends OneKey {
         @Parameters(index = "2", paramLabel = "VALUE")
         private String value;
 
-        @Option(names = "--ttl", description = "life of the entry, as 10m; as the cache says if not given")
+        @Option(names = "--ttl", description = "TTL of the entry, such as 10m (default: the cache's TTL)")
         private @Nullable Duration timeToLive;
 
         @Override
         void run(ClientStore store, CacheInfo cache) {
-            Expiry life = timeToLive == null ? Expiry.BY_RULE : Expiry.after(timeToLive.toMillis());
+            Expiry expiry = timeToLive == null ? Expiry.BY_RULE : Expiry.after(timeToLive.toMillis());
             Bytes bytes = EntryText.value(DeclaredValueType.parse(cache.definition(), value, value));
             Outcome outcome =
-                    new CacheUpdater(store, cache).write(key(cache), Condition.ANY, new Mutation.Put(bytes, life));
+                    new CacheUpdater(store, cache).write(key(cache), Condition.ANY, new Mutation.Put(bytes, expiry));
             print("key", key, "version", outcome.afterVersion());
         }
     }
@@ -116,11 +116,11 @@ final class EntryCommands {
 
     @picocli.CommandLine.Command(
             name = "ttl",
-            description = "Shows how long an entry still lives, or lets it live for a time from now.",
+            description = "Shows or sets the remaining TTL of an entry.",
             footerHeading = "%nExamples:%n",
             footer = {"  concord ttl orders order-17", "  concord ttl orders order-17 --set 10m"})
     static final class Ttl extends OneKey {
-        @Option(names = "--set", description = "the new life, as 10m")
+        @Option(names = "--set", description = "the new TTL, such as 10m")
         private @Nullable Duration timeToLive;
 
         @Override
@@ -143,11 +143,11 @@ final class EntryCommands {
 
     @picocli.CommandLine.Command(
             name = "scan",
-            description = "Shows entries of a cache, in no order.",
+            description = "Shows entries of a cache, in no particular order.",
             footerHeading = "%nExamples:%n",
             footer = "  concord scan orders --limit 10")
     static final class Scan extends CacheCommand {
-        @Option(names = "--limit", defaultValue = "100", description = "so many at most (${DEFAULT-VALUE})")
+        @Option(names = "--limit", defaultValue = "100", description = "maximum number of entries (${DEFAULT-VALUE})")
         private int limit;
 
         @Override

@@ -5,7 +5,9 @@ import com.google.gson.stream.JsonReader;
 import com.google.gson.stream.JsonToken;
 import com.google.gson.stream.JsonWriter;
 import io.concordcache.admin.EntryText;
+import io.concordcache.admin.write.DeclaredValueType;
 import io.concordcache.raft.core.Bytes;
+import io.concordcache.raft.core.CacheDefinition;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.StringReader;
@@ -16,11 +18,11 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An entry as a JSON object: {@code {"key":"order-17","value":{"long":42},"ttl-ms":60000}}. Texts stand as they are, numbers
- * as {@code {"long":1}} or {@code {"int":1}}, all else as {@code {"base64":"…"}} with the bytes that JCache gives it; so
- * what is written and read again is the same to the byte.
+ * An entry as a JSON object: {@code {"key":"order-17","value":{"long":42},"ttl-ms":60000}}. Strings are written as they
+ * are, numbers as {@code {"long":1}} or {@code {"int":1}}, and everything else as {@code {"base64":"…"}} with the
+ * stored bytes, so a round trip preserves every byte.
  *
- * @param millisLeft the time to live, null if the line has none
+ * @param millisLeft the TTL, or null if the line has none
  */
 record EntryLine(Bytes key, Bytes value, @Nullable Long millisLeft) {
     static String write(Bytes key, Bytes value, @Nullable Long millisLeft) {
@@ -56,7 +58,7 @@ record EntryLine(Bytes key, Bytes value, @Nullable Long millisLeft) {
         out.endObject();
     }
 
-    /** What these are the bytes of, null if that has no short form. */
+    /** Returns the String, Long or Integer that marshals to exactly these bytes, or null. */
     private static @Nullable Object known(Bytes bytes) {
         Object value = EntryText.read(bytes);
         if (value instanceof String || value instanceof Long || value instanceof Integer) {
@@ -66,26 +68,29 @@ record EntryLine(Bytes key, Bytes value, @Nullable Long millisLeft) {
     }
 
     /**
-     * Parses one JSON object.
+     * Parses one JSON object. Converts the key and the value to the types that the cache declares, except base64, which
+     * is raw bytes.
      *
-     * @param keyType the type of a key that is a plain string or number; if null, a string is a string and a number is refused
+     * @param keyType the type of a key that is a plain string or number; null for the cache's key type
      * @param unknownField receives the name of each field that is skipped
-     * @throws IllegalArgumentException if it is no such object; the message says what is wrong, and where
+     * @throws IllegalArgumentException if the text is not a valid entry of this cache; the message says what is wrong,
+     *     and where
      */
-    static EntryLine read(String line, EntryText.@Nullable KeyType keyType, Consumer<String> unknownField) {
+    static EntryLine read(
+            String line, CacheDefinition cache, EntryText.@Nullable KeyType keyType, Consumer<String> unknownField) {
         Bytes key = null;
         Bytes value = null;
         Long millisLeft = null;
         JsonReader in = new JsonReader(new StringReader(line));
         in.setStrictness(Strictness.STRICT);
         try {
-            require(in.peek() == JsonToken.BEGIN_OBJECT, "no JSON object as it should be: it begins as " + kind(in));
+            require(in.peek() == JsonToken.BEGIN_OBJECT, "invalid JSON object: found " + kind(in));
             in.beginObject();
             while (in.hasNext()) {
                 String name = in.nextName();
                 switch (name) {
-                    case "key" -> key = key(in, keyType);
-                    case "value" -> value = value(in, name);
+                    case "key" -> key = key(in, cache, keyType);
+                    case "value" -> value = value(in, cache);
                     case "ttl-ms" -> millisLeft = millis(in);
                     default -> {
                         in.skipValue();
@@ -94,29 +99,29 @@ record EntryLine(Bytes key, Bytes value, @Nullable Long millisLeft) {
                 }
             }
             in.endObject();
-            require(in.peek() == JsonToken.END_DOCUMENT, "no JSON object as it should be: something follows it");
+            require(in.peek() == JsonToken.END_DOCUMENT, "invalid JSON object: unexpected text follows it");
         } catch (IOException e) {
             if (e instanceof EOFException || (line.startsWith("{") && !line.endsWith("}"))) {
-                throw new IllegalArgumentException("no JSON object as it should be: it is cut off", e);
+                throw new IllegalArgumentException("invalid JSON object: it is truncated", e);
             }
             String place = in.getPath().replace("$.", "").replace("$", "");
             throw new IllegalArgumentException(
-                    "no JSON object as it should be: a quote, comma, colon or bracket is missing or too much"
+                    "invalid JSON object: missing or unexpected quote, comma, colon or bracket"
                             + (place.isEmpty() ? "" : ", at or after '" + place + "'"),
                     e);
         }
         if (key == null || value == null) {
-            throw new IllegalArgumentException("it needs a key and a value");
+            throw new IllegalArgumentException("an entry needs a key and a value");
         }
         require(millisLeft == null || millisLeft > 0, "ttl-ms must be positive");
         return new EntryLine(key, value, millisLeft);
     }
 
-    /** What comes next, in words. */
+    /** Describes the next token for an error message. */
     private static String kind(JsonReader in) throws IOException {
         return switch (in.peek()) {
-            case BEGIN_ARRAY -> "a list";
-            case STRING -> "a text";
+            case BEGIN_ARRAY -> "an array";
+            case STRING -> "a string";
             case NUMBER -> "a number";
             case BOOLEAN -> "true or false";
             case NULL -> "null";
@@ -143,40 +148,60 @@ record EntryLine(Bytes key, Bytes value, @Nullable Long millisLeft) {
         }
     }
 
-    private static Bytes key(JsonReader in, EntryText.@Nullable KeyType type) throws IOException {
+    private static Bytes key(JsonReader in, CacheDefinition cache, EntryText.@Nullable KeyType type)
+            throws IOException {
+        boolean isDeclared = EntryText.declaredKeyType(cache) != null;
         JsonToken next = in.peek();
-        if (type != null && (next == JsonToken.STRING || next == JsonToken.NUMBER)) {
-            return EntryText.key(type, in.nextString());
+        if (next == JsonToken.STRING || next == JsonToken.NUMBER) {
+            require(
+                    next == JsonToken.STRING || type != null || isDeclared,
+                    "the key is a number, but the cache's key type is not Long, Integer or String;"
+                            + " add --key-type long, int or string");
+            return EntryText.key(cache, type, in.nextString());
         }
-        require(
-                next != JsonToken.NUMBER,
-                "the key is a number, but the cache's key type is not Long, Integer or String;"
-                        + " add --key-type long, int or string");
-        return value(in, "key");
+        Object key = tagged(in, "key");
+        if (key instanceof Bytes raw) {
+            return raw;
+        }
+        return isDeclared && type == null ? EntryText.key(cache, null, key.toString()) : EntryText.value(key);
     }
 
-    private static Bytes value(JsonReader in, String name) throws IOException {
-        if (in.peek() == JsonToken.STRING) {
-            return EntryText.value(in.nextString());
+    private static Bytes value(JsonReader in, CacheDefinition cache) throws IOException {
+        JsonToken next = in.peek();
+        boolean isDeclared = DeclaredValueType.isParsable(cache);
+        Object value;
+        if (next == JsonToken.STRING || (isDeclared && next == JsonToken.NUMBER)) {
+            value = in.nextString();
+        } else if (isDeclared && next == JsonToken.BOOLEAN) {
+            value = in.nextBoolean();
+        } else {
+            value = tagged(in, "value");
         }
+        return value instanceof Bytes raw
+                ? raw
+                : EntryText.value(DeclaredValueType.parse(cache, value.toString(), value));
+    }
+
+    /** Reads an object such as {@code {"long":1}}, and returns a Long, an Integer or raw {@link Bytes}. */
+    private static Object tagged(JsonReader in, String name) throws IOException {
         require(
                 in.peek() == JsonToken.BEGIN_OBJECT,
-                "the " + name + " must be a text, or an object with long, int or base64, not " + kind(in));
+                "the " + name + " must be a string, or an object with long, int or base64, not " + kind(in));
         in.beginObject();
         require(in.hasNext(), "the " + name + " is an empty object; it must have long, int or base64");
         String type = in.nextName();
-        Bytes bytes = switch (type) {
-            case "long" -> EntryText.value(number(in, type));
-            case "int" -> EntryText.value(narrow(number(in, type)));
+        Object value = switch (type) {
+            case "long" -> Long.valueOf(number(in, type));
+            case "int" -> Integer.valueOf(narrow(number(in, type)));
             case "base64" -> {
-                require(in.peek() == JsonToken.STRING, "base64 must be a text, not " + kind(in));
+                require(in.peek() == JsonToken.STRING, "base64 must be a string, not " + kind(in));
                 yield base64(in.nextString());
             }
-            default -> throw new IllegalArgumentException("unknown type '" + type + "'; known are long, int, base64");
+            default -> throw new IllegalArgumentException("unknown type '" + type + "'; expected one of long, int, base64");
         };
         require(!in.hasNext(), "the " + name + " has more than one type; keep one");
         in.endObject();
-        return bytes;
+        return value;
     }
 
     private static int narrow(long number) {
@@ -188,7 +213,7 @@ record EntryLine(Bytes key, Bytes value, @Nullable Long millisLeft) {
         try {
             return Bytes.wrap(Base64.getDecoder().decode(text));
         } catch (IllegalArgumentException e) {
-            throw new IllegalArgumentException("this is no base64: " + e.getMessage(), e);
+            throw new IllegalArgumentException("invalid base64: " + e.getMessage(), e);
         }
     }
 

@@ -5,8 +5,8 @@ import java.io.Reader;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes a text apart into its JSON objects, which stand one in a line, over several lines, or in an array, as scripts and
- * other tools write them. Only as much is kept as one object has.
+ * Splits a stream into its JSON objects, which may be one per line, span several lines, or be elements of an array.
+ * Buffers only one object at a time.
  */
 final class EntryTexts {
     private static final int END = -1;
@@ -20,20 +20,20 @@ final class EntryTexts {
 
     private boolean wantsComma;
 
-    /** @param in left open */
+    /** Does not close the reader. */
     EntryTexts(Reader in) {
         this.in = in;
     }
 
-    /** The line in which the last object began, from 1. */
+    /** Returns the line, counted from 1, on which the last object began. */
     int line() {
         return first;
     }
 
     /**
-     * The next object, or what stands in the place of one up to the end of its line; null at the end.
+     * Returns the next object, the rest of the line if something else is there, or null at the end of the input.
      *
-     * @throws IllegalArgumentException if something between the objects is wrong; {@link #line} says where
+     * @throws IllegalArgumentException if the syntax between objects is invalid; {@link #line} says where
      */
     @Nullable
     String next() throws IOException {
@@ -56,7 +56,7 @@ final class EntryTexts {
             }
         }
         first = line;
-        require(!isInArray, "the list is cut off: its ] is missing");
+        require(!isInArray, "the array is truncated: its ] is missing");
         return null;
     }
 
@@ -82,30 +82,30 @@ final class EntryTexts {
         return text.toString().strip();
     }
 
-    /** Up to the bracket that ends it, or to where it can be none any more. */
+    /** Reads up to the closing brace, or to the point where the object turns out to be truncated. */
     private String object() throws IOException {
         StringBuilder text = new StringBuilder("{");
         depth = 1;
-        boolean isInText = false;
+        boolean isInString = false;
         int before = '{';
         int arrays = 0;
         while (depth > 0) {
             int c = read();
-            // A string spans no lines, and an object nests only as a value or in an array: otherwise this one was cut
-            // off.
+            // A string cannot span lines, and an object nests only as a value or in an array. Otherwise this one is
+            // truncated.
             boolean expectsValue = before == ':' || (arrays > 0 && (before == '[' || before == ','));
-            if (c == END || (isInText && c == '\n') || (!isInText && c == '{' && !expectsValue)) {
+            if (c == END || (isInString && c == '\n') || (!isInString && c == '{' && !expectsValue)) {
                 break;
             }
             text.append((char) c);
-            if (isInText) {
+            if (isInString) {
                 if (c == '\\') {
                     text.append((char) read());
                 } else if (c == '"') {
-                    isInText = false;
+                    isInString = false;
                 }
             } else if (c == '"') {
-                isInText = true;
+                isInString = true;
             } else if (c == '{') {
                 depth++;
             } else if (c == '}') {

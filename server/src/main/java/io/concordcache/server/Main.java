@@ -20,7 +20,7 @@ import picocli.AutoComplete;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
-/** {@code concord}: the server and the commands that administer a cluster. */
+/** The entry point of {@code concord}: the server and the administration commands. */
 @Command(
         name = "concord",
         description = "A strongly consistent cache: the server, and the commands that administer a cluster.",
@@ -29,11 +29,11 @@ import picocli.CommandLine.Command;
         scope = CommandLine.ScopeType.INHERIT,
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
-            "0:done",
-            "1:failed: nobody answers, or it was refused; nothing was changed, unless the error says so",
-            "2:the command line is wrong",
-            "3:there is no such cache, key or member",
-            "4:no answer: it may or may not have been done"
+            "0:success",
+            "1:failure: no server responded, or the request was rejected; nothing changed unless the error says so",
+            "2:invalid command line",
+            "3:no such cache, key or member",
+            "4:outcome unknown: the request may or may not have been applied"
         },
         footerHeading = "%nExamples:%n",
         footer = {
@@ -43,7 +43,7 @@ import picocli.CommandLine.Command;
         })
 public final class Main extends ClusterCommands.Group {
     private static final String SERVER = "server";
-    /** Held, since the JDK forgets the levels of loggers that nobody holds. */
+    /** A strong reference, because the JDK holds loggers weakly and would lose the level. */
     private static final Logger STORES = Logger.getLogger("io.concordcache");
 
     static final int FAILED = 1;
@@ -52,13 +52,13 @@ public final class Main extends ClusterCommands.Group {
 
     private Main() {}
 
-    /** Runs a command and ends the process with its exit code. */
+    /** Runs a command and exits with its exit code. */
     public static void main(String[] args) {
         try (InputStream logging = Main.class.getResourceAsStream("logging.properties")) {
             if (System.getProperty("java.util.logging.config.file") == null) {
                 LogManager.getLogManager().readConfiguration(logging);
                 if (args.length == 0 || !args[0].equals(SERVER)) {
-                    STORES.setLevel(Level.WARNING); // who asks for a table does not ask who connects for it
+                    STORES.setLevel(Level.WARNING); // keeps connection messages out of a command's output
                 }
             }
         } catch (IOException e) {
@@ -135,13 +135,13 @@ public final class Main extends ClusterCommands.Group {
         }
         command.getErr().println("concord: " + failure.getMessage());
         command.getErr().flush();
-        boolean nothing = failure instanceof NotFoundException
+        boolean notFound = failure instanceof NotFoundException
                 || (failure instanceof RequestRejectedException rejected
                         && rejected.reason() == RequestRejectedException.Reason.NO_SUCH_CACHE);
-        return nothing ? NOT_FOUND : failure instanceof OutcomeUnknownException ? UNKNOWN : FAILED;
+        return notFound ? NOT_FOUND : failure instanceof OutcomeUnknownException ? UNKNOWN : FAILED;
     }
 
-    /** There is no such cache, key or member. */
+    /** Thrown if a cache, key or member does not exist. */
     static final class NotFoundException extends RuntimeException {
         private static final long serialVersionUID = 1;
 

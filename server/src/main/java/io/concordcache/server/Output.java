@@ -1,19 +1,30 @@
 package io.concordcache.server;
 
+import com.google.gson.FormattingStyle;
+import com.google.gson.Gson;
+import com.google.gson.GsonBuilder;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Prints records as a table or as JSON (RFC 8259). */
 final class Output {
-    /** How. */
     enum Format {
         TABLE,
         JSON
     }
+
+    private static final Gson GSON = new GsonBuilder()
+            .serializeNulls()
+            .disableHtmlEscaping()
+            .setFormattingStyle(FormattingStyle.COMPACT.withSpaceAfterSeparators(true))
+            .create();
+    private static final Pattern SURROGATE = Pattern.compile("[\\x{D800}-\\x{DFFF}\\x{10000}-\\x{10FFFF}]");
 
     private final PrintWriter out;
     private final Format format;
@@ -23,7 +34,7 @@ final class Output {
         this.format = format;
     }
 
-    /** A record from names and values in turn; values are texts, numbers, booleans or null. */
+    /** Builds a record from alternating names and values. Values are strings, numbers, booleans or null. */
     static Map<String, @Nullable Object> row(@Nullable Object... namesAndValues) {
         Map<String, @Nullable Object> row = new LinkedHashMap<>();
         for (int i = 0; i < namesAndValues.length; i += 2) {
@@ -36,7 +47,7 @@ final class Output {
         return format == Format.JSON;
     }
 
-    /** One record: a line for each of its fields. */
+    /** Prints one record; as a table, one line per field. */
     void one(Map<String, @Nullable Object> row) {
         if (format == Format.JSON) {
             out.println(json(row));
@@ -47,7 +58,7 @@ final class Output {
         out.flush();
     }
 
-    /** Several records under a head; none at all prints {@code none} in its place. */
+    /** Prints several records under a header; an empty table prints {@code none} instead. */
     void many(List<Map<String, @Nullable Object>> rows, String none) {
         if (format == Format.JSON) {
             List<String> lines = rows.stream().map(Output::json).toList();
@@ -60,7 +71,7 @@ final class Output {
         out.flush();
     }
 
-    /** Several records that share some fields: a table shows those once below it, JSON in each record. */
+    /** Prints several records that share some fields: a table shows those once below it, JSON in each record. */
     void many(List<Map<String, @Nullable Object>> rows, String none, Map<String, @Nullable Object> shared) {
         if (format == Format.JSON) {
             rows.forEach(row -> row.putAll(shared));
@@ -101,30 +112,18 @@ final class Output {
         return value == null ? "-" : value.toString();
     }
 
-    private static String json(Map<String, @Nullable Object> row) {
-        List<String> fields = new ArrayList<>();
-        row.forEach((name, value) -> fields.add(quote(name) + ": " + json(value)));
-        return "{" + String.join(", ", fields) + "}";
-    }
-
-    private static String json(@Nullable Object value) {
-        return value == null || value instanceof Number || value instanceof Boolean
-                ? String.valueOf(value)
-                : quote(value.toString());
-    }
-
+    /** Returns the text as a JSON string. */
     static String quote(String text) {
-        StringBuilder out = new StringBuilder("\"");
-        for (int i = 0; i < text.length(); i++) {
-            char c = text.charAt(i);
-            if (c == '"' || c == '\\') {
-                out.append('\\').append(c);
-            } else if (c < ' ' || Character.isSurrogate(c)) {
-                out.append(String.format("\\u%04x", (int) c));
-            } else {
-                out.append(c);
-            }
-        }
-        return out.append('"').toString();
+        return json(text);
+    }
+
+    /** Escapes surrogates, which Gson does not: an unpaired one cannot be encoded, and would be printed as '?'. */
+    private static String json(Object value) {
+        return SURROGATE
+                .matcher(GSON.toJson(value))
+                .replaceAll(match -> match.group()
+                        .chars()
+                        .mapToObj(c -> String.format("\\\\u%04x", c))
+                        .collect(Collectors.joining()));
     }
 }

@@ -4,7 +4,7 @@ import me.tongfei.progressbar.ProgressBar;
 import me.tongfei.progressbar.ProgressBarBuilder;
 import org.jspecify.annotations.Nullable;
 
-/** How far a long command is, on the error output of a terminal; says nothing elsewhere. */
+/** Shows a progress bar on standard error if there is a terminal, and nothing otherwise. */
 final class Progress implements AutoCloseable {
     private static final int MIB = 1 << 20;
 
@@ -36,7 +36,7 @@ final class Progress implements AutoCloseable {
                         : null);
     }
 
-    @SuppressWarnings("SystemConsoleNull") // from JDK 22 on there is one without a terminal: a line more, no harm
+    @SuppressWarnings("SystemConsoleNull") // from JDK 22 on a console may exist without a terminal; an extra line is harmless
     private static boolean isTerminal() {
         return System.console() != null;
     }

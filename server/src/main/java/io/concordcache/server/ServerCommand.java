@@ -26,13 +26,13 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Spec;
 
-/** A member in a process of its own. */
+/** Runs a member as a standalone process. */
 @Command(
         name = "server",
         description = {
-            "Runs a member until it is told to end (SIGTERM, SIGINT).",
-            "Each option is a setting, and can also be given by a file (--config) or an environment variable, as"
-                    + " CONCORD_MEMBERS for --members; docs/settings.md says more of each."
+            "Runs a member until it receives SIGTERM or SIGINT.",
+            "Each option is a setting, which can also come from a file (--config) or an environment variable, such as"
+ + " CONCORD_MEMBERS for --members. See docs/settings.md."
         },
         footerHeading = "%nExamples:%n",
         footer = {
@@ -51,7 +51,7 @@ final class ServerCommand implements Callable<Integer> {
     @Mixin
     private SettingsFile file = new SettingsFile();
 
-    /** The command with an option for each setting. */
+    /** Creates the command with an option for each setting. */
     static CommandLine commandLine() {
         CommandLine command = new CommandLine(new ServerCommand());
         OPTIONS.values()
@@ -67,7 +67,7 @@ final class ServerCommand implements Callable<Integer> {
         return command;
     }
 
-    /** What the command line says, by the keys of the settings. */
+    /** Returns the options that were given, by setting key. */
     private Map<String, String> given() {
         Map<String, String> given = new LinkedHashMap<>();
         OPTIONS.forEach((key, option) -> {
@@ -113,7 +113,9 @@ final class ServerCommand implements Callable<Integer> {
         return 0;
     }
 
-    /** If the SDK of OpenTelemetry lies on the class path, it is there to be used, unless the user says otherwise. */
+    /**
+     * Enables autoconfiguration of an OpenTelemetry SDK on the class path, unless the user has configured otherwise.
+     */
     private static void letTracingConfigureItself() {
         if (System.getenv("OTEL_JAVA_GLOBAL_AUTOCONFIGURE_ENABLED") == null) {
             System.getProperties().putIfAbsent("otel.java.global-autoconfigure.enabled", "true");

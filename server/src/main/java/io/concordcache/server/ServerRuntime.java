@@ -61,7 +61,7 @@ final class ServerRuntime implements AutoCloseable {
         return closing;
     }
 
-    /** Null if there is no admin port. */
+    /** Returns the URL of the admin port, or null if there is none. */
     synchronized @Nullable String adminUrl() {
         return admin == null ? null : admin.url();
     }

@@ -8,26 +8,26 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 
-/** The file of settings that a process was started with. */
+/** The {@code --config} option. */
 final class SettingsFile {
     @Option(
             names = "--config",
             paramLabel = "FILE",
             defaultValue = "${env:CONCORD_CONFIG}",
-            description = "file of settings; variables and options count more (CONCORD_CONFIG)")
+            description = "configuration file; environment variables and options override it (CONCORD_CONFIG)")
     private @Nullable String path;
 
-    /** Null for none. */
+    /** Returns the file's path, or null if none is given. */
     @Nullable
     String path() {
         return path;
     }
 
     /**
-     * Looks at each option by itself.
+     * Validates each option in isolation.
      *
-     * @param options by the keys of their settings
-     * @throws ParameterException if one is wrong, for which the exit code is that of a wrong command line
+     * @param options the values by setting key
+     * @throws ParameterException if one is invalid, which yields the exit code of a usage error
      */
     static void checkOptions(CommandSpec spec, Map<String, String> options) {
         try {

@@ -11,6 +11,6 @@ abstract class SingleServerCommand extends TargetCommand {
         }
     }
 
-    /** Does the work, and returns the exit code. */
+    /** Runs the command and returns the exit code. */
     abstract int run(AdminClient server);
 }

@@ -4,6 +4,7 @@ import io.concordcache.raft.client.AdminClient;
 import io.concordcache.raft.client.ClientStore;
 import io.concordcache.raft.config.CommandSettings;
 import io.concordcache.raft.config.SettingsLoader;
+import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.CacheInfo;
 import io.concordcache.raft.settings.ClientSettings;
 import java.time.Duration;
@@ -16,7 +17,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** Which cluster a command is for, and how its answer is printed. */
+/** The options that say which cluster a command connects to and how it prints its result. */
 final class Target {
     @Spec(Spec.Target.MIXEE)
     private CommandSpec spec;
@@ -27,13 +28,13 @@ final class Target {
     @Option(
             names = "--servers",
             paramLabel = "HOST:PORT",
-            description = "members to ask, separated by commas (127.0.0.1:7800; CONCORD_SERVERS)")
+            description = "servers to connect to, separated by commas (127.0.0.1:7800; CONCORD_SERVERS)")
     private @Nullable List<String> servers;
 
     @Option(names = "--cluster-name", description = "name of the cluster (concord; CONCORD_CLUSTER_NAME)")
     private @Nullable String clusterName;
 
-    @Option(names = "--timeout", defaultValue = "5s", description = "how long to wait (${DEFAULT-VALUE})")
+    @Option(names = "--timeout", defaultValue = "5s", description = "operation timeout (${DEFAULT-VALUE})")
     private Duration timeout;
 
     @Option(names = "--output", defaultValue = "table", description = "table or json (${DEFAULT-VALUE})")
@@ -45,11 +46,11 @@ final class Target {
     @Option(
             names = "--token-file",
             paramLabel = "FILE",
-            description = "whose first line is the token to show to the members (CONCORD_TOKEN_FILE; the token itself"
+            description = "file whose first line is the access token (CONCORD_TOKEN_FILE; the token itself"
                     + " only as CONCORD_TOKEN_VALUE); needs --tls")
     private @Nullable String tokenFile;
 
-    /** By the keys of the settings. */
+    /** Returns the options that were given, by setting key. */
     private Map<String, String> given() {
         Map<String, @Nullable String> all = new LinkedHashMap<>();
         all.put("servers", servers == null ? null : String.join(",", servers));
@@ -92,7 +93,7 @@ final class Target {
         return new Output(spec.commandLine().getOut(), format);
     }
 
-    /** Explains a failure on the error output. */
+    /** Prints a message to standard error. */
     void printError(String message) {
         spec.commandLine().getErr().println("concord: " + message);
         spec.commandLine().getErr().flush();
@@ -101,9 +102,18 @@ final class Target {
     static CacheInfo cache(ClientStore store, String name) {
         CacheInfo info = store.cache(name);
         if (info == null) {
-            throw new Main.NotFoundException(
-                    "there is no cache '" + name + "'; make it by concord cache create " + name);
+            throw new Main.NotFoundException("there is no cache '" + name + "'; " + missingCacheHint(store, name));
         }
         return info;
+    }
+
+    private static String missingCacheHint(ClientStore store, String name) {
+        return store.caches().stream()
+                .map(cache -> cache.definition().name())
+                .filter(cache -> CacheDefinition.isRegion(cache)
+                        && cache.substring(cache.indexOf(':') + 1).equals(name))
+                .findFirst()
+                .map(cache -> "the Hibernate region of this name is the cache '" + cache + "'")
+                .orElse("create it with: concord cache create " + name);
     }
 }

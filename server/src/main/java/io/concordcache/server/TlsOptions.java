@@ -4,7 +4,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The certificates of a command, as the settings {@code tls.…} have them. */
+/** The TLS options of a command, which correspond to the settings {@code tls.…}. */
 final class TlsOptions {
     @Option(names = "--tls", description = "use TLS (CONCORD_TLS_ENABLED)")
     private @Nullable Boolean enabled;
@@ -12,7 +12,7 @@ final class TlsOptions {
     @Option(
             names = "--tls-certificate",
             paramLabel = "FILE",
-            description = "own certificate, and those between it and its authority (CONCORD_TLS_CERTIFICATE)")
+            description = "client certificate, followed by its intermediate CAs (CONCORD_TLS_CERTIFICATE)")
     private @Nullable String certificate;
 
     @Option(names = "--tls-key", paramLabel = "FILE", description = "its private key (CONCORD_TLS_KEY)")
@@ -21,24 +21,24 @@ final class TlsOptions {
     @Option(
             names = "--tls-keystore",
             paramLabel = "FILE",
-            description = "PKCS #12 with both, in place of the two (CONCORD_TLS_KEYSTORE)")
+            description = "PKCS #12 keystore, instead of certificate and key (CONCORD_TLS_KEYSTORE)")
     private @Nullable String keystore;
 
     @Option(
             names = "--tls-keystore-password-file",
             paramLabel = "FILE",
             description =
-                    "password of the store, or of an encrypted key (CONCORD_TLS_KEYSTORE_PASSWORD_FILE; the password"
+                    "file with the password of the keystore or of an encrypted key (CONCORD_TLS_KEYSTORE_PASSWORD_FILE; the password"
                             + " itself only as CONCORD_TLS_KEYSTORE_PASSWORD)")
     private @Nullable String passwordFile;
 
     @Option(
             names = "--tls-trust",
             paramLabel = "FILE",
-            description = "authorities that others must be signed by (CONCORD_TLS_TRUST)")
+            description = "trusted CA certificates (CONCORD_TLS_TRUST)")
     private @Nullable String trust;
 
-    /** Adds what is given, by the keys of the settings. */
+    /** Adds the options by setting key; those that were not given are null. */
     void addTo(Map<String, @Nullable String> settings) {
         settings.put("tls.enabled", enabled == null ? null : enabled.toString());
         settings.put("tls.certificate", certificate);

@@ -39,17 +39,16 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Commands that carry the entries of one cache out and in, as lines of JSON: see {@link EntryLine}. */
+/** The commands that export and import the entries of one cache as JSON lines; see {@link EntryLine}. */
 final class TransferCommands {
-    private static final int AT_ONCE = 500;
+    private static final int BATCH_SIZE = 500;
 
     private TransferCommands() {}
 
     @picocli.CommandLine.Command(
             name = "export",
             description =
-                    "Writes the entries of a cache to a file, one JSON object in a line, in no order and not as of one"
-                            + " moment.",
+                    "Writes the entries of a cache to a file, one JSON object per line. Not a point-in-time copy.",
             footerHeading = "%nExamples:%n",
             footer = "  concord export orders orders.jsonl")
     static final class Export extends CacheCommand {
@@ -68,7 +67,7 @@ final class TransferCommands {
                     progress.at(count);
                 }
             } catch (FileAlreadyExistsException e) {
-                throw new IllegalArgumentException(file + " exists already; choose another name or remove it", e);
+                throw new IllegalArgumentException(file + " already exists; choose another name or remove it", e);
             } catch (IOException e) {
                 throw new IllegalArgumentException(file + " cannot be written: " + e, e);
             }
@@ -77,7 +76,7 @@ final class TransferCommands {
 
         private static List<Bytes> next(Iterator<Bytes> keys) {
             List<Bytes> some = new ArrayList<>();
-            while (keys.hasNext() && some.size() < AT_ONCE) {
+            while (keys.hasNext() && some.size() < BATCH_SIZE) {
                 some.add(keys.next());
             }
             return some;
@@ -107,10 +106,10 @@ final class TransferCommands {
     @picocli.CommandLine.Command(
             name = "import",
             description = {
-                "Puts the entries of a file that was exported, or written by others, into a cache.",
-                "The file holds JSON objects, one in a line or in an array:",
+                "Loads entries from a JSON file, such as an export, into a cache.",
+                "The file holds JSON objects, one per line or in an array:",
                 "  {\"key\":\"order-17\",\"value\":{\"long\":42},\"ttl-ms\":60000}",
-                "An entry without ttl-ms gets the cache's time to live."
+                "Keys and values are converted to the cache's declared types. An entry without ttl-ms gets the cache's TTL."
             },
             footerHeading = "%nExamples:%n",
             footer = {"  concord import orders orders.jsonl", "  concord import visits visits.jsonl --key-type long"})
@@ -137,13 +136,12 @@ final class TransferCommands {
         int run(ClientStore store) {
             try (BufferedReader text = TextFile.open(file)) {
                 CacheInfo cache = Target.cache(store, cacheName);
-                EntryText.KeyType type = keyType == null ? EntryText.declaredKeyType(cache.definition()) : keyType;
                 Map<Bytes, Command.Write> batch = new LinkedHashMap<>();
                 EntryTexts texts = new EntryTexts(text);
-                for (EntryLine entry = next(texts, type); entry != null; entry = next(texts, type)) {
+                for (EntryLine entry = next(texts, cache); entry != null; entry = next(texts, cache)) {
                     Mutation put = new Mutation.Put(entry.value(), expiry(entry, cache.definition()));
                     batch.put(entry.key(), new Command.Write(cache.id(), entry.key(), Condition.ANY, put));
-                    if (batch.size() == AT_ONCE) {
+                    if (batch.size() == BATCH_SIZE) {
                         send(store, cache, batch);
                     }
                 }
@@ -160,7 +158,7 @@ final class TransferCommands {
             }
         }
 
-        /** An imported entry counts as new, so it does not inherit the deadline of one that it replaces. */
+        /** Treats an imported entry as new, so it does not inherit the deadline of one that it replaces. */
         private Expiry expiry(EntryLine entry, CacheDefinition cache) {
             Long millisLeft = entry.millisLeft();
             if (millisLeft != null) {
@@ -185,10 +183,10 @@ final class TransferCommands {
             }
         }
 
-        private @Nullable EntryLine next(EntryTexts texts, EntryText.@Nullable KeyType type) throws IOException {
+        private @Nullable EntryLine next(EntryTexts texts, CacheInfo cache) throws IOException {
             try {
                 String text = texts.next();
-                return text == null ? null : EntryLine.read(text, type, field -> warnOfField(field, texts.line()));
+                return text == null ? null : EntryLine.read(text, cache.definition(), keyType, field -> warnOfField(field, texts.line()));
             } catch (IllegalArgumentException e) {
                 throw new IllegalArgumentException(
                         file + ", line " + texts.line() + ": " + e.getMessage() + soFar(), e);

@@ -1,4 +1,6 @@
-/** The standalone member and the command line. The only room that knows picocli. */
+/**
+ * The standalone server and the command line; the only package that uses picocli. Internal: not part of the public API.
+ */
 @NullMarked
 package io.concordcache.server;
 

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Commands of those who have a role, by a token, and of those who have none. */
+/** Commands with a token that grants a role, and without one. */
 @Timeout(120)
 class AccessCommandsTest {
     private static final String TOKEN = "0123456789-0123456789";

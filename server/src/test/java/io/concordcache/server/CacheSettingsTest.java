@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A cache's bounds and TTL among the settings of a server, those of applications, code and commands. */
+/** The precedence of server settings, application settings, code and commands for a cache's bounds and TTL. */
 @Timeout(60)
 class CacheSettingsTest {
     private static String address;

@@ -28,7 +28,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import picocli.CommandLine;
 
-/** The commands, against a server alone. */
+/** The commands, against a single server. */
 class CommandsTest {
     private static Member member;
     private static MemberStore server;
@@ -198,7 +198,7 @@ class CommandsTest {
         assertThat(run("cache list")).isZero();
         assertThat(out()).containsOnlyOnce("bounded").containsPattern("bounded +1 +unlimited +unlimited");
         assertThat(run("cache alter bounded")).isEqualTo(1);
-        assertThat(err.toString()).contains("say what to change");
+        assertThat(err.toString()).contains("nothing to change");
         assertThat(run("cache alter bounded --max-bytes lots")).isEqualTo(1);
         assertThat(err.toString()).contains("takes a number or unlimited");
         assertThat(run("cache alter none --ttl 1m")).isEqualTo(3);
@@ -273,10 +273,10 @@ class CommandsTest {
         assertThat(run("ttl to 7 --key-type long")).isZero();
         assertThat(out()).containsPattern("ttl-ms +3[56]\\d{5}");
         assertThat(run("export from " + file)).isEqualTo(1);
-        assertThat(err.toString()).contains("exists already").hasLineCount(1);
+        assertThat(err.toString()).contains("already exists").hasLineCount(1);
         Files.writeString(file, "{\"key\":\"a\",\"value\":\"2\"}\n\nnonsense\n");
         assertThat(run("import to " + file)).isEqualTo(1);
-        assertThat(err.toString()).contains("line 3: no JSON object").hasLineCount(1);
+        assertThat(err.toString()).contains("line 3: invalid JSON object").hasLineCount(1);
         String array =
                 "[\n  {\"key\": \"ä\", \"value\": \"3\", \"ttl-ms\": null},\n  {\"key\": \"b\", \"value\": \"4\"}\n]\n";
         Files.write(file, ("\uFEFF" + array).getBytes(StandardCharsets.UTF_16LE));
@@ -307,18 +307,18 @@ class CommandsTest {
                 "nonsense | 2 | Unmatched",
                 "cache | 2 | a command is required",
                 "members add x | 2 | is no member",
-                "cache create x --ttl 5 | 2 | is no duration",
-                "cache create x --ttl PT-5M | 2 | is no duration",
+                "cache create x --ttl 5 | 2 | is not a valid duration",
+                "cache create x --ttl PT-5M | 2 | is not a valid duration",
                 "get | 2 | Missing required parameter",
                 "get nowhere k | 3 | there is no cache 'nowhere'",
                 "status --output xml | 2 | xml",
                 "status --servers 127.0.0.1:1 --timeout 300ms | 1 | no server of [127.0.0.1:1]",
-                "status --servers x | 2 | servers = 'x' (option --servers) holds 'x', which names no member",
+                "status --servers x | 2 | servers = 'x' (option --servers) contains 'x', which is not a valid member",
                 "status --tls-trust /t | 1 | tls.trust is set, but tls.enabled is false; set both (tls.trust: option",
                 "status --config /no/such.yaml | 1 | the configuration file '/no/such.yaml'",
                 "server --durability fsnc | 2 | durability = 'fsnc' (option --durability)",
                 "server --members a:1,b:1 --member a:1 --durability disk --directory /d | 1 | an odd number of members",
-                "server --admin 192.0.2.1:7900 | 1 | needs TLS (--tls) and a file of roles (--access-file)",
+                "server --admin 192.0.2.1:7900 | 1 | needs TLS (--tls) and an access file (--access-file)",
                 "bench --threads 0 | 1 | must be positive",
             })
     void saysWhatIsWrong(String line, int code, String message) {
@@ -354,6 +354,7 @@ class CommandsTest {
 
     @Test
     void escapesJson() {
-        assertThat(Output.quote("a\"b\\c\nd")).isEqualTo("\"a\\\"b\\\\c\\u000ad\"");
+        assertThat(Output.quote("a\"b\\c\nd")).isEqualTo("\"a\\\"b\\\\c\\nd\"");
+        assertThat(Output.quote("<\ud83d\ude00\ud83d>")).isEqualTo("\"<\\ud83d\\ude00\\ud83d>\"");
     }
 }

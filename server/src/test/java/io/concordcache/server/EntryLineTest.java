@@ -3,6 +3,7 @@ package io.concordcache.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.concordcache.admin.CacheText;
 import io.concordcache.admin.EntryText;
 import io.concordcache.raft.core.Bytes;
 import java.io.IOException;
@@ -22,7 +23,7 @@ class EntryLineTest {
     }
 
     private static EntryLine read(String line) {
-        return EntryLine.read(line, null, field -> {});
+        return EntryLine.read(line, CacheText.definition("untyped", null, null, null), null, field -> {});
     }
 
     @Test
@@ -61,21 +62,21 @@ class EntryLineTest {
             delimiter = '|',
             quoteCharacter = '`',
             value = {
-                "x | no JSON object",
-                "[] | no JSON object",
+                "x | invalid JSON object",
+                "[] | invalid JSON object",
                 "{\"key\":\"k\"} | needs a key and a value",
-                "{\"key\":\"k\",\"value\":\"v\"} x | no JSON object",
-                "{\"key\":\"k\",\"value\":1} | the value must be a text, or an object with long, int or base64, not a number",
-                "{\"key\":null,\"value\":\"v\"} | the key must be a text",
+                "{\"key\":\"k\",\"value\":\"v\"} x | invalid JSON object",
+                "{\"key\":\"k\",\"value\":1} | the value must be a string, or an object with long, int or base64, not a number",
+                "{\"key\":null,\"value\":\"v\"} | the key must be a string",
                 "{\"key\":\"k\",\"value\":{\"long\":1.5}} | long must be a whole number of at most 64 bits, not 1.5",
                 "{\"key\":\"k\",\"value\":{\"int\":3000000000}} | int must be a whole number of at most 32 bits",
                 "{\"key\":\"k\",\"value\":{}} | the value is an empty object",
                 "{\"key\":\"k\",\"value\":{\"int\":1,\"long\":1}} | the value has more than one type",
                 "{\"key\":\"k\",\"value\":\"v\",\"ttl-ms\":true} | ttl-ms must be a whole number, not true or false",
-                "{\"key\":\"k\" \"value\":\"v\"} | a quote, comma, colon or bracket is missing or too much, at or after 'key'",
-                "{\"key\":\"k\",\"value\":\"v | it is cut off",
-                "{\"key\":\"k\",\"value\":{\"float\":1}} | unknown type 'float'; known are long, int, base64",
-                "{\"key\":\"k\",\"value\":{\"base64\":\"#\"}} | this is no base64",
+                "{\"key\":\"k\" \"value\":\"v\"} | missing or unexpected quote, comma, colon or bracket, at or after 'key'",
+                "{\"key\":\"k\",\"value\":\"v | it is truncated",
+                "{\"key\":\"k\",\"value\":{\"float\":1}} | unknown type 'float'; expected one of long, int, base64",
+                "{\"key\":\"k\",\"value\":{\"base64\":\"#\"}} | invalid base64",
                 "{\"key\":\"k\",\"value\":\"v\",\"ttl-ms\":0} | ttl-ms must be positive",
                 "{\"key\":17,\"value\":\"v\"} | add --key-type"
             })
@@ -127,9 +128,9 @@ class EntryLineTest {
             delimiter = '|',
             quoteCharacter = '`',
             value = {
-                "{A}#{A#{A}#{A} | 2 | cut off",
-                "{A}#{\"key\":\"k#{A} | 2 | cut off",
-                "{A}#x{A} | 2 | no JSON object",
+                "{A}#{A#{A}#{A} | 2 | truncated",
+                "{A}#{\"key\":\"k#{A} | 2 | truncated",
+                "{A}#x{A} | 2 | invalid JSON object",
                 "[{A}#{A}] | 2 | a comma is missing",
                 "[{A},#{A} | 2 | its ] is missing",
             })

@@ -67,7 +67,7 @@ class FlagsTest {
         }
     }
 
-    /** What it prints, also of errors. */
+    /** Runs a command and returns its standard output and error. */
     private static String run(String address, String command) {
         StringWriter printed = new StringWriter();
         PrintWriter writer = new PrintWriter(printed, true);

@@ -45,7 +45,7 @@ class FullStoreCommandsTest {
         return stores.store().size(id(cache));
     }
 
-    /** A file of so many entries of 1 KB. */
+    /** Writes a file with this many entries of 1 KB. */
     private Path entries(int count) throws IOException {
         return Files.write(
                 directory.resolve(count + ".jsonl"),

@@ -22,7 +22,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Commands, files and URIs that the manual shows are ones that the server takes. */
+/** Checks that the server accepts the commands, files and URIs that the manual shows. */
 class ManualTest {
     static final Path ROOT = Path.of("").toAbsolutePath().getParent();
     private static final Pattern COMMAND =
@@ -50,7 +50,7 @@ class ManualTest {
                 .toList();
     }
 
-    /** The block of a page that starts so. */
+    /** Returns the code block of a page that starts with this text. */
     static String block(String page, String language, String start) throws IOException {
         for (MatchResult each :
                 BLOCK.matcher(Files.readString(ROOT.resolve(page))).results().toList()) {

@@ -26,7 +26,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The manual's server for other machines: its commands run as they stand there, and it answers and logs what stands there. */
+/**
+ * Runs the manual's recipe for a server with TLS and roles verbatim, and checks the documented responses and log lines.
+ */
 @Timeout(120)
 @Tag("system")
 class ProtectedServerTest {
@@ -62,7 +64,7 @@ class ProtectedServerTest {
         member = "127.0.0.1:" + free.get(0);
         String admin = "127.0.0.1:" + free.get(1);
         String command = ManualTest.block(ADMIN, "text", "concord server --admin 0.0.0.0");
-        // The host a is this server, and every other one is a port where nobody listens.
+        // Host a is this server; every other host maps to a closed port.
         Files.write(
                 directory.resolve(".curlrc"),
                 List.of(
@@ -122,7 +124,7 @@ class ProtectedServerTest {
     private static ProcessBuilder bash(String script) {
         ProcessBuilder builder = new ProcessBuilder("bash", "-c", script).directory(directory.toFile());
         builder.environment().put("CURL_HOME", directory.toString());
-        // The tests have the SDK of OpenTelemetry on their class path, and the server has not.
+        // The tests have the OpenTelemetry SDK on their class path, but the server must not.
         builder.environment().put("OTEL_JAVA_GLOBAL_AUTOCONFIGURE_ENABLED", "false");
         return builder;
     }
@@ -134,14 +136,14 @@ class ProtectedServerTest {
         return said;
     }
 
-    /** Runs the manual's request for the status, or the same for something else. */
+    /** Runs the manual's status request, optionally for another path. */
     private static String curl(String options, String path) throws Exception {
         String command = ManualTest.block(ADMIN, "sh", "curl -H \"Authorization: ");
         return run("token=$(cat token)\n"
                 + command.replace("curl ", "curl " + options).replace("/v1/status", path));
     }
 
-    /** Runs a command with the certificate that is an administrator's in the manual. */
+    /** Runs a command with the manual's administrator certificate. */
     private static void concord(String line) {
         List<String> words = new ArrayList<>(List.of(line.split(" ")));
         words.addAll(List.of("--servers", member, "--tls"));
@@ -156,7 +158,7 @@ class ProtectedServerTest {
         assertThat(code).as("%s says: %s", line, said).isZero();
     }
 
-    /** A pattern for lines like this sample: they may have other numbers, and anything in place of the ellipsis. */
+    /** Returns a pattern for lines like this sample, with any numbers and any text in place of the ellipsis. */
     private static String like(String sample) {
         return "(?m)"
                 + Pattern.quote(sample).replaceAll("\\d+", "\\\\E\\\\d+\\\\Q").replace("…", "\\E.+\\Q") + "$";
@@ -170,7 +172,7 @@ class ProtectedServerTest {
     @Test
     void healthIsToldAsTheManualShows() throws Exception {
         String sample = ManualTest.block(ADMIN, "json", "{\"healthy\"").strip();
-        // The manual's member follows b, and this one leads.
+        // The manual's member follows b, but this one is the leader.
         String leads = sample.replace("\"role\":\"follower\",\"leader\":\"b\"", "\"role\":\"leader\",\"leader\":\"a\"");
         assertThat(curl("", "/health/ready")).matches(like(leads));
     }
@@ -183,7 +185,7 @@ class ProtectedServerTest {
         List<String> samples = Files.readString(ManualTest.ROOT.resolve(SECURITY))
                 .lines()
                 .filter(line -> line.startsWith("who="))
-                .map(line -> line.replace("token anna", "token nightly-job")) // who has a token here
+                .map(line -> line.replace("token anna", "token nightly-job")) // authenticates by token here
                 .toList();
         assertThat(samples).hasSize(2);
         await().atMost(PATIENCE)

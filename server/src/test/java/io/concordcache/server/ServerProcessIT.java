@@ -32,7 +32,7 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Servers and commands as users start them: by the script. */
+/** Runs servers and commands through the start script, as users do. */
 @DisabledOnOs(value = OS.WINDOWS, disabledReason = "signals the JVM that the shell script becomes")
 @Timeout(180)
 class ServerProcessIT {
@@ -222,7 +222,7 @@ class ServerProcessIT {
     void serversStartFromAnArchiveOfTheirClasses() throws Exception {
         javaOptions = "-Xmx200m"; // other options turn the archive off
         Path folder = Path.of(CONCORD).resolveSibling("../cache").normalize();
-        for (int i = 0; i < 2; i++) { // the second makes it, if no other test has
+        for (int i = 0; i < 2; i++) { // the second start builds it, unless another test has
             assertThat(run("--version").err()).isEmpty();
         }
         // The archive is built at the lowest priority, so frequent polls would starve it.

@@ -24,7 +24,9 @@ import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/** How {@code bin/concord} finds its jars and makes its CDS archive, with a JVM that only records how it is called. */
+/**
+ * Checks how {@code bin/concord} finds its jars and builds its CDS archive, with a fake JVM that records its arguments.
+ */
 @DisabledOnOs(value = OS.WINDOWS, disabledReason = "runs a POSIX shell script")
 @Timeout(60)
 class StartScriptTest {
@@ -107,7 +109,7 @@ class StartScriptTest {
         return builder.start();
     }
 
-    /** What the JVM of the command was called with; nobody else may say anything. */
+    /** Returns the arguments of the command's JVM, and checks that there is no other output. */
     private static String said(Process process) throws IOException, InterruptedException {
         String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         assertThat(process.waitFor(30, TimeUnit.SECONDS)).isTrue();
@@ -119,7 +121,7 @@ class StartScriptTest {
         return said(start("-Xmx200m", List.of()));
     }
 
-    /** The first start only notes that there was one, beside the program. */
+    /** The first start only leaves a marker file in the installation. */
     private void runFirst() throws IOException, InterruptedException {
         int before = wanted();
         assertThat(run()).doesNotContain(ARCHIVE);
@@ -277,7 +279,7 @@ class StartScriptTest {
     void onlyWhatEndsSoonDoesWithoutTheBestCode() throws Exception {
         String soon = "-XX:TieredStopAtLevel=1";
         assertThat(said(start("-XX:TieredStopAtLevel=4", List.of(), "status")))
-                .containsSubsequence(soon, "-XX:TieredStopAtLevel=4"); // the last counts
+                .containsSubsequence(soon, "-XX:TieredStopAtLevel=4"); // the last option wins
         assertThat(said(start("", List.of(), "server"))).doesNotContain(soon);
         assertThat(said(start("", List.of(), "import"))).doesNotContain(soon);
     }
@@ -300,7 +302,7 @@ class StartScriptTest {
         assertThat(run()).doesNotContain("-XX:MaxGCPauseMillis");
     }
 
-    /** Makes the distribution read-only, also for root, who is somebody else then. */
+    /** Makes the distribution read-only; root runs the script as another user. */
     private List<String> asSomebodyElse() throws IOException {
         allow(home, "r-xr-xr-x");
         if (!Files.isWritable(home)) {

@@ -24,7 +24,7 @@ class UsageErrorsTest {
                 "server --xyz | Unknown option: '--xyz' | concord server",
                 "server --durabilty disk | --durability | concord server",
                 "server --durability fsnc | durability = 'fsnc' | concord server",
-                "cache create x --ttl 5 | is no duration | concord cache create",
+                "cache create x --ttl 5 | is not a valid duration | concord cache create",
                 "get | Missing required parameter | concord get",
                 "staus | concord status | concord"
             })

@@ -9,8 +9,10 @@ import io.concordcache.raft.client.ClientStore;
 import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.CacheInfo;
 import io.concordcache.raft.core.Command;
+import io.concordcache.raft.core.Condition;
 import io.concordcache.raft.core.Entry;
 import io.concordcache.raft.core.Expiry;
+import io.concordcache.raft.core.Mutation;
 import io.concordcache.raft.member.SmallStores;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.ReadLevel;
@@ -18,6 +20,7 @@ import io.concordcache.raft.store.RequestRejectedException;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.math.BigDecimal;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -196,7 +199,7 @@ class WriteCommandsTest {
             assertThat(store.size(store.cache(cache).id())).isOne();
         }
         assertThat(importLines("Integer", "{'key':3000000000,'value':'v'}")).isOne();
-        assertThat(err.toString()).contains("line 1", "no key of type int");
+        assertThat(err.toString()).contains("line 1", "not a valid java.lang.Integer");
 
         UUID id = new UUID(1, 2);
         create("ids", "key-type", UUID.class.getName());
@@ -225,7 +228,7 @@ class WriteCommandsTest {
 
             assertThat(run("get " + cache + " abc")).isOne();
             assertThat(err.toString())
-                    .contains("'abc'", key.getClass().getName(), "key type string")
+                    .contains("'abc'", key.getClass().getName(), "to read or remove", "key type string")
                     .hasLineCount(1);
         }
     }
@@ -239,6 +242,67 @@ class WriteCommandsTest {
 
         assertThat(err.toString()).contains("java.lang.Integer").hasLineCount(1);
         assertThat(EntryText.read(entry("counts", "k").value())).isEqualTo(5);
+    }
+
+    @Test
+    void importConvertsValuesToTheValueTypeOfTheCache() throws IOException {
+        for (Object value : List.of("7", 7, 7L, (short) 7, 7.0, 7f, new BigDecimal(7))) {
+            String cache = "of" + value.getClass().getSimpleName();
+            create(cache, "value-type", value.getClass().getName());
+            for (String json : List.of("7", "'7'", "{'long':7}", "{'int':7}")) {
+                assertThat(importLines(cache, "{'key':'k','value':" + json + "}"))
+                        .as(err::toString)
+                        .isZero();
+                assertThat(EntryText.read(entry(cache, "k").value())).as(json).isEqualTo(value);
+            }
+        }
+    }
+
+    @Test
+    void importRejectsAValueThatDoesNotFitTheValueType() throws IOException {
+        create("ints", "value-type", Integer.class.getName());
+
+        for (String json : List.of("1.5", "'seven'", "true", "{'long':3000000000}")) {
+            assertThat(importLines("ints", "{'key':'k','value':" + json + "}")).isOne();
+            assertThat(err.toString()).contains("line 1", "not a valid java.lang.Integer");
+        }
+        assertThat(entry("ints", "k")).isNull();
+    }
+
+    @Test
+    void anExportOfATypedCacheIsImportedUnchanged() {
+        for (Object value : List.of("7", 7, 7L, Double.NaN, true, new BigDecimal("7.10"), new UUID(1, 2))) {
+            String cache = "exported" + value.getClass().getSimpleName();
+            create(cache, "value-type", value.getClass().getName());
+            Mutation put = new Mutation.Put(EntryText.value(value), Expiry.ETERNAL);
+            store.execute(new Command.Write(store.cache(cache).id(), EntryText.value(1L), Condition.ANY, put));
+            String target = " " + cache + " " + directory.resolve(cache);
+
+            assertThat(run("export" + target)).isZero();
+            assertThat(run("cache clear --yes " + cache)).isZero();
+            assertThat(run("import" + target)).as(err::toString).isZero();
+
+            assertThat(entry(cache, 1L).value()).isEqualTo(EntryText.value(value));
+        }
+    }
+
+    @Test
+    void importConvertsATaggedKeyToTheKeyTypeOfTheCache() throws IOException {
+        create("intKeys", "key-type", Integer.class.getName());
+
+        assertThat(importLines("intKeys", "{'key':{'long':7},'value':'v'}")).isZero();
+
+        assertThat(entry("intKeys", 7)).isNotNull();
+    }
+
+    @Test
+    void aMissingCacheNamesTheHibernateRegionOfThatName() {
+        create("hibernate:books");
+
+        assertThat(run("cache describe books")).isEqualTo(Main.NOT_FOUND);
+        assertThat(err.toString()).contains("'hibernate:books'").doesNotContain("cache create");
+        assertThat(run("cache describe authors")).isEqualTo(Main.NOT_FOUND);
+        assertThat(err.toString()).contains("concord cache create authors");
     }
 
     @Test

@@ -45,7 +45,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Three members, the admin port of one, and its console in Chromium without a window. */
+/** Three members, the admin port of one, and its console in headless Chromium. */
 @Timeout(300)
 abstract class ConsoleFixture {
     static final String CHROMIUM = System.getProperty("console.chromium", "/usr/bin/chromium");
@@ -133,7 +133,7 @@ abstract class ConsoleFixture {
         page = context.newPage();
         page.onPageError(complaints::add);
         page.onConsoleMessage(message -> {
-            // Chromium tells by itself of answers such as 401, and of none, which the page tells of too.
+            // Chromium itself logs responses such as 401 and failed requests, which the page reports too.
             if (message.type().equals("error")
                     && !message.text().startsWith("Failed to load resource: the server responded")
                     && !message.text().startsWith("Failed to load resource: net::ERR_")) {
@@ -203,13 +203,13 @@ abstract class ConsoleFixture {
                 AriaRole.BUTTON, new Locator.GetByRoleOptions().setName(name).setExact(true));
     }
 
-    /** Only the leader measures how long entries take. */
+    /** Only the leader measures log latency. */
     void leadHere() {
         within(page.locator("#member-rows .role-leader")).hasCount(1);
         Locator first = row("member-rows", members.get(0).address());
         if (!first.locator(".role-leader").isVisible()) {
             button(first, "Make leader").click();
-            button(page.locator("#confirm"), "Go on").click();
+            button(page.locator("#confirm"), "Continue").click();
         }
         within(page.locator("#health")).hasText(Pattern.compile("healthy, leader a for .*"));
     }

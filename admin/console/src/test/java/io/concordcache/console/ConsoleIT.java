@@ -25,7 +25,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** The console as people use it, in Chromium without a window. */
+/** Drives the console in headless Chromium. */
 class ConsoleIT extends ConsoleFixture {
     @Test
     void showsTheClusterAndItsCaches() {
@@ -96,12 +96,12 @@ class ConsoleIT extends ConsoleFixture {
     @Test
     void aWrongTokenIsSaidToBeSoAndAskedForAgain() {
         Locator why = page.locator("#ask-token-why");
-        within(why).hasText("This server wants one.");
+        within(why).hasText("This server requires a token.");
         page.locator("#ask-token input").fill("wrong");
         page.keyboard().press("Enter");
-        within(why).hasText("This server does not know that token. Try another.");
+        within(why).hasText("This server rejected the token. Try another.");
         page.keyboard().press("Escape");
-        within(page.locator("#state")).containsText("shows nothing without a token that it knows");
+        within(page.locator("#state")).containsText("requires a valid token");
         page.locator("#token").click();
         sign("boss-token");
         within(page.locator("#me")).hasText("token anna");
@@ -145,11 +145,11 @@ class ConsoleIT extends ConsoleFixture {
         page.locator("#look-up [name=cache]").selectOption("sessions");
         page.locator("#look-up [name=key]").fill("sessions-7");
         page.keyboard().press("Enter");
-        within(page.locator("#entry-value")).hasText("value <b>7</b>"); // as text, not as a part of the page
+        within(page.locator("#entry-value")).hasText("value <b>7</b>"); // as text, not as HTML
         within(page.locator("#entry-facts")).containsText("min");
         page.locator("#set-ttl input").fill("never");
         button(page.locator("#set-ttl"), "Set").click();
-        within(page.locator("#entry-facts")).containsText("for ever");
+        within(page.locator("#entry-facts")).containsText("no expiry");
 
         page.locator("#browse").click();
         within(page.locator("#page-rows tr")).hasCount(50);
@@ -160,12 +160,12 @@ class ConsoleIT extends ConsoleFixture {
         within(page.locator("#entry-key")).containsText("sessions-");
 
         page.locator("#delete-entry").click();
-        button(page.locator("#confirm"), "Go on").click();
+        button(page.locator("#confirm"), "Continue").click();
         within(page.locator("#entry")).isHidden();
         within(row("cache-rows", "sessions").locator("td").nth(1)).hasText("59");
         page.locator("#look-up [name=key]").fill("no such key");
         page.keyboard().press("Enter");
-        within(page.locator("#message")).hasText("there is no entry of key 'no such key' in cache 'sessions'");
+        within(page.locator("#message")).hasText("there is no entry for key 'no such key' in cache 'sessions'");
     }
 
     @Test
@@ -181,7 +181,7 @@ class ConsoleIT extends ConsoleFixture {
         within(page.locator("#confirm")).isHidden();
         within(row("cache-rows", "prices").locator("td").nth(1)).hasText("5");
         clear.click();
-        button(page.locator("#confirm"), "Go on").click();
+        button(page.locator("#confirm"), "Continue").click();
         within(row("cache-rows", "prices").locator("td").nth(1)).hasText("0");
     }
 
@@ -192,8 +192,8 @@ class ConsoleIT extends ConsoleFixture {
         Locator heir = page.locator("#member-rows tr:has(.role-follower)").first();
         String id = heir.locator("td").first().textContent();
         button(heir, "Make leader").click();
-        within(page.locator("#confirm-what")).hasText("Hand the lead to " + id + "?");
-        button(page.locator("#confirm"), "Go on").click();
+        within(page.locator("#confirm-what")).hasText("Transfer leadership to " + id + "?");
+        button(page.locator("#confirm"), "Continue").click();
         within(page.locator("#health")).hasText(Pattern.compile("healthy, leader " + id + " .*"));
         within(page.locator("#member-rows tr:has(.role-leader) td").first()).hasText(id);
     }
@@ -210,8 +210,8 @@ class ConsoleIT extends ConsoleFixture {
             within(row("member-rows", newcomer.address())).isVisible();
             within(page.locator("#add-member input")).hasValue("");
             button(row("member-rows", newcomer.address()), "Remove").click();
-            within(page.locator("#confirm-what")).containsText("End the membership of d?");
-            button(page.locator("#confirm"), "Go on").click();
+            within(page.locator("#confirm-what")).containsText("Remove the member d?");
+            button(page.locator("#confirm"), "Continue").click();
             within(page.locator("#member-rows tr")).hasCount(3);
         }
         page.locator("#add-member input").fill("nonsense");
@@ -231,7 +231,7 @@ class ConsoleIT extends ConsoleFixture {
             within(page.locator("#health")).hasText(Pattern.compile("healthy, leader .*"));
 
             own.stop("c");
-            within(state).hasText("Member c does not answer; the others read and write.");
+            within(state).hasText("Member c does not respond; the others still serve reads and writes.");
             within(row("member-rows", all.get(2).address())).containsText("unreachable");
             within(row("member-rows", all.get(2).address()).locator("td[data-label=Copies]"))
                     .hasText("–");
@@ -239,17 +239,16 @@ class ConsoleIT extends ConsoleFixture {
 
             own.stop("b");
             within(state)
-                    .hasText("Members b, c do not answer: without a majority nothing is read or written until more"
-                            + " members are back.");
+                    .hasText("Members b, c do not respond: without a quorum, reads and writes fail until more members are back.");
             within(page.locator("#health")).hasText(Pattern.compile("not healthy, .*"));
             within(page.locator("#member-rows tr")).hasCount(3);
 
             var unused = own.startMember(all.get(1));
-            within(state).hasText("Member c does not answer; the others read and write.");
+            within(state).hasText("Member c does not respond; the others still serve reads and writes.");
 
             port.close();
-            within(state).hasText(Pattern.compile("This member does not answer\\. What you see is of .*"));
-            within(page.locator("#health")).hasText("no answer");
+            within(state).hasText(Pattern.compile("This member does not respond\\. The data shown is from .*"));
+            within(page.locator("#health")).hasText("no response");
             within(page.locator("#member-rows tr")).hasCount(3);
         } finally {
             context.close();
@@ -289,11 +288,11 @@ class ConsoleIT extends ConsoleFixture {
         tabTo(page.locator("#set-ttl input"));
         page.keyboard().type("never");
         page.keyboard().press("Enter");
-        within(page.locator("#entry-facts")).containsText("for ever");
+        within(page.locator("#entry-facts")).containsText("no expiry");
 
         tabTo(clear);
         page.keyboard().press("Enter");
-        within(page.locator("#confirm button").first()).isFocused(); // what does no harm
+        within(page.locator("#confirm button").first()).isFocused(); // the harmless choice
         page.keyboard().press("Escape");
         within(clear).isFocused();
         page.keyboard().press("Enter");

@@ -10,10 +10,10 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
-/** Takes the pictures of the manual, with load so that the charts show something, if -Dconsole.pictures names a place. */
+/** Takes the manual's screenshots under load, if -Dconsole.pictures names a directory. */
 @EnabledIfSystemProperty(named = "console.pictures", matches = ".+")
 class PicturesIT extends ConsoleFixture {
-    /** Of the charts. */
+    /** Rounds of load, to fill the charts. */
     private static final int ROUNDS = 12;
 
     @Test

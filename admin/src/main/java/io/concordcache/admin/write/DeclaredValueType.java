@@ -13,26 +13,34 @@ public final class DeclaredValueType {
     /** Parsing a number takes quadratic time. */
     private static final int MAX_DIGITS = 1000;
 
-    private static final Map<String, Function<String, Object>> PARSERS = Map.of(
-            String.class.getName(), text -> text,
-            Boolean.class.getName(), DeclaredValueType::parseBoolean,
-            Integer.class.getName(), Integer::valueOf,
-            Long.class.getName(), Long::valueOf,
-            Double.class.getName(), DeclaredValueType::parseDouble,
-            BigInteger.class.getName(), text -> new BigInteger(limited(text)),
-            BigDecimal.class.getName(), text -> new BigDecimal(limited(text)),
-            UUID.class.getName(), UUID::fromString);
+    private static final Map<String, Function<String, Object>> PARSERS = Map.ofEntries(
+            Map.entry(String.class.getName(), text -> text),
+            Map.entry(Boolean.class.getName(), DeclaredValueType::parseBoolean),
+            Map.entry(Byte.class.getName(), Byte::valueOf),
+            Map.entry(Short.class.getName(), Short::valueOf),
+            Map.entry(Integer.class.getName(), Integer::valueOf),
+            Map.entry(Long.class.getName(), Long::valueOf),
+            Map.entry(Float.class.getName(), DeclaredValueType::parseFloat),
+            Map.entry(Double.class.getName(), DeclaredValueType::parseDouble),
+            Map.entry(BigInteger.class.getName(), text -> new BigInteger(limited(text))),
+            Map.entry(BigDecimal.class.getName(), text -> new BigDecimal(limited(text))),
+            Map.entry(UUID.class.getName(), UUID::fromString));
 
     private DeclaredValueType() {}
 
+    /** Returns whether the cache declares a value type that has a text form. */
+    public static boolean isParsable(CacheDefinition cache) {
+        return PARSERS.containsKey(typeName(cache));
+    }
+
     /**
-     * The text as a value of the cache's value type.
+     * Parses the text as the cache's value type.
      *
      * @param fallback the result if the cache takes values of any type, or of a type that has no text form
-     * @throws IllegalArgumentException if the text is no value of that type
+     * @throws IllegalArgumentException if the text is not a valid value of that type
      */
     public static Object parse(CacheDefinition cache, String text, Object fallback) {
-        String type = cache.attributes().getOrDefault("value-type", "");
+        String type = typeName(cache);
         Function<String, Object> parser = PARSERS.get(type);
         try {
             return parser == null ? fallback : parser.apply(text);
@@ -40,6 +48,18 @@ public final class DeclaredValueType {
             throw new IllegalArgumentException(
                     "the value is not a valid " + type + ", the value type of cache '" + cache.name() + "'", e);
         }
+    }
+
+    private static String typeName(CacheDefinition cache) {
+        return cache.attributes().getOrDefault("value-type", "");
+    }
+
+    private static float parseFloat(String text) {
+        float value = new BigDecimal(limited(text)).floatValue();
+        if (Float.isInfinite(value)) {
+            throw new IllegalArgumentException("out of range");
+        }
+        return value;
     }
 
     private static boolean parseBoolean(String text) {

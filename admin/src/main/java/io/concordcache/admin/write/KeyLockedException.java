@@ -5,10 +5,10 @@ public final class KeyLockedException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
     KeyLockedException() {
-        super("not applied: an application holds the lock of a key; try again");
+        super("not applied: an application holds the lock of a key; retry later");
     }
 
-    /** The same refusal with a more detailed message. */
+    /** Wraps a refusal with a more detailed message. */
     public KeyLockedException(String message, KeyLockedException cause) {
         super(message, cause);
     }

@@ -1,4 +1,4 @@
-/** The writes that the HTTP API and the command line share, over the store port. Internal: not part of the public API. */
+/** The writes that the HTTP API and the command line share. Internal: not part of the public API. */
 @NullMarked
 package io.concordcache.admin.write;
 

@@ -24,8 +24,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The recipes for Kubernetes, by what stands in their manifests: all pods are replaced while a client writes. Each gets a new
- * address, and all but one an empty disk.
+ * Runs the Kubernetes manifests and replaces all pods while a client writes. Each pod gets a new address, and all but
+ * one an empty disk.
  */
 @Timeout(300)
 @Tag("system")

@@ -36,13 +36,13 @@ import java.util.stream.Collectors;
 import org.awaitility.core.ConditionTimeoutException;
 
 /**
- * Plays Kubernetes: runs the containers of manifests as processes, each on a host of its own with an address that nobody had
- * before, gives them names, and asks their probes. Needs root and {@code ip}.
+ * Simulates Kubernetes: runs the containers of manifests as processes, each in its own network namespace with a fresh
+ * address, provides their host names, and calls their probes. Needs root and {@code ip}.
  *
- * <p>It does not play the image, users, limits of processor time, network policies and the scheduler.
+ * <p>Images, users, CPU limits, network policies and the scheduler are not simulated.
  */
 final class Platform implements AutoCloseable {
-    /** Of {@code ip netns}: what lies here for a host takes the place of the files in /etc. */
+    /** {@code ip netns} mounts a namespace's files from here over those in /etc. */
     private static final Path FILES_OF_HOSTS = Path.of("/etc/netns");
 
     private static final Duration PATIENCE = Duration.ofSeconds(120);
@@ -57,10 +57,10 @@ final class Platform implements AutoCloseable {
     private int used;
 
     /**
-     * One instance.
+     * A running pod.
      *
-     * @param name by which others find it
-     * @param service the name that gives the addresses of all of its kind; empty for none
+     * @param name its host name
+     * @param service the name that resolves to all pods of its kind; empty for none
      */
     private record Pod(
             String name,
@@ -73,13 +73,13 @@ final class Platform implements AutoCloseable {
 
     /**
      * @param directory for volumes and logs
-     * @param hosts how many pods there can be, those that have ended included
+     * @param hosts the maximum number of pods, including terminated ones
      */
     Platform(Path directory, int hosts) throws IOException {
         this.directory = directory;
         this.hosts = hosts;
         removeLeftovers();
-        this.network = new Network(hosts + 1); // the last one is that of the node
+        this.network = new Network(hosts + 1); // the last address is the node's
         publish();
     }
 
@@ -105,7 +105,10 @@ final class Platform implements AutoCloseable {
         return FILES_OF_HOSTS.resolve(network.in(host).get(3));
     }
 
-    /** Tells each host the names of all pods. Processes see the file that they began with, so it is not replaced. */
+    /**
+     * Writes the names of all pods to each hosts file, in place, because running processes keep the file that they
+     * started with.
+     */
     private void publish() throws IOException {
         StringBuilder names = new StringBuilder("127.0.0.1 localhost\n");
         pods.values().forEach(pod -> names.append(address(pod.host) + " " + pod.name + " " + pod.service + "\n"));
@@ -119,7 +122,7 @@ final class Platform implements AutoCloseable {
         return network.member(host).host();
     }
 
-    /** Files that containers can mount by this name, as a secret or a map of settings. */
+    /** Registers files that containers can mount by this name, as a Secret or ConfigMap. */
     void put(String name, Path files) {
         secrets.put(name, files);
     }
@@ -162,7 +165,7 @@ final class Platform implements AutoCloseable {
         return name;
     }
 
-    /** Starts a pod at a new address, and with empty volumes if it has none of before. */
+    /** Starts a pod at a new address, with empty volumes unless it has earlier ones. */
     Process start(String name, String domain, PodSpec spec, List<String> command) throws IOException {
         return start(name, domain, "", spec, command);
     }
@@ -213,7 +216,7 @@ final class Platform implements AutoCloseable {
         return "-XX:MaxRAM=" + Quantity.getAmountInBytes(limit).toBigInteger();
     }
 
-    /** Where files of the container lie on this machine. */
+    /** Maps the container's paths to this machine. */
     private static String here(String text, Map<String, String> paths) {
         String found = text;
         for (Map.Entry<String, String> path : paths.entrySet()) {
@@ -240,7 +243,7 @@ final class Platform implements AutoCloseable {
         boolean endsWithPod = spec.getVolumes().stream()
                 .anyMatch(volume -> volume.getName().equals(name) && volume.getEmptyDir() != null);
         Path own = volumes(pod).resolve(endsWithPod ? name + "-" + used : name);
-        Files.createDirectories(own.resolve("lost+found")); // as a new file system has it
+        Files.createDirectories(own.resolve("lost+found")); // as on a new file system
         return own;
     }
 
@@ -249,8 +252,8 @@ final class Platform implements AutoCloseable {
     }
 
     /**
-     * Ends the pods of a set one after the other, the last first, each when that before it is replaced. The first that ends
-     * keeps its volumes, and the others lose them.
+     * Replaces the pods of a set one at a time, in reverse order. The first to be replaced keeps its volumes; the
+     * others lose them.
      */
     void replaceAll(StatefulSet set, List<String> command) throws IOException {
         int last = set.getSpec().getReplicas() - 1;
@@ -267,7 +270,7 @@ final class Platform implements AutoCloseable {
         }
     }
 
-    /** As {@code kubectl delete pod}: it has its grace period, and its address goes with it. */
+    /** Terminates a pod with its grace period, as {@code kubectl delete pod} does, and removes its address. */
     void end(String name) throws IOException {
         Pod pod = Objects.requireNonNull(pods.remove(name));
         pod.process.destroy();
@@ -282,7 +285,7 @@ final class Platform implements AutoCloseable {
         publish();
     }
 
-    /** As when its node is lost and deleted: the pod ends without notice, and its address goes with it. */
+    /** Crashes a pod and removes its address, as when its node is lost and deleted. */
     void kill(String name) throws IOException {
         Objects.requireNonNull(pods.remove(name))
                 .process
@@ -327,7 +330,7 @@ final class Platform implements AutoCloseable {
         }
     }
 
-    /** What all pods that run have said on their error outputs. */
+    /** Returns the standard error of all running pods. */
     String logs() {
         return pods.values().stream().map(pod -> pod.name + ": " + log(pod)).collect(Collectors.joining("\n"));
     }
@@ -349,7 +352,7 @@ final class Platform implements AutoCloseable {
         } else {
             String scheme = get.getScheme() == null ? "http" : get.getScheme().toLowerCase(Locale.ROOT);
             words.addAll(network.in(hosts + 1));
-            // It does not look at certificates either.
+            // The kubelet does not verify certificates either.
             words.addAll(List.of("curl", "-fsSk", "-m", String.valueOf(probe.getTimeoutSeconds())));
             words.add(scheme + "://" + address(pod.host) + ":" + port(container, get.getPort()) + get.getPath());
         }
@@ -409,7 +412,7 @@ final class Platform implements AutoCloseable {
         try {
             Files.deleteIfExists(FILES_OF_HOSTS);
         } catch (DirectoryNotEmptyException e) {
-            // somebody else has files there
+            // the directory is still in use
         }
         network.close();
     }

@@ -27,7 +27,7 @@ import java.util.regex.Pattern;
 import org.snakeyaml.engine.v2.api.Load;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 
-/** What docs/deploy.md and the files beside it say. */
+/** Reads docs/deploy.md and the files beside it. */
 final class Recipes {
     static final Path ROOT = Path.of("").toAbsolutePath().getParent();
     static final Path DEPLOY = ROOT.resolve("docs/deploy");
@@ -46,7 +46,7 @@ final class Recipes {
             Service.class,
             StatefulSet.class);
 
-    /** The classes keep what they do not know for themselves; here that is an error. */
+    /** The model classes collect unknown fields; here they are an error. */
     private static final ObjectMapper SCHEMA = JsonMapper.builder()
             .annotationIntrospector(new JacksonAnnotationIntrospector() {
                 private static final long serialVersionUID = 1;
@@ -66,9 +66,9 @@ final class Recipes {
     }
 
     /**
-     * The objects of some YAML.
+     * Parses the objects of a YAML text.
      *
-     * @throws IllegalArgumentException if there is something that the schema of its kind does not have
+     * @throws IllegalArgumentException if an object has a field that its schema lacks
      */
     static List<HasMetadata> objects(String yaml) {
         List<HasMetadata> found = new ArrayList<>();
@@ -107,7 +107,7 @@ final class Recipes {
                 .orElseThrow();
     }
 
-    /** The YAML on the page that has this text. */
+    /** Returns the YAML block of the page that contains this text. */
     static String block(String text) throws IOException {
         return BLOCK.matcher(Files.readString(ROOT.resolve("docs/deploy.md")))
                 .results()
@@ -126,13 +126,13 @@ final class Recipes {
                 .orElseThrow(() -> new IllegalArgumentException("the page does not show how to recover a Deployment"));
     }
 
-    /** What an application has besides when the servers use TLS: a part of its pod. */
+    /** Returns the pod fragment that an application adds when the servers use TLS. */
     static PodSpec tlsOfApplications() throws IOException {
         Object part = new Load(LoadSettings.builder().build()).loadFromString(block("CONCORD_TLS_TRUST"));
         return SCHEMA.convertValue(part, PodSpec.class);
     }
 
-    /** What the image runs: its entry point and the arguments that it has if the manifest gives none. */
+    /** Returns the image's entry point and default arguments. */
     static List<String> command(Container container) throws IOException {
         Matcher lists = LIST.matcher(Files.readString(DEPLOY.resolve("Dockerfile")));
         List<List<String>> found = new ArrayList<>();
@@ -145,7 +145,7 @@ final class Recipes {
         return command;
     }
 
-    /** The value of a variable of a container, which it must have. */
+    /** Returns the value of a required environment variable of a container. */
     static String variable(Container container, String name) {
         return container.getEnv().stream()
                 .filter(variable -> variable.getName().equals(name))

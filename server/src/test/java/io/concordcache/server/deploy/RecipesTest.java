@@ -37,7 +37,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The recipes of docs/deploy: what the platforms and the product understand, and what must be the same in several files. */
+/**
+ * Checks that the platforms and the product accept the recipes of docs/deploy, and that the files agree with each
+ * other.
+ */
 class RecipesTest {
     private static final String PAGE = "docs/deploy.md";
 
@@ -70,7 +73,7 @@ class RecipesTest {
         return set(manifest).getSpec().getTemplate().getSpec().getContainers().get(0);
     }
 
-    /** As Kubernetes hands them to the first pod. */
+    /** Resolves the values as Kubernetes passes them to the first pod. */
     private static Map<String, String> variables(Container container, String pod) {
         Map<String, String> all = new TreeMap<>();
         container
@@ -241,7 +244,7 @@ class RecipesTest {
                 .contains("StateDirektory");
     }
 
-    /** What is wrong with a unit; the program that it starts is one that is there. */
+    /** Returns the problems of a unit, after replacing its program with one that exists. */
     private static String verify(Path directory, String unit) throws IOException, InterruptedException {
         Path file = Files.writeString(
                 directory.resolve("concord.service"), unit.replace("/opt/concord/bin/concord", "/bin/true"));
@@ -261,7 +264,7 @@ class RecipesTest {
         assertThat(Objects.requireNonNull(member.cluster()).members()).hasSize(3);
     }
 
-    /** Without these options Java remembers the address that a member had for half a minute. */
+    /** Without these options the JVM caches a member's old address for 30 s. */
     @ParameterizedTest
     @ValueSource(strings = {"servers.yaml", "embedded.yaml", "deployment.yaml", "client.yaml"})
     void newAddressesAreFoundAtOnce(String manifest) throws IOException {

@@ -28,9 +28,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * The application of the recipes: a client or a member, as its environment says. A member tells of its health. A client writes
- * growing numbers until its input ends; then it prints how many were acknowledged, how many of these are lost, and the longest
- * time between two.
+ * The application of the recipes: a client or a member, depending on its environment. A member serves its health. A
+ * client writes increasing numbers until its input closes; then it prints how many were acknowledged, how many of these
+ * were lost, and the longest gap between two.
  */
 final class Shop {
     static final List<String> COMMAND = List.of(
@@ -84,7 +84,7 @@ final class Shop {
             try {
                 var unused = System.in.readAllBytes();
             } catch (IOException e) {
-                // it has ended, too
+                // it has exited too
             }
             ended.set(true);
         });

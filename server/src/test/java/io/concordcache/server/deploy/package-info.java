@@ -1,4 +1,4 @@
-/** Tries the recipes of docs/deploy: by the published schemas, and on a stand-in for the platform. */
+/** Tests the recipes of docs/deploy against the published schemas and on a simulated platform. */
 @NullMarked
 package io.concordcache.server.deploy;
 

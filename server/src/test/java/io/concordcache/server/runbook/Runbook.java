@@ -35,7 +35,7 @@ final class Runbook {
         }
     }
 
-    /** What needs a test: the heading of each procedure, and the first cell of each table row. */
+    /** Returns the items that need a test: the heading of each procedure, and the first cell of each table row. */
     static List<String> items(String page) {
         List<String> items = new ArrayList<>();
         String section = "";
