@@ -242,7 +242,7 @@ class BadInputTest {
             refused(
                     IllegalArgumentException.class,
                     () -> manager.createCache(bad, new MutableConfiguration<>()),
-                    "the name of a cache");
+                    "the cache name");
             assertThat((Object) manager.getCache(bad)).isNull();
             manager.destroyCache(bad);
         }

@@ -10,8 +10,8 @@ import java.util.Comparator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the configuration says under one cache name or pattern. A null component is not set here, so a layer
- * below decides.
+ * The cache settings configured under one name or pattern. A null component is not set, so a less specific layer
+ * decides.
  *
  * @param pattern a cache name, a name with {@code *} for any characters, or {@code default} for every cache
  * @param timeToLive {@link #NO_TIME_TO_LIVE} if set to none
@@ -32,19 +32,22 @@ public record CacheLayer(
         @Nullable Duration refreshAfter,
         @Nullable ValueFormat marshaller) {
 
-    /** Stands for "set to none", as null stands for "not set". */
+    /** Means "set to none", whereas null means "not set". */
     public static final Duration NO_TIME_TO_LIVE = Duration.ofSeconds(Long.MAX_VALUE);
 
     /**
-     * The more particular one first: names, then patterns by the number of characters that are not {@code *},
-     * then the default. Equal ones by their text, so that the order of the sources decides nothing.
+     * Orders by specificity: names, then patterns by their number of characters other than {@code *}, then the default.
+     * Ties are ordered by text, so that the order of the sources does not matter.
      */
-    static final Comparator<String> MOST_PARTICULAR_FIRST = Comparator.comparing(CacheLayer::isDefault)
+    static final Comparator<String> MOST_SPECIFIC_FIRST = Comparator.comparing(CacheLayer::isDefault)
             .thenComparing(CacheLayer::isPattern)
             .thenComparing(Comparator.comparingLong(CacheLayer::literals).reversed())
             .thenComparing(Comparator.naturalOrder());
 
-    /** Whether this layer applies to the cache. A Hibernate region matches by its cache's name and by its own. */
+    /**
+     * Returns whether this layer applies to the cache. A Hibernate region matches by its cache name and by its region
+     * name.
+     */
     public boolean matches(String cacheName) {
         return isDefault(pattern)
                 || Glob.matches(pattern, cacheName)

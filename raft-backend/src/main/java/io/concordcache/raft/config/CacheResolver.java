@@ -14,14 +14,15 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides a cache's bounds and TTL among the sources that specify them (ADR 16). Each source is a {@link CacheDefinition} whose
- * {@linkplain CacheProperty#origin origins} say which values it specifies. Pure.
+ * Resolves a cache's bounds and TTL among the sources that specify them (ADR 16). Each source is a
+ * {@link CacheDefinition} whose {@linkplain CacheProperty#origin origins} say which values it specifies. Has no side
+ * effects.
  */
 public final class CacheResolver {
     /** The origin of a value that {@code concord cache alter} has set. It takes no part in the resolution, but overrides its result. */
     public static final String ALTERED = "cache alter";
 
-    /** Who specifies a value. A later one overrides an earlier one. The names begin the stored origins. */
+    /** The sources of a value, in increasing precedence. A stored origin starts with its source's label. */
     public enum Source {
         DEFAULT("default"),
         SERVER("server"),
@@ -37,7 +38,7 @@ public final class CacheResolver {
             this.origin = origin;
         }
 
-        /** The definition with this source as the origin of the value. */
+        /** Returns the definition with this source as the origin of the property. */
         public CacheDefinition mark(CacheProperty property, CacheDefinition definition) {
             return property.withOrigin(definition, origin);
         }
@@ -47,7 +48,7 @@ public final class CacheResolver {
             return property.withOrigin(definition, origin + " (" + setting + ")");
         }
 
-        /** Null if it is not recorded. */
+        /** Returns the recorded source of the property, or null. */
         private static @Nullable Source of(CacheProperty property, CacheDefinition definition) {
             String recorded = Objects.requireNonNullElse(property.origin(definition), "");
             return Arrays.stream(values())
@@ -63,7 +64,10 @@ public final class CacheResolver {
 
     private CacheResolver() {}
 
-    /** What the settings of a server or an application give a cache, the built-in defaults included. */
+    /**
+     * Returns the definition that a server's or an application's settings give a cache, including the built-in
+     * defaults.
+     */
     public static CacheDefinition specifiedBy(
             Source source, ConcordSettings settings, String cacheName, String... aliases) {
         CacheSettings values = settings.cacheSettings(cacheName, aliases);
@@ -91,7 +95,7 @@ public final class CacheResolver {
         return (isDefault ? Source.APPLICATION_DEFAULT : source).origin + " (" + setting.origin() + ")";
     }
 
-    /** Null if the built-in default applies. */
+    /** Returns the setting that decides the property, or null if the built-in default applies. */
     private static @Nullable EffectiveSetting deciding(
             ConcordSettings settings, CacheProperty property, String cacheName, String... aliases) {
         return settings.limitingLayers(cacheName, aliases)
@@ -109,13 +113,13 @@ public final class CacheResolver {
         return settings.effective().stream().filter(setting -> setting.origin().source() != Origin.Source.DEFAULT);
     }
 
-    /** Whether the cache gets this value from a setting that release 0.2.0 ignored. */
+    /** Returns whether the cache gets this value from a setting that release 0.2.0 ignored. */
     public static boolean isNewlyEffective(ConcordSettings settings, String cacheName, CacheProperty property) {
         EffectiveSetting setting = deciding(settings, property, cacheName);
         return setting != null && setting.origin().isNewlyEffective();
     }
 
-    /** The full keys that are set for the cache's name or a pattern, which leaves out {@code caches.default}. */
+    /** Returns the full keys that are set for the cache by name or pattern, excluding {@code caches.default}. */
     public static List<String> specificKeys(ConcordSettings settings, String cacheName, String... aliases) {
         List<String> layers = settings.matchingLayers(cacheName, aliases)
                 .filter(layer -> !layer.pattern().equals(SettingTable.DEFAULT_CACHE))
@@ -127,7 +131,7 @@ public final class CacheResolver {
                 .toList();
     }
 
-    /** The base, with those values of the other whose source has the higher precedence. */
+    /** Returns the base, overridden by those values of the other whose source has higher precedence. */
     public static CacheDefinition merge(CacheDefinition base, CacheDefinition other) {
         CacheDefinition merged = base;
         for (CacheProperty property : CacheProperty.values()) {
@@ -138,7 +142,7 @@ public final class CacheResolver {
         return merged;
     }
 
-    /** The values that some source specifies, which leaves out the built-in defaults. */
+    /** Returns the properties that some source specifies, excluding the built-in defaults. */
     public static List<CacheProperty> specified(CacheDefinition wanted) {
         return Arrays.stream(CacheProperty.values())
                 .filter(property -> Source.ofWanted(property, wanted) != Source.DEFAULT)
@@ -146,10 +150,10 @@ public final class CacheResolver {
     }
 
     /**
-     * What an existing cache becomes when a node opens it.
+     * Returns the new definition of an existing cache when a node opens it.
      *
-     * @param last what nodes asked for last
-     * @param inForce differs from that where the cache was altered
+     * @param last the definition that nodes last requested
+     * @param inForce the effective definition, which differs from {@code last} where the cache was altered
      */
     static CacheDefinition update(CacheDefinition last, CacheDefinition inForce, DefinitionRequest request) {
         CacheDefinition wanted = request.definition();
@@ -174,7 +178,7 @@ public final class CacheResolver {
         return next;
     }
 
-    /** The specified values that differ from those in force, whose origin is not recorded. */
+    /** Returns the specified properties whose effective value differs and has no recorded origin. */
     static List<CacheProperty> unresolved(CacheDefinition inForce, CacheDefinition wanted) {
         return specified(wanted).stream()
                 .filter(property -> property.origin(inForce) == null && !property.isSame(inForce, wanted))
@@ -182,7 +186,10 @@ public final class CacheResolver {
                 .toList();
     }
 
-    /** Without a recorded origin any other value may be of the code. A TTL counts only for later writes, but a lower bound evicts. */
+    /**
+     * Without a recorded origin, any non-default value may have come from code. A TTL affects only later writes, but a
+     * lower bound evicts.
+     */
     private static boolean replacesDefaultWithoutLoss(
             CacheProperty property, CacheDefinition last, CacheDefinition wanted) {
         return property.isSame(last, specifiedBy(Source.DEFAULT, ConcordSettings.defaults(), last.name()))

@@ -7,20 +7,20 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the configuration says about one cache, beside its JCache configuration.
+ * The resolved settings of one cache, in addition to its JCache configuration.
  *
  * @param maxEntries the bound in entries, or {@link #UNLIMITED}
- * @param maxBytes the bound in bytes of keys and values as stored, or {@link #UNLIMITED}
- * @param timeToLive the life of an entry after its creation or update, or null for no end; counts only for a
- *     cache whose JCache configuration names no expiry policy
+ * @param maxBytes the bound in bytes of stored keys and values, or {@link #UNLIMITED}
+ * @param timeToLive the TTL after creation or update, or null for no expiry; applies only if the JCache configuration
+ *     has no expiry policy
  * @param statistics whether to collect statistics, or null to leave it to the JCache configuration
  * @param management whether to register the MXBean, or null to leave it to the JCache configuration
- * @param readLevel what reads promise
- * @param near what is kept near the caller
- * @param compression of values that this JVM writes
- * @param compressionThreshold bytes of a value, as stored, from which on it is compressed
- * @param refreshAfter the age from which a hit starts a reload in the background; zero for never
- * @param marshaller how this JVM writes values
+ * @param readLevel the consistency of reads
+ * @param near the near-cache settings
+ * @param compression the compression of values that this JVM writes
+ * @param compressionThreshold the serialized size in bytes from which a value is compressed
+ * @param refreshAfter the age from which a hit starts a background reload; zero for never
+ * @param marshaller the format in which this JVM writes values
  */
 public record CacheSettings(
         long maxEntries,
@@ -36,9 +36,9 @@ public record CacheSettings(
         ValueFormat marshaller) {
 
     /**
-     * The near cache.
+     * The near-cache settings.
      *
-     * @param on whether there is one
+     * @param on whether the near cache is enabled
      * @param maxEntries its bound
      * @param maxStaleness how long ago an entry that a client serves may have been overwritten
      */
@@ -49,7 +49,7 @@ public record CacheSettings(
             SettingTable.NEAR_CACHE_MAX_STALENESS.check(maxStaleness);
         }
 
-        /** The bound, 0 if there is none. */
+        /** Returns the bound, or 0 if the near cache is off. */
         public long entries() {
             return on ? maxEntries : 0;
         }

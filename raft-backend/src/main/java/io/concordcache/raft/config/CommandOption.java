@@ -5,14 +5,14 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A setting as an option of the command line.
+ * A setting as a command-line option.
  *
- * @param key of the setting, as {@code snapshot.entries}
- * @param names of the option, as {@code --snapshot-entries}; all mean the same
- * @param label what its value is, in a word
- * @param about what it is, with its default and its environment variable
- * @param isSwitch whether it may stand without a value, which means true
- * @param isList whether it may be given several times
+ * @param key the setting's key, such as {@code snapshot.entries}
+ * @param names the option's equivalent names, such as {@code --snapshot-entries}
+ * @param label the placeholder for its value in the help
+ * @param about the description, with the default and the environment variable
+ * @param isSwitch whether the value may be omitted, which means true
+ * @param isList whether it may be repeated
  */
 public record CommandOption(
         String key, List<String> names, String label, String about, boolean isSwitch, boolean isList) {
@@ -54,15 +54,15 @@ public record CommandOption(
                         : unit.startsWith("duration") ? "TIME" : unit.startsWith("number") ? "NUMBER" : "VALUE";
     }
 
-    /** A setting as an option gives it. */
+    /** Returns a raw value whose origin is the option for this key. */
     static RawValue raw(String key, String text) {
         return new RawValue(key, text, Origin.option(name(key)));
     }
 
     /**
-     * Looks at each value by itself.
+     * Validates each value in isolation.
      *
-     * @param options by the keys of their settings
+     * @param options the values by setting key
      * @throws ConfigurationException if one is malformed or out of range
      */
     public static void check(Map<String, String> options) {

@@ -8,8 +8,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How the commands of {@code concord} reach a cluster: the settings of any client, from the places where {@link ServerSettings}
- * come from. What is for members is left alone: the commands run where servers do.
+ * Loads the client settings of the {@code concord} commands from the same sources as {@link ServerSettings}. Member
+ * settings are ignored, because commands often run in a server's environment.
  */
 public final class CommandSettings {
     private static final List<Setting<?>> OWN = List.of(
@@ -31,13 +31,14 @@ public final class CommandSettings {
     private CommandSettings() {}
 
     /**
-     * Reads, checks and combines all sources, a later one over an earlier one: the file, the environment, the system
+     * Reads, validates and merges the sources, in increasing precedence: the file, the environment, the system
      * properties, the options. Blocks while it reads the file.
      *
-     * @param sources with environment and system properties
-     * @param file path of a file of settings, null for none
-     * @param options by the keys of their settings
-     * @throws ConfigurationException if anything is malformed, out of range or contradictory, or the file cannot be read
+     * @param sources provides the environment and the system properties
+     * @param file the path of a configuration file, or null
+     * @param options the values by setting key
+     * @throws ConfigurationException if anything is malformed, out of range or contradictory, or the file cannot be
+     *     read
      */
     public static ClientSettings load(SettingsLoader sources, @Nullable String file, Map<String, String> options) {
         List<RawValue> all = new ArrayList<>();
@@ -57,7 +58,7 @@ public final class CommandSettings {
         sources.expandPaths(byKey);
         RawValue tokenFile = byKey.get(SettingTable.TOKEN_FILE.key());
         if (tokenFile != null && SettingTable.TOKEN_FILE.parse(tokenFile) != null) {
-            byKey.remove(SettingTable.TOKEN.key()); // the file has always counted more
+            byKey.remove(SettingTable.TOKEN.key()); // the file takes precedence, as in earlier releases
         }
         return (ClientSettings) new SettingsAssembler(byKey).settings().node();
     }

@@ -17,17 +17,17 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The whole configuration of a cache manager, parsed and checked.
+ * The parsed and validated configuration of a cache manager.
  *
- * @param node what the member is started with, or how its client reaches the servers
- * @param caches the layers of cache settings, the more particular one first; the last is the default, which
- *     counts for every cache
- * @param serializationAllow {@code serialization.allow}: patterns of classes that keys and values may be of
- * @param serializationFilter {@code serialization.filter}: what they may be of besides
+ * @param node the settings of the member or client
+ * @param caches the layers of cache settings, most specific first; the last is the default, which applies to every
+ *     cache
+ * @param serializationAllow {@code serialization.allow}: patterns of classes allowed in keys and values
+ * @param serializationFilter {@code serialization.filter}: which other classes are allowed
  * @param singleNodeFilter {@code serialization.single-node}
  * @param maxDepth {@code serialization.max-depth}
- * @param effective every value that counts, with its origin: those of the node and of the default layer always,
- *     those of other layers if set
+ * @param effective the effective values with their origins: all of the node and the default layer, and those that are
+ *     set in other layers
  */
 public record ConcordSettings(
         StoreSettings node,
@@ -44,18 +44,17 @@ public record ConcordSettings(
         effective = List.copyOf(effective);
     }
 
-    /** The settings if nothing at all is configured; looks at no environment variable or system property. */
+    /** Returns the built-in defaults, ignoring environment variables and system properties. */
     public static ConcordSettings defaults() {
         URI local = SettingsLoader.DEFAULT_URI;
         return new SettingsLoader(Map.of(), Map.of()).load(local, ConcordSettings.class.getClassLoader(), null);
     }
 
     /**
-     * The settings of one cache. Each of its values comes from the most particular layer that sets it: the
-     * cache's name, then the patterns that match, those with more characters besides {@code *} first, then
-     * {@code caches.default}.
+     * Resolves the settings of one cache. Each value comes from the most specific layer that sets it: the cache's name,
+     * then the matching patterns, those with more characters besides {@code *} first, then {@code caches.default}.
      *
-     * @param cacheName the name of a cache that exists or not
+     * @param cacheName the name of the cache, which need not exist
      * @param aliases further names by which layers match the same cache
      */
     public CacheSettings cacheSettings(String cacheName, String... aliases) {
@@ -80,7 +79,7 @@ public record ConcordSettings(
     }
 
     /**
-     * What the keys and values of one cache may be of.
+     * Returns the class filter for the keys and values of one cache.
      *
      * @param types the declared key and value types, and others that the application names for this cache
      */
@@ -89,7 +88,7 @@ public record ConcordSettings(
     }
 
     /**
-     * The filter as it is in force. A store alone without a port holds what this JVM wrote, so by default it
+     * Returns the effective filter mode. A single node without a port holds only what this JVM wrote, so by default it
      * only warns.
      */
     public FilterMode filterMode() {
@@ -99,12 +98,12 @@ public record ConcordSettings(
                 : serializationFilter;
     }
 
-    /** Bytes of the largest value, as stored. */
+    /** Returns the maximum size of a stored value in bytes. */
     public int maxValueBytes() {
         return node.limits().valueBytes();
     }
 
-    /** Where the value of a full key such as {@code durability} was found; empty if the key is not effective. */
+    /** Returns the origin of a full key such as {@code durability}; empty if the key is not effective. */
     public Optional<Origin> origin(String key) {
         return effective.stream()
                 .filter(each -> each.key().equals(key))
@@ -112,7 +111,7 @@ public record ConcordSettings(
                 .findFirst();
     }
 
-    /** The effective configuration, one line per value with its origin. Secrets are masked. */
+    /** Returns the effective configuration, one line per value with its origin. Secrets are masked. */
     public String describe() {
         StringBuilder out = new StringBuilder();
         for (EffectiveSetting each : effective) {
@@ -126,7 +125,7 @@ public record ConcordSettings(
         return out.toString();
     }
 
-    /** The same settings, with these full keys marked as {@linkplain Origin#isNewlyEffective newly effective}. */
+    /** Returns a copy with these full keys marked as {@linkplain Origin#isNewlyEffective newly effective}. */
     public ConcordSettings withNewlyEffective(Set<String> keys) {
         List<EffectiveSetting> marked = effective.stream()
                 .map(each -> keys.contains(each.key())
@@ -141,8 +140,8 @@ public record ConcordSettings(
     }
 
     /**
-     * The layers that may bound or expire a cache. {@code caches.default} never does so for flags and sessions, and no layer for
-     * Hibernate's timestamps.
+     * Returns the layers that may bound or expire a cache. {@code caches.default} never does so for flags and sessions,
+     * and no layer does for Hibernate's timestamps.
      */
     Stream<CacheLayer> limitingLayers(String cacheName, String... aliases) {
         if (CacheDefinition.isTimestampsRegion(cacheName)) {
@@ -153,7 +152,7 @@ public record ConcordSettings(
                         !layer.pattern().equals(SettingTable.DEFAULT_CACHE) || !CacheDefinition.isReserved(cacheName));
     }
 
-    /** The most specific first. */
+    /** Returns the layers that match the cache, most specific first. */
     Stream<CacheLayer> matchingLayers(String cacheName, String... aliases) {
         return caches.stream()
                 .filter(layer -> layer.matches(cacheName) || Stream.of(aliases).anyMatch(layer::matches));

@@ -14,17 +14,17 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The URI of a cache manager, taken apart.
+ * A parsed cache manager URI.
  *
- * @param kind which of the forms it has
- * @param location the file's path or the resource's name, decoded; empty for {@link Kind#LOCAL}
+ * @param kind the form of the URI
+ * @param location the decoded file path or resource name; empty for {@link Kind#LOCAL}
  * @param query the settings in its query
  */
 record ConcordUri(Kind kind, String location, List<RawValue> query) {
     static final String SCHEME = "concord";
     static final String FORMS =
             "concord:local, concord:file:PATH (or file:PATH, or jar:…!/NAME), concord:classpath:NAME"
-                    + " or concord://HOST:PORT,HOST:PORT, each with ?key=value&… if settings are to be given in the URI";
+                    + " or concord://HOST:PORT,HOST:PORT, each optionally with settings as ?key=value&…";
 
     private static final String LOCAL = "local";
     private static final String FILE = "file:";
@@ -38,10 +38,10 @@ record ConcordUri(Kind kind, String location, List<RawValue> query) {
     enum Kind {
         LOCAL,
         FILE,
-        /** The location is a URL into an archive, as frameworks make one of a resource. */
+        /** The location is a jar URL, which frameworks pass for a resource. */
         JAR,
         CLASSPATH,
-        /** The location lists them. */
+        /** The location is a list of servers. */
         SERVERS
     }
 
@@ -50,11 +50,11 @@ record ConcordUri(Kind kind, String location, List<RawValue> query) {
         boolean isOwn = SCHEME.equalsIgnoreCase(uri.getScheme());
         if (!isOwn && !uri.toString().startsWith(FILE) && !uri.toString().startsWith(JAR)) {
             throw new ConfigurationException(
-                    "the cache manager's URI " + show(uri) + " is not one of Concord; write " + FORMS);
+                    "the cache manager's URI " + show(uri) + " is not a Concord URI; write " + FORMS);
         }
         if (uri.getRawFragment() != null) {
             throw new ConfigurationException("the cache manager's URI " + show(uri)
-                    + " has a part after #, which means nothing here; write %23 for a # in a path or value");
+                    + " has a fragment (#), which is not supported; write %23 for a # in a path or value");
         }
         String rest = isOwn ? uri.getRawSchemeSpecificPart() : uri.toString();
         int mark = rest.indexOf('?');
@@ -80,8 +80,9 @@ record ConcordUri(Kind kind, String location, List<RawValue> query) {
     }
 
     /**
-     * The location of a {@link Kind#FILE} in the syntax of a file system. URIs put a slash before a drive letter (RFC 8089, E.2),
-     * which Windows rejects in a path. {@code Path.of(URI)} knows that, but takes no relative paths.
+     * Returns the location of a {@link Kind#FILE} in the syntax of a file system. URIs put a slash before a drive
+     * letter (RFC 8089, E.2), which Windows rejects in a path. {@code Path.of(URI)} handles that, but does not accept
+     * relative paths.
      */
     String pathIn(FileSystem fileSystem) {
         boolean hasDrives = fileSystem.getSeparator().equals("\\");
@@ -110,7 +111,7 @@ record ConcordUri(Kind kind, String location, List<RawValue> query) {
         String trimmed = list.endsWith("/") ? list.substring(0, list.length() - 1) : list;
         if (trimmed.isEmpty() || trimmed.indexOf('/') >= 0) {
             throw new ConfigurationException("the cache manager's URI " + show(uri)
-                    + " names no servers; write concord://HOST:PORT,HOST:PORT, and nothing after them but ?key=value");
+                    + " names no servers; write concord://HOST:PORT,HOST:PORT, followed only by an optional ?key=value");
         }
         return decode(uri, trimmed);
     }
@@ -130,8 +131,8 @@ record ConcordUri(Kind kind, String location, List<RawValue> query) {
         for (String pair : query.isEmpty() ? new String[0] : query.split("&", -1)) {
             int equals = pair.indexOf('=');
             if (equals < 1) {
-                throw new ConfigurationException("the query of the cache manager's URI " + show(uri) + " holds "
-                        + Text.quote(pair) + "; write key=value, with & between two of them and %26 for a & within");
+                throw new ConfigurationException("the query of the cache manager's URI " + show(uri) + " contains "
+                        + Text.quote(pair) + "; write key=value, separated by &, and %26 for a literal &");
             }
             String key = decode(uri, pair.substring(0, equals));
             String text = decode(uri, pair.substring(equals + 1));
@@ -143,7 +144,10 @@ record ConcordUri(Kind kind, String location, List<RawValue> query) {
         return new ArrayList<>(values.values());
     }
 
-    /** RFC 3986: only %XX is special, a plus is a plus. Stricter than {@link URI}, which lets bad UTF-8 pass. */
+    /**
+     * Decodes as in RFC 3986: only %XX is special, and a plus stays a plus. Stricter than {@link URI}, which accepts
+     * invalid UTF-8.
+     */
     private static String decode(URI uri, String encoded) {
         if (encoded.indexOf('%') < 0) {
             return encoded;
@@ -155,7 +159,7 @@ record ConcordUri(Kind kind, String location, List<RawValue> query) {
                 to.write(from[i]);
                 continue;
             }
-            // java.net.URI has made sure of the two digits.
+            // java.net.URI has already validated the two digits.
             to.write(Character.digit(from[++i], HEX) * HEX + Character.digit(from[++i], HEX));
         }
         try {
@@ -165,11 +169,11 @@ record ConcordUri(Kind kind, String location, List<RawValue> query) {
                     .toString();
         } catch (CharacterCodingException e) {
             throw new ConfigurationException(
-                    "the cache manager's URI " + show(uri) + " is not UTF-8 once its %XX are decoded", e);
+                    "the cache manager's URI " + show(uri) + " is not UTF-8 after percent-decoding", e);
         }
     }
 
-    /** Without the query, which may hold a secret. */
+    /** Formats the URI without its query, which may contain a secret. */
     private static String show(@Nullable URI uri) {
         String text = String.valueOf(uri);
         int mark = text.indexOf('?');

@@ -42,12 +42,11 @@ import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
 import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 
 /**
- * Reads the configuration file: YAML, one document, a mapping of settings; nested mappings and dotted keys mean
- * the same.
+ * Reads the configuration file: one YAML document with a mapping of settings. Nested mappings and dotted keys are
+ * equivalent.
  *
- * <p>Works on the parser's events and builds no objects: each value keeps its line, text such as {@code 1_000}
- * is not turned into something else first, and anchors, aliases and tags are refused where they stand, so that
- * a small file cannot unfold into a large one.
+ * <p>Works on parser events and builds no objects, so each value keeps its line number and text such as {@code 1_000}
+ * is not converted. Anchors, aliases and tags are rejected, so that a small file cannot expand into a large one.
  */
 final class ConfigFile {
     private static final int MAX_BYTES = 1 << 20;
@@ -88,7 +87,7 @@ final class ConfigFile {
         try {
             file = fileSystem.getPath(path);
         } catch (InvalidPathException e) {
-            throw new ConfigurationException("the configuration file " + Text.quote(path) + " is no legal path", e);
+            throw new ConfigurationException("the configuration file " + Text.quote(path) + " is not a valid path", e);
         }
         String shown = "the configuration file " + Text.quote(path);
         String absolute = " (" + file.toAbsolutePath() + ")";
@@ -100,7 +99,7 @@ final class ConfigFile {
         } catch (NoSuchFileException e) {
             throw new ConfigurationException(shown + absolute + " does not exist; create it, or name another", e);
         } catch (AccessDeniedException e) {
-            throw new ConfigurationException(shown + absolute + " may not be read by this process", e);
+            throw new ConfigurationException(shown + absolute + " is not readable by this process", e);
         } catch (IOException e) {
             throw new ConfigurationException(shown + absolute + " cannot be read: " + e.getMessage(), e);
         }
@@ -112,7 +111,7 @@ final class ConfigFile {
         if (url == null) {
             throw new ConfigurationException("the configuration " + Text.quote(resource)
                     + " is not on the class path of the class loader " + loader
-                    + "; add it, or hand over the class loader that has it");
+                    + "; add it, or pass the class loader that has it");
         }
         try {
             return read("classpath:" + resource, url);
@@ -136,7 +135,7 @@ final class ConfigFile {
 
     private static List<RawValue> read(String shown, URL url) throws IOException {
         URLConnection connection = url.openConnection();
-        // A cached jar would be served in its old state, or closed under somebody else's hands.
+        // A cached jar could be stale, or be closed while other code uses it.
         connection.setUseCaches(false);
         try (InputStream in = connection.getInputStream()) {
             return parse(shown, in.readNBytes(MAX_BYTES + 1));
@@ -145,7 +144,7 @@ final class ConfigFile {
 
     static List<RawValue> parse(String file, byte[] bytes) {
         if (bytes.length > MAX_BYTES) {
-            throw new ConfigurationException(file + " is larger than 1MB and so no configuration; name another");
+            throw new ConfigurationException(file + " is larger than 1MB, the limit for a configuration file");
         }
         try {
             return new ConfigFile(file, TextFile.decodeLeniently(bytes)).document();
@@ -154,9 +153,9 @@ final class ConfigFile {
         } catch (MarkedYamlEngineException e) {
             Optional<Mark> mark = e.getProblemMark();
             throw new ConfigurationException(
-                    place(file, mark) + ": this is not YAML: " + Text.line(String.valueOf(e.getProblem())), e);
+                    place(file, mark) + ": invalid YAML: " + Text.line(String.valueOf(e.getProblem())), e);
         } catch (YamlEngineException e) {
-            throw new ConfigurationException(Text.line(file + ": this is not YAML: " + e.getMessage()), e);
+            throw new ConfigurationException(Text.line(file + ": invalid YAML: " + e.getMessage()), e);
         }
     }
 
@@ -173,17 +172,17 @@ final class ConfigFile {
             refuseExtras(start);
             mapping("", 1);
         } else if (!(root instanceof ScalarEvent scalar && isNothing(scalar))) {
-            throw problem(root, "the file must hold settings, such as durability: memory");
+            throw problem(root, "the file must contain settings, such as durability: memory");
         }
         events.next();
         Event end = events.next();
         if (!(end instanceof StreamEndEvent)) {
-            throw problem(end, "a second document begins; keep one");
+            throw problem(end, "the file has a second YAML document; keep one");
         }
         return new ArrayList<>(values.values());
     }
 
-    /** Whether there was anything in it. */
+    /** Reads a mapping and returns whether it had any keys. */
     private boolean mapping(String parent, int depth) {
         Map<String, Event> keys = new HashMap<>();
         for (Event event = events.next(); !(event instanceof MappingEndEvent); event = events.next()) {
@@ -197,7 +196,7 @@ final class ConfigFile {
             if (first != null) {
                 throw problem(
                         key,
-                        "the key " + Text.quote(key.getValue()) + " stands also in line " + line(first) + "; keep one");
+                        "the key " + Text.quote(key.getValue()) + " also appears on line " + line(first) + "; keep one");
             }
             value(parent.isEmpty() ? key.getValue() : parent + "." + key.getValue(), key, depth);
         }
@@ -219,7 +218,7 @@ final class ConfigFile {
             }
         } else if (event instanceof MappingStartEvent) {
             if (setting != null) {
-                throw problem(key, path + " takes a value, but here is a section; write " + forms(setting));
+                throw problem(key, path + " takes a value, not a section; write " + forms(setting));
             }
             if (depth == MAX_DEPTH) {
                 throw problem(key, "the sections are nested too deeply");
@@ -230,7 +229,7 @@ final class ConfigFile {
         } else {
             refuseUnknown(setting, path, key);
             if (setting != null && !setting.type().list()) {
-                throw problem(key, path + " takes one value, but here is a list; write " + forms(setting));
+                throw problem(key, path + " takes one value, not a list; write " + forms(setting));
             }
             add(path, sequence(path), key);
         }
@@ -254,7 +253,7 @@ final class ConfigFile {
         RawValue value = new RawValue(path, text, Origin.file(file, line(key)));
         RawValue first = values.putIfAbsent(path, value);
         if (first != null) {
-            throw problem(key, path + " is given also at " + first.origin() + "; keep one");
+            throw problem(key, path + " is also set at " + first.origin() + "; keep one");
         }
     }
 

@@ -1,8 +1,8 @@
 package io.concordcache.raft.config;
 
 /**
- * A configuration that cannot be used. The message names the setting, its value, where it was found, what is
- * allowed and what to change; nothing was started when it is thrown.
+ * Thrown if a configuration is invalid. The message names the setting, its value, its origin, the allowed values and
+ * the remedy. Nothing has been started when it is thrown.
  */
 public final class ConfigurationException extends RuntimeException {
     private static final long serialVersionUID = 1L;

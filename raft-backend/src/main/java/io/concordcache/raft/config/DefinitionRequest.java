@@ -30,9 +30,9 @@ public record DefinitionRequest(CacheDefinition definition, boolean isOwner, Set
     }
 
     /**
-     * Adds the server's settings for the values that this node leaves open. Blocks on a client.
+     * Adds the server's settings for the values that this node leaves unspecified. Blocks on a client.
      *
-     * @throws StoreException if no server answers
+     * @throws StoreException if no server responds
      */
     public DefinitionRequest withServerSettings(CacheStore store) {
         return CacheResolver.specified(definition).size() == CacheProperty.values().length
@@ -43,16 +43,16 @@ public record DefinitionRequest(CacheDefinition definition, boolean isOwner, Set
                         newlyEffective);
     }
 
-    /** Whether it has only built-in defaults, and so changes no existing cache. */
+    /** Returns whether the request has only built-in defaults, and so changes no existing cache. */
     public boolean isEmpty() {
         return CacheResolver.specified(definition).isEmpty();
     }
 
     /**
-     * Changes an existing cache by what is new in this request, and logs the values that are not applied. Blocks.
+     * Applies the new values of this request to an existing cache, and logs those that are not applied. Blocks.
      *
      * @return null if the cache was destroyed meanwhile
-     * @throws StoreException if the store does not answer
+     * @throws StoreException if the store does not respond
      */
     public Definitions.@Nullable Changed applyTo(CacheStore store, CacheInfo existing) {
         CacheDefinition before = existing.definition();
@@ -77,7 +77,7 @@ public record DefinitionRequest(CacheDefinition definition, boolean isOwner, Set
                 throw e;
             }
             LOG.warn(
-                    "cache '{}' stays as it is, this node cannot change it ({}): {}",
+                    "cache '{}' is left unchanged, because this node cannot change it ({}): {}",
                     before.name(),
                     e.getMessage(),
                     Definitions.differences(before, CacheResolver.update(before, before, this)));
@@ -99,8 +99,7 @@ public record DefinitionRequest(CacheDefinition definition, boolean isOwner, Set
         }
         if (!wanted.equals(inForce)) {
             LOG.warn(
-                    "The settings of cache '{}' are not applied ({}; from {}): an earlier release created it, so its values may be"
-                            + " those of an application's code, or a lower bound would evict entries. Apply them with"
+                    "The settings of cache '{}' are not applied ({}; from {}): an earlier release created it, so its values may come from an application's code, or a lower bound would evict entries. Apply them with"
                             + " 'concord cache alter', or destroy the cache",
                     inForce.name(),
                     Definitions.differences(inForce, wanted),

@@ -15,30 +15,30 @@ import javax.naming.directory.Attribute;
 import javax.naming.directory.DirContext;
 import javax.naming.directory.InitialDirContext;
 
-/** What DNS knows of members. Both calls wait for its answer. */
+/** The DNS lookups for member discovery. Both methods block. */
 interface Dns {
-    /** None if there is no such name. */
+    /** Returns the addresses of a name; empty if it does not exist. */
     List<InetAddress> addresses(String name);
 
     /**
-     * The names that stand for an address (PTR, RFC 1035), without the dot at the end; none if there are none.
+     * Returns the names of an address (PTR, RFC 1035) without the trailing dot; empty if there are none.
      *
-     * @throws IOException if the server does not answer
+     * @throws IOException if the server does not respond
      */
     List<String> names(InetAddress address) throws IOException;
 
     /**
-     * As this machine is configured. Names come from the server alone: the file {@code hosts} knows a machine by another name
-     * than the others do.
+     * Returns the system's resolver. Reverse lookups bypass the {@code hosts} file, which may name this machine
+     * differently than its peers do.
      */
     static Dns ofThisMachine() {
         return new Server("dns:");
     }
 
     /**
-     * One server.
+     * Resolves through one DNS server.
      *
-     * @param url of the server that is asked for names, {@code dns:} for that of this machine
+     * @param url the server for reverse lookups; {@code dns:} for the system's
      */
     record Server(String url) implements Dns {
         private static final String TIMEOUT_MILLIS = "500";
@@ -55,7 +55,7 @@ interface Dns {
         }
 
         @Override
-        @SuppressWarnings("BanJNDI") // of DNS it returns texts, never objects
+        @SuppressWarnings("BanJNDI") // the DNS provider returns strings, never objects
         public List<String> names(InetAddress address) throws IOException {
             Properties environment = new Properties();
             environment.setProperty(DirContext.INITIAL_CONTEXT_FACTORY, "com.sun.jndi.dns.DnsContextFactory");
@@ -77,9 +77,9 @@ interface Dns {
                     dns.close();
                 }
             } catch (NameNotFoundException | NoInitialContextException e) {
-                return List.of(); // the last if this JVM has no module for it
+                return List.of(); // the latter if this JVM lacks the JNDI DNS module
             } catch (NamingException e) {
-                throw new IOException("no answer about " + address, e);
+                throw new IOException("reverse DNS lookup failed for " + address, e);
             }
             return names;
         }

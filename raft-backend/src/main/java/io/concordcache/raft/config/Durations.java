@@ -10,8 +10,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Durations as people write them: a whole number with a unit, such as {@code 250ms}, {@code 30s}, {@code 5 m}, {@code 2h} or
- * {@code 1d}, or ISO-8601, such as {@code PT1M30S}.
+ * Parses and formats durations: a whole number with a unit, such as {@code 250ms}, {@code 30s}, {@code 5 m}, {@code 2h}
+ * or {@code 1d}, or ISO-8601, such as {@code PT1M30S}.
  */
 public final class Durations {
     private static final Pattern TEXT = Pattern.compile("(\\d+)\\s*(ms|s|m|h|d)");
@@ -28,9 +28,10 @@ public final class Durations {
     private Durations() {}
 
     /**
-     * Reads one, whose milliseconds fit into a {@code long}. In ISO-8601 it may be negative, and finer than a millisecond.
+     * Parses a duration whose milliseconds fit into a {@code long}. In ISO-8601 it may be negative or finer than a
+     * millisecond.
      *
-     * @throws IllegalArgumentException if it is none; the message is a phrase that follows the text, as "is not a duration"
+     * @throws IllegalArgumentException if the text is invalid; the message is a predicate such as "is not a duration"
      */
     public static Duration parse(String text) {
         Duration duration = parseAny(text);
@@ -59,9 +60,9 @@ public final class Durations {
     }
 
     /**
-     * As {@link #parse}, for what counts in milliseconds.
+     * As {@link #parse}, but requires whole milliseconds.
      *
-     * @throws IllegalArgumentException also if it is finer than that
+     * @throws IllegalArgumentException also if the duration is finer than a millisecond
      */
     public static Duration parseMillis(String text) {
         Duration duration = parse(text);
@@ -71,7 +72,7 @@ public final class Durations {
         return duration;
     }
 
-    /** The text with the largest unit of which the duration is a whole number. */
+    /** Formats a duration in the largest unit that divides it. */
     static String print(Duration duration) {
         for (String unit : UNITS_DOWN) {
             Duration one = Objects.requireNonNull(UNITS.get(unit)).getDuration();

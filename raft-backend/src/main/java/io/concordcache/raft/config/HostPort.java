@@ -4,7 +4,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A network address as written in the configuration; the name is not looked up here.
+ * A network address as written in the configuration. The host is not resolved.
  *
  * @param host a host name, an IPv4 address, or an IPv6 address without brackets
  * @param port 1 to 65535
@@ -15,7 +15,7 @@ public record HostPort(String host, int port) {
             Pattern.compile("[A-Za-z0-9._-]+|[0-9A-Fa-f:.]*:[0-9A-Fa-f:.]*(%[A-Za-z0-9._-]+)?");
     private static final Pattern WRITTEN = Pattern.compile("(?:([^\\[\\]:]+)|\\[([^\\[\\]]+)]):(\\d{1,5})");
 
-    /** @throws IllegalArgumentException if one of the two is malformed */
+    /** @throws IllegalArgumentException if the host or the port is invalid */
     public HostPort {
         if (!HOST.matcher(host).matches()) {
             throw new IllegalArgumentException("has the malformed host " + Text.quote(host));
@@ -39,7 +39,7 @@ public record HostPort(String host, int port) {
         return new HostPort(host, Integer.parseInt(matcher.group(3)));
     }
 
-    /** The form that {@link #parse} reads. */
+    /** Returns the form that {@link #parse} reads. */
     @Override
     public String toString() {
         return (host.indexOf(':') < 0 ? host : "[" + host + "]") + ":" + port;

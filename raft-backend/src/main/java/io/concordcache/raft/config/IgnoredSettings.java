@@ -43,7 +43,7 @@ final class IgnoredSettings {
         }
     }
 
-    /** Adds a value that counts only together with other settings. */
+    /** Adds a value that takes effect only together with other settings. */
     void add(RawValue value, String prerequisite) {
         if (!isDefault(value)) {
             ignored.add(value.key() + " (" + value.origin() + "; needs " + prerequisite + ")");
@@ -83,7 +83,7 @@ final class IgnoredSettings {
         return null;
     }
 
-    /** Whether the setting differs from its default; a cache setting, for any cache. */
+    /** Returns whether the setting differs from its default; for a cache setting, in any cache. */
     private boolean isSet(Setting<?> setting) {
         return byKey.values().stream().anyMatch(value -> settingOf(value).equals(setting) && !isDefault(value));
     }

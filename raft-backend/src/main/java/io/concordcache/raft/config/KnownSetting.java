@@ -3,10 +3,7 @@ package io.concordcache.raft.config;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A line of the table of settings, for those who read settings from elsewhere or describe them: frameworks and editors.
- * Immutable.
- */
+/** An immutable view of one setting, for frameworks and tools that read or describe settings. */
 public final class KnownSetting {
     private final Setting<?> setting;
 
@@ -14,54 +11,54 @@ public final class KnownSetting {
         this.setting = setting;
     }
 
-    /** The settings of the node, in the order of the reference. */
+    /** Returns the node settings, in the order of the reference. */
     public static List<KnownSetting> ofNode() {
         return SettingTable.NODE.stream().map(KnownSetting::new).toList();
     }
 
-    /** The settings that each cache has, in the order of the reference. */
+    /** Returns the cache settings, in the order of the reference. */
     public static List<KnownSetting> ofCaches() {
         return SettingTable.CACHE.stream().map(KnownSetting::new).toList();
     }
 
-    /** Its key, {@code snapshot.entries}; for a setting of caches what follows the name of the cache. */
+    /** Returns the key, such as {@code snapshot.entries}; for a cache setting, the part after the cache name. */
     public String key() {
         return setting.key();
     }
 
-    /** What it is, in a sentence or more of Markdown. */
+    /** Returns the description in Markdown. */
     public String about() {
         return setting.about();
     }
 
-    /** What a value is, with its unit: {@code size in bytes}. */
+    /** Returns the kind of value with its unit, such as {@code size in bytes}. */
     public String unit() {
         return setting.type().unit();
     }
 
-    /** The legal values in words. */
+    /** Describes the legal values. */
     public String allowed() {
         return setting.type().allowed();
     }
 
-    /** Whether a value may have several parts, separated by commas. */
+    /** Returns whether a value is a comma-separated list. */
     public boolean isList() {
         return setting.type().list();
     }
 
-    /** Whether its value must not be shown. */
+    /** Returns whether the value must be masked. */
     public boolean isSecret() {
         return setting.secret();
     }
 
-    /** The default as one would write it, null if there is none. */
+    /** Returns the default in configuration syntax, or null if there is none. */
     public @Nullable String defaultValue() {
         return setting.defaultValue() == null && setting.type().word() == null ? null : setting.shownDefault();
     }
 
     /**
-     * What is wrong with a value, null if nothing is: how a sentence goes on that begins with the value, with what is allowed
-     * and how to write it. It does not hold a secret.
+     * Returns why a value is invalid, or null if it is valid. The text continues a sentence that starts with the value,
+     * names the allowed values and their syntax, and never contains a secret.
      */
     public @Nullable String problem(String text) {
         try {

@@ -6,9 +6,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.regex.Pattern;
 
 /**
- * The two forms of a cache manager's URI: as it is written, and as {@code CacheManager.getURI()} gives it. Tools make names of
- * MBeans of the latter, in which some characters would end the name or make a pattern of it; Micrometer's
- * {@code JCacheMetrics} is one, without which Spring Boot's Actuator does not start. Each form can be made of the other.
+ * Converts between a cache manager's URI as written and as {@code CacheManager.getURI()} returns it. Tools build MBean
+ * names from the latter, in which some characters are separators or wildcards. One is Micrometer's
+ * {@code JCacheMetrics}, whose failure would keep Spring Boot's Actuator from starting.
  */
 public final class ManagerUri {
     private static final String ENCODED = ConcordUri.SCHEME + ":uri:";
@@ -17,9 +17,10 @@ public final class ManagerUri {
     private ManagerUri() {}
 
     /**
-     * The form that fits into names: the same URI if it does, else {@code concord:uri:} with the URI percent-encoded.
+     * Returns a form that is safe in MBean names: the URI itself if possible, else {@code concord:uri:} with the URI
+     * percent-encoded.
      *
-     * @param given as it is written
+     * @param given the URI as written
      */
     public static URI forNames(URI given) {
         String text = given.toString();
@@ -35,9 +36,9 @@ public final class ManagerUri {
     }
 
     /**
-     * The URI as it was written.
+     * Returns the URI as it was written.
      *
-     * @param either in one of the two forms; another is returned as it is
+     * @param either a URI in either form; any other is returned unchanged
      */
     public static URI given(URI either) {
         String text = either.toString();
@@ -45,11 +46,11 @@ public final class ManagerUri {
             return either;
         }
         try {
-            // The decoder takes a plus for a blank, which a URI does not.
+            // URLDecoder reads a plus as a space, but a URI does not.
             return URI.create(
                     URLDecoder.decode(text.substring(ENCODED.length()).replace("+", "%2B"), StandardCharsets.UTF_8));
         } catch (IllegalArgumentException e) {
-            return either; // which is refused when it is read
+            return either; // rejected later, when it is parsed
         }
     }
 }

@@ -8,14 +8,14 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A file that names members, one or several a line; {@code #} begins a comment. */
+/** Reads {@code members.file}: one or more members per line; {@code #} starts a comment. */
 final class MembersList {
     private MembersList() {}
 
     /**
-     * Reads it, as people save it.
+     * Reads the file, tolerating the encodings and no-break spaces that editors produce.
      *
-     * @throws IllegalArgumentException if it cannot be read, or names no members; the message says where
+     * @throws IllegalArgumentException if it is unreadable, malformed or empty; the message says where
      */
     static List<Member> read(Path file) {
         List<Member> members = new ArrayList<>();
@@ -42,7 +42,7 @@ final class MembersList {
             throw new IllegalArgumentException("line " + number + " of " + file + ": " + e.getMessage(), e);
         }
         if (members.isEmpty()) {
-            throw new IllegalArgumentException("the file " + file + " names no members; write host:port, one a line");
+            throw new IllegalArgumentException("the file " + file + " names no members; write host:port, one per line");
         }
         return members;
     }

@@ -3,7 +3,7 @@ package io.concordcache.raft.config;
 import io.concordcache.raft.settings.MemberSettings;
 import io.concordcache.raft.settings.StoreSettings;
 
-/** What a process is in a deployment. It decides which settings apply. */
+/** The role of a process in a deployment, which decides which settings apply. */
 enum NodeRole {
     /** An application with a store of its own, and no port. */
     SINGLE_NODE("single node"),
@@ -27,7 +27,7 @@ enum NodeRole {
         return CLIENT;
     }
 
-    /** The name in messages and in the manual. */
+    /** Returns the name used in messages and in the manual. */
     String label() {
         return label;
     }

@@ -1,10 +1,10 @@
 package io.concordcache.raft.config;
 
 /**
- * Where an effective value was found.
+ * Where an effective value came from.
  *
- * @param source the kind of place
- * @param detail what finds it there: file and line, or the name of the variable; empty where nothing is to add
+ * @param source the kind of source
+ * @param detail the file and line, or the name of the variable, property or option; may be empty
  * @param isNewlyEffective whether release 0.2.0 ignored a value in this place
  */
 public record Origin(Source source, String detail, boolean isNewlyEffective) {
@@ -12,7 +12,7 @@ public record Origin(Source source, String detail, boolean isNewlyEffective) {
         this(source, detail, false);
     }
 
-    /** The kinds of places. A later one overrides an earlier one. */
+    /** The kinds of sources, in increasing precedence. */
     public enum Source {
         /** Not configured. */
         DEFAULT,
@@ -24,7 +24,7 @@ public record Origin(Source source, String detail, boolean isNewlyEffective) {
         ENVIRONMENT,
         /** A system property of this JVM. */
         SYSTEM_PROPERTY,
-        /** The {@code Properties} handed over with the URI. */
+        /** The {@code Properties} passed with the URI. */
         PROPERTIES,
         /** An option of the command line. */
         OPTION
@@ -53,7 +53,7 @@ public record Origin(Source source, String detail, boolean isNewlyEffective) {
         return new Origin(Source.OPTION, name);
     }
 
-    /** As it stands in messages: {@code conf/concord.yaml:7}, {@code environment CONCORD_DURABILITY}. */
+    /** Formats the origin for messages: {@code conf/concord.yaml:7}, {@code environment CONCORD_DURABILITY}. */
     @Override
     public String toString() {
         return switch (source) {

@@ -1,9 +1,9 @@
 package io.concordcache.raft.config;
 
 /**
- * One value as a source gave it, not yet looked at.
+ * An unparsed value from one source.
  *
- * @param key the setting's key, without the prefix that the source may demand
+ * @param key the setting's key, without the source's prefix
  * @param text the value; a list is joined with commas
  */
 record RawValue(String key, String text, Origin origin) {

@@ -13,20 +13,21 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What {@code concord server} runs with: the settings of any member, from a file, the environment, the system properties and
- * the command line, and those of its admin port.
+ * The settings of {@code concord server}, from a file, the environment, the system properties and the command line.
  *
- * @param member the member
- * @param admin where the admin port listens, null for no such port
- * @param adminDemandsCertificate whether its callers must show a certificate
- * @param all with the settings of caches
+ * @param member the member's settings
+ * @param admin the address of the admin port, or null for none
+ * @param adminDemandsCertificate whether callers of the admin port must present a certificate
+ * @param all all settings, including those of caches
  */
 public record ServerSettings(
         MemberSettings member, @Nullable HostPort admin, boolean adminDemandsCertificate, ConcordSettings all) {
-    private static final String ALONE_AT = "127.0.0.1:7800";
+    private static final String DEFAULT_ADDRESS = "127.0.0.1:7800";
     private static final Pattern NO_TIME = Pattern.compile("0+\\s*(ms|s|m|h|d)");
 
-    /** The settings that can be given as options; passwords, which others would see, cannot. */
+    /**
+     * Returns the settings that can be given as options. Secrets cannot, because other users can see a command line.
+     */
     public static List<CommandOption> options() {
         return SettingTable.NODE.stream()
                 .filter(ServerSettings::isOption)
@@ -41,7 +42,7 @@ public record ServerSettings(
                 && !setting.equals(SettingTable.ALLOWED_CLASSES);
     }
 
-    /** For the reference; empty if there is none. */
+    /** Returns the setting's option names for the reference; empty if it has none. */
     static String option(Setting<?> setting) {
         return isOption(setting)
                 ? "`" + String.join("`, `", CommandOption.of(setting).names()) + "`"
@@ -49,22 +50,22 @@ public record ServerSettings(
     }
 
     /**
-     * Reads, checks and combines all sources, a later one over an earlier one: the file, the environment, the system
-     * properties, the options. Blocks while it reads the file, and while it looks up {@code members.dns}.
+     * Reads, validates and merges the sources, in increasing precedence: the file, the environment, the system
+     * properties, the options. Blocks while it reads the file and while it resolves {@code members.dns}.
      *
-     * @param sources with environment and system properties
-     * @param file path of a file of settings, null for none
-     * @param options by the keys of their settings
-     * @throws ConfigurationException if anything is unknown, malformed, out of range or contradictory, or the file cannot be
-     *     read
+     * @param sources provides the environment and the system properties
+     * @param file the path of a configuration file, or null
+     * @param options the values by setting key
+     * @throws ConfigurationException if anything is unknown, malformed, out of range or contradictory, or the file
+     *     cannot be read
      */
     public static ServerSettings load(SettingsLoader sources, @Nullable String file, Map<String, String> options) {
         List<RawValue> all = new ArrayList<>(file == null ? List.of() : ConfigFile.read(file));
         // The same shell may have variables for the commands.
-        Map<String, RawValue> ofClients = new LinkedHashMap<>();
+        Map<String, RawValue> clientValues = new LinkedHashMap<>();
         for (RawValue value : sources.fromEnvironment()) {
             if (SettingTable.CLIENTS_ONLY.contains(SettingTable.find(value.key()))) {
-                ofClients.put(value.key(), value);
+                clientValues.put(value.key(), value);
             } else {
                 all.add(value);
             }
@@ -72,14 +73,14 @@ public record ServerSettings(
         all.addAll(sources.fromSystemProperties());
         options.forEach((key, text) -> all.add(CommandOption.raw(key, text)));
 
-        String aloneAt = ALONE_AT;
+        String singleAddress = DEFAULT_ADDRESS;
         Map<String, RawValue> byKey = new LinkedHashMap<>();
         for (RawValue given : all) {
             RawValue value = asBefore(given);
             SettingsLoader.check(value);
             byKey.put(value.key(), value);
             if (value.key().equals(SettingTable.LISTEN.key())) {
-                aloneAt = SettingTable.LISTEN.parse(value) == null ? ALONE_AT : given.text();
+                singleAddress = SettingTable.LISTEN.parse(value) == null ? DEFAULT_ADDRESS : given.text();
             }
         }
         refuseClient(byKey);
@@ -88,7 +89,7 @@ public record ServerSettings(
         if (value(byKey, SettingTable.MEMBERS) == null
                 && value(byKey, SettingTable.MEMBERS_DNS) == null
                 && value(byKey, SettingTable.MEMBERS_FILE) == null) {
-            Member alone = Member.parse(aloneAt);
+            Member alone = Member.parse(singleAddress);
             RawValue named = byKey.get(SettingTable.MEMBER.key());
             if (named != null
                     && !named.text().equals(alone.id())
@@ -103,8 +104,8 @@ public record ServerSettings(
         }
         ConcordSettings settings = new SettingsAssembler(byKey).settings();
         MemberSettings member = (MemberSettings) settings.node();
-        if (!namesThisServer(ofClients.get(SettingTable.SERVERS.key()), member)) {
-            ofClients.values().forEach(ignored::add);
+        if (!namesThisServer(clientValues.get(SettingTable.SERVERS.key()), member)) {
+            clientValues.values().forEach(ignored::add);
         }
         ignored.warn();
         return new ServerSettings(
@@ -114,7 +115,7 @@ public record ServerSettings(
                 settings);
     }
 
-    /** What these settings give a cache that a client or a command creates or opens. */
+    /** Returns the definition that these settings give a cache that a client or a command creates or opens. */
     public CacheDefinition definition(String cacheName) {
         return CacheResolver.specifiedBy(CacheResolver.Source.SERVER, all, cacheName);
     }
@@ -130,12 +131,11 @@ public record ServerSettings(
         RawValue servers = byKey.get(SettingTable.SERVERS.key());
         if (servers != null && SettingTable.SERVERS.parse(servers) != null) {
             throw new ConfigurationException(
-                    "servers is for clients, but this is a server; remove it, or say by members"
-                            + " who the members are (servers: " + servers.origin() + ")");
+                    "servers is for clients, but this is a server; remove it, or set members instead (servers: " + servers.origin() + ")");
         }
     }
 
-    /** Forms that options and variables of the server have always had, and no other source. */
+    /** Normalizes the legacy forms that only the server's options and environment variables accept. */
     static RawValue asBefore(RawValue value) {
         Origin.Source source = value.origin().source();
         if (source != Origin.Source.OPTION && source != Origin.Source.ENVIRONMENT) {
@@ -146,7 +146,7 @@ public record ServerSettings(
                 && NO_TIME.matcher(text).matches()) {
             text = "off";
         } else if (value.key().equals(SettingTable.LISTEN.key())) {
-            text = text.substring(text.indexOf('=') + 1); // with the id of the member that is alone there
+            text = text.substring(text.indexOf('=') + 1); // strips the id of a one-member cluster
         }
         return new RawValue(value.key(), text, value.origin());
     }

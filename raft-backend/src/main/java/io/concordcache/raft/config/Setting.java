@@ -5,15 +5,15 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One line of the table of settings.
+ * The definition of one setting.
  *
- * @param key its name; for a setting of a cache the last part only
+ * @param key its name; for a cache setting, only the last segment
  * @param defaultValue the value if nothing is configured; null for "no value"
- * @param secret whether its value must not be shown, neither in messages nor in the printed configuration
- * @param about what it is, in a sentence or more
- * @param tooSmall the harm of a value that is too small; empty if there is no such thing
- * @param tooLarge the harm of a value that is too large; empty if there is no such thing
- * @param roles the roles in which it has an effect; in others it is refused or gets a warning
+ * @param secret whether its value is masked in messages and in the printed configuration
+ * @param about the description in Markdown; its first sentence is the option's help text
+ * @param tooSmall the consequence of a value that is too low; may be empty
+ * @param tooLarge the consequence of a value that is too high; may be empty
+ * @param roles the roles in which it has an effect; in others it is rejected or causes a warning
  */
 record Setting<T>(
         String key,
@@ -43,7 +43,7 @@ record Setting<T>(
         return roles.contains(role);
     }
 
-    /** This setting, with a value that is never shown. */
+    /** Returns a copy whose value is masked. */
     Setting<T> asSecret() {
         return new Setting<>(key, type, defaultValue, true, about, tooSmall, tooLarge, roles);
     }
@@ -60,14 +60,14 @@ record Setting<T>(
         }
     }
 
-    /** What follows a value that is refused for this reason. */
+    /** Returns the text that follows an invalid value in an error message. */
     String problem(IllegalArgumentException reason) {
-        // It may quote the value.
-        String what = secret ? "is not legal" : Text.line(String.valueOf(reason.getMessage()));
+        // The reason may quote the value.
+        String what = secret ? "is invalid" : Text.line(String.valueOf(reason.getMessage()));
         return what + "; allowed: " + type.allowed() + "; write " + type.forms();
     }
 
-    /** The value as it may be shown, in its canonical form. */
+    /** Returns the value in canonical form, or the mask for a secret. */
     String shown(RawValue raw) {
         T value = parse(raw);
         return secret ? MASK : type.print(value);
@@ -78,7 +78,7 @@ record Setting<T>(
     }
 
     /**
-     * Returns a value that code set, if it is within the range.
+     * Returns a programmatically set value if it is within the range.
      *
      * @throws IllegalArgumentException if it is not
      */
@@ -93,7 +93,7 @@ record Setting<T>(
         return value;
     }
 
-    /** The environment variable for a full key. */
+    /** Returns the environment variable for a full key. */
     static String variable(String key) {
         return SettingTable.ENVIRONMENT_PREFIX
                 + key.toUpperCase(Locale.ROOT).replace('.', '_').replace('-', '_');

@@ -25,7 +25,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** All settings there are. To add one, add it here, to the record that carries it, and to the tests' {@code SettingSamples}. */
+/** The table of all settings. To add one, add it here, to the record that carries it, and to the tests' {@code SettingSamples}. */
 final class SettingTable {
     static final String PROPERTY_PREFIX = "concord.";
     static final String ENVIRONMENT_PREFIX = "CONCORD_";
@@ -45,92 +45,92 @@ final class SettingTable {
             "cluster.name",
             ValueType.name(),
             MemberSettings.DEFAULT_CLUSTER_NAME,
-            "The name of the cluster that the node belongs to. Nodes of different names never exchange" + " entries.");
+            "The name of the cluster that the node belongs to. Nodes with different names never"
+                            + " exchange entries.");
 
     static final Setting<Durability> DURABILITY = Setting.of(
                     "durability",
                     ValueType.choice("word", List.of(Durability.values())),
                     Durability.MEMORY,
-                    "What the entries survive. `memory`: nothing, they end with the last cache manager of the node, and those"
-                            + " of a cluster when more than half of its members have ended."
-                            + " A running member of a `memory` cluster also has its entries in temporary files, in `/dev/shm` or"
-                            + " `java.io.tmpdir`."
-                            + " `disk`: a crash of the process. `fsync`: a loss of power; each write waits for the"
-                            + " disk. `disk` and `fsync` demand `directory`, `memory` forbids it.")
+                    "Which failures the entries survive. `memory`: none; a single node loses them when its"
+                            + " last cache manager closes, and a cluster when a majority of its members has stopped. A"
+                            + " running member of a `memory` cluster also keeps its entries in temporary files, in"
+                            + " `/dev/shm` or `java.io.tmpdir`. `disk`: a process crash. `fsync`: a power loss; each"
+                            + " write waits for the disk. `disk` and `fsync` require `directory`; `memory` forbids it.")
             .harm(
-                    "`memory` loses every entry at the end of the process; `disk` may lose the last writes at a loss of"
-                            + " power.",
-                    "`fsync` makes every write wait for the disk, from tenths of a millisecond to tens of"
-                            + " milliseconds.")
+                    "`memory` loses all entries when the process exits; `disk` may lose the last writes on"
+                            + " power loss.",
+                    "`fsync` adds the disk's latency to every write, from tenths of a millisecond to tens"
+                            + " of milliseconds.")
             .onlyFor(STORES);
 
     static final Setting<Path> DIRECTORY = Setting.of(
                     "directory",
                     ValueType.directory().orWord("none", null),
                     null,
-                    "Where the log and the snapshots are kept. Created if missing; one node per directory. Only with"
-                            + " durability `disk` or `fsync`. For a directory named `none` write `./none`.")
+                    "The data directory for the log and the snapshots. It is created if missing, and each"
+                            + " node needs its own. Requires durability `disk` or `fsync`. For a directory named"
+                            + " `none`, write `./none`.")
             .onlyFor(STORES);
 
     static final Setting<HostPort> LISTEN = Setting.of(
                     "listen",
                     ValueType.address().orWord("none", null),
                     null,
-                    "The address on which the node listens. With `none` a member listens on its own address. A single node in an"
-                            + " application opens no port, and warns if this is set. Without"
-                            + " TLS whoever reaches the port can read and write the entries, so only a loopback address is"
-                            + " accepted then, unless `plaintext` says otherwise.")
+                    "The address to listen on. With `none`, a member listens on its own address from the"
+                            + " member list. An embedded single node opens no port, and warns if this is set. Without"
+                            + " TLS, anyone who can reach the port can read and write entries, so only a loopback"
+                            + " address is accepted unless `plaintext` is `allowed`.")
             .onlyFor(CLUSTER_MEMBERS);
 
     static final Setting<Boolean> TLS = Setting.of(
                     "tls.enabled",
                     ValueType.bool(),
                     false,
-                    "Whether all connections use TLS (1.3): those of members with each other and those of clients. The same on"
-                            + " all members and clients. The files are looked at each second; when they have changed, new"
-                            + " connections use what they hold, and when they are broken, what they held before. See"
-                            + " `SECURITY.md`.")
+                    "Whether member and client connections use TLS 1.3. Must be the same on all members and"
+                            + " clients. The TLS files are checked for changes every second. New connections use the"
+                            + " new contents; if those are invalid, the previous ones stay in use. See `SECURITY.md`.")
             .onlyFor(NETWORKED);
 
     static final Setting<Path> TLS_CERTIFICATE = Setting.of(
                     "tls.certificate",
                     ValueType.directory().orWord("none", null),
                     null,
-                    "PEM file with the certificate of this node, followed by those between it and its authority. That of a"
-                            + " member must name the host by which the others reach it, as a subject alternative name, and must"
-                            + " be good for servers and clients.")
+                    "PEM file with this node's certificate, followed by its intermediate CAs. A member's"
+                            + " certificate must have the host by which others reach it as a subject alternative name,"
+                            + " and must be valid for both server and client authentication.")
             .onlyFor(NETWORKED);
 
     static final Setting<Path> TLS_KEY = Setting.of(
                     "tls.key",
                     ValueType.directory().orWord("none", null),
                     null,
-                    "PEM file with the private key of `tls.certificate`: as PKCS #8, with a password or without, as PKCS #1 or as"
-                            + " SEC 1. Let nobody but the account of the node read it.")
+                    "PEM file with the private key of `tls.certificate`. The formats are PKCS #8 (encrypted"
+                            + " or not), PKCS #1 and SEC 1. Make it readable only by the node's account.")
             .onlyFor(NETWORKED);
 
     static final Setting<Path> TLS_KEYSTORE = Setting.of(
                     "tls.keystore",
                     ValueType.directory().orWord("none", null),
                     null,
-                    "PKCS #12 or JKS file with the certificate and the key of this node, in place of `tls.certificate` and"
-                            + " `tls.key`.")
+                    "PKCS #12 or JKS file with this node's certificate and key, instead of"
+                            + " `tls.certificate` and `tls.key`.")
             .onlyFor(NETWORKED);
 
     static final Setting<Path> TLS_KEYSTORE_PASSWORD_FILE = Setting.of(
                     "tls.keystore-password-file",
                     ValueType.directory().orWord("none", null),
                     null,
-                    "File whose first line is the password of `tls.keystore`, or of `tls.key` if that is encrypted, and of"
-                            + " `tls.trust` if that is a PKCS #12 or JKS file.")
+                    "File whose first line is the password of `tls.keystore` or of an encrypted `tls.key`."
+                            + " It is also used for `tls.trust` if that is a PKCS #12 or JKS file.")
             .onlyFor(NETWORKED);
 
     static final Setting<String> TLS_KEYSTORE_PASSWORD = Setting.of(
                     "tls.keystore-password",
                     ValueType.text("password", "a password").orWord("none", null),
                     null,
-                    "The password itself, in place of `tls.keystore-password-file`. Only as an environment variable or"
-                            + " in the `Properties`: anywhere else it could be seen. It is never shown.")
+                    "The password itself, instead of `tls.keystore-password-file`. Accepted only as an"
+                            + " environment variable or in the `Properties`, because other sources could expose it.")
             .asSecret()
             .onlyFor(NETWORKED);
 
@@ -138,42 +138,42 @@ final class SettingTable {
                     "tls.trust",
                     ValueType.directory().orWord("none", null),
                     null,
-                    "PEM, PKCS #12 or JKS file with the certificates of the authorities that others must be signed by. Whoever has"
-                            + " a certificate from one of them is let in: use an authority for this cluster alone.")
+                    "PEM, PKCS #12 or JKS file with the trusted CA certificates. Any certificate that one"
+                            + " of these CAs has signed is accepted, so use a CA dedicated to this cluster.")
             .onlyFor(NETWORKED);
 
     static final Setting<String> TLS_CLIENT_CERTIFICATE = Setting.of(
                     "tls.client-certificate",
                     ValueType.choiceOf("word", "required", "optional"),
                     "required",
-                    "Whether members refuse clients that show no certificate. Members must show theirs to each other in any"
-                            + " case.")
+                    "Whether clients must present a certificate. Members always present theirs to each"
+                            + " other.")
             .onlyFor(CLUSTER_MEMBERS);
 
     static final Setting<Path> ACCESS_FILE = Setting.of(
                     "access.file",
                     ValueType.directory().orWord("none", null),
                     null,
-                    "File that says which clients may read, write and administer which caches, by the names in their"
-                            + " certificates or by tokens; see `SECURITY.md` for its lines. With `none` every client may do"
-                            + " everything. Only with `tls.enabled`. The admin port of a server goes by it, too. Read again when"
-                            + " it has changed; the same on all members makes sense.")
+                    "File that grants clients the roles to read, write and administer caches, by"
+                            + " certificate name or by token. See `SECURITY.md` for the format. With `none`, every"
+                            + " client may do everything. Requires `tls.enabled`, and also applies to a server's admin"
+                            + " port. The file is reloaded when it changes. Use the same on all members.")
             .onlyFor(CLUSTER_MEMBERS);
 
     static final Setting<Path> TOKEN_FILE = Setting.of(
                     "token.file",
                     ValueType.directory().orWord("none", null),
                     null,
-                    "File whose first line is the token that this client shows to the members. Only with `tls.enabled`. Read at"
-                            + " the start.")
+                    "File whose first line is the token that this client presents to the members. Requires"
+                            + " `tls.enabled`. Read once at startup.")
             .onlyFor(Set.of(NodeRole.CLIENT));
 
     static final Setting<String> TOKEN = Setting.of(
                     "token.value",
                     ValueType.text("token", "a token").orWord("none", null),
                     null,
-                    "The token itself, in place of `token.file`. Only as an environment variable or in the"
-                            + " `Properties`: anywhere else it could be seen. It is never shown.")
+                    "The token itself, instead of `token.file`. Accepted only as an environment variable or"
+                            + " in the `Properties`, because other sources could expose it.")
             .asSecret()
             .onlyFor(Set.of(NodeRole.CLIENT));
 
@@ -181,87 +181,100 @@ final class SettingTable {
                     "limits.connections",
                     ValueType.count("number of connections", 1, Integer.MAX_VALUE),
                     (long) Security.Limits.DEFAULT.connections(),
-                    "How many connections others may have to the port of a member; more are closed at once. A client"
-                            + " has two to each member that it uses, members have a few to each other.")
-            .harm("Clients, and members too, are turned away.", "Each takes a thread and some hundred KB.")
+                    "The maximum number of incoming connections to a member. Further connections are closed"
+                            + " immediately. A client opens two to each member that it uses, and members open a few to"
+                            + " each other.")
+            .harm(
+                    "Clients and other members are refused.",
+                    "Each connection takes a thread and a few hundred KB.")
             .onlyFor(CLUSTER_MEMBERS);
 
     static final Setting<Long> ADDRESS_LIMIT = Setting.of(
                     "limits.connections-per-address",
                     ValueType.count("number of connections", 1, Integer.MAX_VALUE),
                     (long) Security.Limits.DEFAULT.connectionsPerAddress(),
-                    "How many of them may come from one address.")
+                    "The maximum number of incoming connections from one address.")
             .harm(
-                    "Many clients behind one address are turned away.",
-                    "One faulty machine can use up the connections of all.")
+                    "Clients that share an address are refused.",
+                    "One faulty host can use up all connections.")
             .onlyFor(CLUSTER_MEMBERS);
 
     static final Setting<Long> CACHE_LIMIT = Setting.of(
                     "limits.caches",
                     ValueType.count("number of caches", 1, Integer.MAX_VALUE),
                     (long) Security.Limits.DEFAULT.caches(),
-                    "How many caches there may be; one more is refused. The member that leads decides.")
-            .harm("Caches cannot be created.", "A faulty caller can fill the memory with empty caches.")
+                    "The maximum number of caches. The leader's setting applies.")
+            .harm(
+                    "Caches cannot be created.",
+                    "A faulty caller can fill the heap with empty caches.")
             .onlyFor(STORES);
 
     static final Setting<String> PLAINTEXT = Setting.of(
                     "plaintext",
                     ValueType.choiceOf("word", "loopback", "allowed"),
                     "loopback",
-                    "Where a member may listen without TLS: on a loopback address alone, or anywhere.")
+                    "Where a member may listen without TLS. `loopback`: only on a loopback address."
+                            + " `allowed`: on any address.")
             .onlyFor(CLUSTER_MEMBERS);
 
     static final Setting<List<Member>> MEMBERS = Setting.of(
                     "members",
                     ValueType.members().orWord("none", null),
                     null,
-                    "The members with which the cluster starts, this one included: 1, 3, 5 or 7, the same list on each. With"
-                            + " `none` the node stands alone. Once the cluster exists its log knows its members, and the list"
-                            + " only tells whom to ask. A DNS name that resolves to all members is given by `members.dns`, a file by `members.file`.")
+                    "The initial members of the cluster, including this one. List 1, 3, 5 or 7 members, or"
+                            + " any number if `members.voters` is a number, and use the same list on each. With"
+                            + " `none`, the node is a single node. Once the cluster exists, its log defines the"
+                            + " membership and this is only a seed list. `members.dns` and `members.file` are"
+                            + " alternatives.")
             .onlyFor(CLUSTER_MEMBERS);
 
     static final Setting<HostPort> MEMBERS_DNS = Setting.of(
                     "members.dns",
                     ValueType.address().orWord("none", null),
                     null,
-                    "A DNS name that resolves to the addresses of all members, with the port that all of them use; in place of"
-                            + " `members`. Looked up at the start, for a minute at most until it gives `members.count`"
-                            + " addresses. Members whose addresses have names of their own below this one in DNS, as the pods of"
-                            + " a StatefulSet of Kubernetes do (`concord-0.concord.…`), are known by these names, and come back"
-                            + " with another address; others are known by their addresses, which then must stay. Certificates"
-                            + " must name what a member is known by.")
+                    "A DNS name that resolves to all members, with their common port, instead of `members`."
+                            + " It is resolved at startup, for about a minute until it returns `members.count`"
+                            + " addresses. A member whose address has its own DNS name below this one, as the pods of"
+                            + " a Kubernetes StatefulSet do (`concord-0.concord.…`), is identified by that name and"
+                            + " may restart with another address. Other members are identified by their addresses; if"
+                            + " these can change, set `members.voters` to a number. A member's certificate must have"
+                            + " the name or address that identifies it.")
             .onlyFor(CLUSTER_MEMBERS);
 
     static final Setting<Path> MEMBERS_FILE = Setting.of(
                     "members.file",
                     ValueType.directory().orWord("none", null),
                     null,
-                    "A file that names the members as `members` does, one a line, in place of it. Read at each start, so it can change"
-                            + " while members run: the cluster knows who belongs to it, and the file tells those who come whom to ask. `#`"
-                            + " begins a comment.")
+                    "A file that lists the members, one per line, instead of `members`. `#` starts a"
+                            + " comment. The file is read at each start as the seed list, so it may change while"
+                            + " members run.")
             .onlyFor(CLUSTER_MEMBERS);
 
     static final Setting<Long> MEMBERS_COUNT = Setting.of(
                     "members.count",
                     ValueType.count("number of members", 1, 99),
                     3L,
-                    "How many members `members.dns` stands for. Addresses come one by one while a cluster is deployed, so the"
-                            + " name alone does not tell. Where `members.voters` is a number, there may be more, and fewer once the"
-                            + " cluster exists. A list that stays shorter for 30 s is used as it is: members without a directory may"
-                            + " bootstrap from it, members with one only join.")
+                    "The number of addresses to expect from `members.dns`. Addresses appear one by one"
+                            + " during a deployment, so DNS alone cannot tell when the list is complete. If"
+                            + " `members.voters` is a number, DNS may return more, or fewer once the cluster exists,"
+                            + " and a list that stays shorter for 30 s is used as it is: members without a directory"
+                            + " may bootstrap from it, and members with one only join.")
             .onlyFor(CLUSTER_MEMBERS);
 
     static final Setting<Long> MEMBERS_VOTERS = Setting.of(
                     "members.voters",
-                    ValueType.count("number of members", 1, 7).orWord("all", (long) ClusterSettings.ALL),
+                    ValueType.count("number of members", 1, 7)
+                            .withAllowed("1, 3, 5 or 7")
+                            .orWord("all", (long) ClusterSettings.ALL),
                     (long) ClusterSettings.ALL,
-                    "How many members vote at most: 1, 3 or 5, the same on all. With a number, members come and go without"
-                            + " a command: whoever starts with the name of the cluster and an empty directory is taken in."
-                            + " Those beyond the number are replicas. They answer reads from memory as the others do, and"
-                            + " one of them takes the place of a voting member that leaves, or stays away. With `all` each"
-                            + " member votes, and an operator adds and removes members.")
+                    "The maximum number of voting members. Must be the same on all members. A number"
+                            + " enables dynamic membership: a node that starts with the cluster's name and an empty"
+                            + " directory is admitted automatically. Members beyond this number are learners (status"
+                            + " `replica`). They serve reads from memory as voters do, and one is promoted when a"
+                            + " voter leaves or stays unreachable. With `all`, every member votes, and an operator"
+                            + " adds and removes members.")
             .harm(
-                    "With 1 the loss of one member may lose writes and stops the cluster.",
+                    "With 1, losing the voter stops the cluster and may lose writes.",
                     "Each write waits for more members.")
             .onlyFor(CLUSTER_MEMBERS);
 
@@ -269,87 +282,92 @@ final class SettingTable {
                     "members.away",
                     ValueType.duration(Duration.ofSeconds(1), Duration.ofDays(7)),
                     ClusterSettings.DEFAULT_AWAY,
-                    "After so long without an answer a member is replaced by another, where `members.voters` is a number. If"
-                            + " it comes back later, it rejoins and gets the data from the others. With `lost-majority` `start-empty`"
-                            + " members that have lost their data wait so long for the others.")
+                    "How long a member may be unreachable before it is replaced, if `members.voters` is a"
+                            + " number. A member that returns later rejoins and copies the data from the others. With"
+                            + " `lost-majority: start-empty`, this is how long members that have lost their data wait"
+                            + " for the others.")
             .harm(
-                    "A restart or a pause is enough to lose the place, and everything is sent again.",
-                    "The cluster survives one failure less for so long.")
+                    "A restart or a pause removes the member, which must then copy all data again.",
+                    "Fault tolerance stays reduced for longer.")
             .onlyFor(CLUSTER_MEMBERS);
 
     static final Setting<LostMajority> LOST_MAJORITY = Setting.of(
                     "lost-majority",
                     ValueType.choice("word", List.of(LostMajority.values())),
                     LostMajority.WAIT,
-                    "What members do after more than half of them have come back without their data. `wait`: nothing, until the"
-                            + " others come back, or `concord members recover` lets them go on with what they have. `start-empty`:"
-                            + " they begin an empty cluster, and members that still have data drop it and join; a first start"
-                            + " then needs more than half of the members, not all. The same on all members. Only where `members`"
-                            + " names all of them, and not with `members.voters`.")
+                    "The recovery policy after a majority of the members has restarted without its data."
+                            + " `wait`: the cluster is unavailable until the others return, or until `concord members"
+                            + " recover` continues with the remaining data. `start-empty`: the members bootstrap an"
+                            + " empty cluster, and those that still have data discard it and join; the first start"
+                            + " then needs only a quorum instead of all members. Must be the same on all members."
+                            + " `start-empty` requires that `members` lists all members, and cannot be combined with"
+                            + " `members.voters`.")
             .harm(
-                    "`wait` stops the cluster until somebody acts.",
-                    "`start-empty` loses everything. If two instances of one name run at a time, or an old directory comes"
-                            + " back, two clusters may answer.")
+                    "`wait` keeps the cluster unavailable until an operator acts.",
+                    "`start-empty` loses all entries. It risks split brain if two instances with one name"
+                            + " run at once, or if an old directory reappears.")
             .onlyFor(CLUSTER_MEMBERS);
 
     static final Setting<String> MEMBER = Setting.of(
                     "member",
                     ValueType.text("id or address", "a:7800 or one").orWord("none", null),
                     null,
-                    "Which of the members this node is. With `none` it is the only one whose address belongs to this"
-                            + " machine. Where `members.voters` is a number, a member that the list does not name gives its address,"
-                            + " too: `d=host:7800`.")
+                    "Which of the members this node is. With `none`, it is the one member whose address"
+                            + " belongs to this machine. If `members.voters` is a number, a member that is not in the"
+                            + " list also gives its address: `d=host:7800`.")
             .onlyFor(CLUSTER_MEMBERS);
 
     static final Setting<Boolean> JOIN = Setting.of(
                     "join",
                     ValueType.bool(),
                     false,
-                    "Whether this node waits, with an empty directory, to be added to a cluster that exists; `members` then"
-                            + " names this node and members to ask.")
+                    "Whether this node, starting with an empty directory, waits to be added to an existing"
+                            + " cluster. `members` then lists this node and some existing members.")
             .onlyFor(CLUSTER_MEMBERS);
 
     static final Setting<List<Member>> SERVERS = Setting.of(
                     "servers",
                     ValueType.members().orWord("none", null),
                     null,
-                    "The servers of a cluster that this JVM uses as a client, without being a member; the same as a URI of the"
-                            + " form `concord://host:port,host:port`. Some are enough, the others are learnt from them.")
+                    "The servers that this JVM connects to as a client. Equivalent to the URI"
+                            + " `concord://host:port,host:port`. A subset is enough; the client discovers the others.")
             .onlyFor(Set.of(NodeRole.CLIENT));
 
     static final Setting<Boolean> START_WITHOUT_SERVERS = Setting.of(
                     "start-without-servers",
                     ValueType.bool(),
                     false,
-                    "Whether a client starts although no server answers within `operation-timeout`. Its calls then fail at once, as in"
-                            + " any outage, until it has connected. Servers that refuse the client still fail the start.")
+                    "Whether a client starts even if no server responds within `operation-timeout`. Its"
+                            + " calls then fail fast, as in any outage, until it has connected. The start still fails"
+                            + " if a server rejects the client.")
             .onlyFor(Set.of(NodeRole.CLIENT));
 
     static final Setting<Duration> OPERATION_TIMEOUT = Setting.of(
                     "operation-timeout",
                     ValueType.duration(Duration.ofMillis(100), Duration.ofDays(1)),
                     MemberSettings.DEFAULT_OPERATION_TIMEOUT,
-                    "The longest time that one cache operation, the start of the node or its end waits before it"
-                            + " fails. On a member, 40 % of it limits the election timeout of a large store.")
+                    "How long a cache operation may take before it fails. It also limits a client's wait"
+                            + " for a server at startup, but not a member's start. On a member, 40% of it caps the"
+                            + " election timeout of a large store.")
             .harm(
-                    "Operations fail in a pause for garbage collection or a slow disk write, though the node is well;"
-                            + " the outcome of such a write is unknown.",
-                    "Threads of the application hang that long when the node cannot answer.");
+                    "Operations on a healthy node fail during a GC pause or a slow disk write, and the"
+                            + " outcome of such a write is unknown.",
+                    "Application threads block for this long when the node cannot respond.");
 
     static final Setting<Duration> READ_LEASE = Setting.of(
                     "read-lease",
                     ValueType.duration(Duration.ofMillis(1), Duration.ofHours(1))
                             .orWord("off", Duration.ZERO),
                     MemberSettings.DEFAULT_READ_LEASE,
-                    "How long a member of a cluster may answer linearizable reads from its own memory, without a"
-                            + " message, after the cluster has allowed it to; it asks three times as often while such reads"
-                            + " come. Writes wait until every member with such a lease has them. Each member decides for"
-                            + " itself; where more than 7 vote there are none. With `off` its reads ask a majority. A"
-                            + " client gets a lease from the member that it talks to, for what it has near copies of; with"
-                            + " `off` there, or here, it asks a member for each linearizable read.")
+                    "The duration of a read lease, during which a member serves linearizable reads from its"
+                            + " own memory. The member renews it three times per lease period while serving reads. A"
+                            + " write waits until every lease holder has it. Each member uses its own setting; with"
+                            + " more than 7 voters there are no leases. With `off`, reads contact a quorum. A client"
+                            + " gets a lease for its near-cache entries from the member that it is connected to; with"
+                            + " `off` on either side, it sends each linearizable read to a member.")
             .harm(
-                    "In a pause for garbage collection the lease lapses, and reads ask a majority until the next one.",
-                    "When a member or a client ends without notice, writes wait as long.")
+                    "The lease expires during a GC pause, and reads contact a quorum until it is renewed.",
+                    "When a member or a client crashes, writes stall for this long.")
             .onlyFor(NETWORKED);
 
     static final Setting<Long> FEATURE_LEVEL = Setting.of(
@@ -357,11 +375,12 @@ final class SettingTable {
                     ValueType.count("level", FeatureLevel.INITIAL, FeatureLevel.LATEST)
                             .orWord("auto", (long) MemberSettings.AUTO_LEVEL),
                     (long) MemberSettings.AUTO_LEVEL,
-                    "The [feature level](upgrades.md#feature-levels) to raise the store to, as soon as all members support it. With"
-                            + " `auto` a new store starts at the newest level, and an existing one keeps its level until"
-                            + " `concord upgrade finalize`. The level never falls.")
+                    "The [feature level](upgrades.md#feature-levels) to raise the store to, as soon as all"
+                            + " members support it. With `auto`, a new store starts at the newest level, and an"
+                            + " existing one keeps its level until `concord upgrade finalize`. The level never"
+                            + " decreases.")
             .harm(
-                    "Newer features are off; at 1 a slow load can store a stale value.",
+                    "Newer features are off; at level 1 a slow load can store a stale value.",
                     "Members cannot be rolled back to a release that lacks the level.")
             .onlyFor(STORES);
 
@@ -369,75 +388,81 @@ final class SettingTable {
                     "link-compression",
                     ValueType.choice("word", List.of(Compression.values())),
                     Compression.OFF,
-                    "How a member of a cluster compresses what it sends to the others: the log, snapshots, writes that it hands"
-                            + " to the leader; for members that are far apart. `lz4` needs the library"
-                            + " `at.yawk.lz4:lz4-java`, `zstd` makes it smaller and takes longer, and needs"
-                            + " `com.github.luben:zstd-jni`. A member without the library is sent everything as it is, and the"
-                            + " log says so. The same on all members makes sense, since each may lead. Values that are"
-                            + " compressed already, by the setting `compression`, gain nothing.")
+                    "How a member compresses the log entries, snapshots and forwarded writes that it sends"
+                            + " to other members. Useful over long distances. `lz4` needs `at.yawk.lz4:lz4-java`;"
+                            + " `zstd` compresses better but more slowly, and needs `com.github.luben:zstd-jni`. A"
+                            + " member without the library receives uncompressed data, which is logged. Use the same"
+                            + " on all members, since any can become leader. Values that `compression` has already"
+                            + " compressed gain nothing.")
             .onlyFor(CLUSTER_MEMBERS);
 
     static final Setting<Long> SNAPSHOT_ENTRIES = Setting.of(
                     "snapshot.entries",
                     ValueType.count("number of log entries", 1, 1_000_000_000),
                     SnapshotTriggers.DEFAULT.entries(),
-                    "A snapshot is taken, and the log before it deleted, once so many log entries were applied since"
-                            + " the last one. The first of the three snapshot limits that is reached counts. A limit that you do not set"
-                            + " fires only when the last snapshot and the log together are twice as large as a new snapshot.")
+                    "The number of applied log entries after which a snapshot is taken and the log is"
+                            + " compacted. Whichever of the three snapshot limits is reached first triggers the"
+                            + " snapshot. A limit left at its default triggers only when the last snapshot and the log"
+                            + " together are twice as large as a new snapshot.")
             .harm(
-                    "The node is busy writing snapshots; each holds all entries.",
-                    "The log grows, and a restart replays it.")
+                    "The node spends its time writing snapshots, each of which holds all entries.",
+                    "The log grows, and a restart takes longer to replay it.")
             .onlyFor(STORES);
 
     static final Setting<Long> SNAPSHOT_BYTES = Setting.of(
                     "snapshot.bytes",
                     ValueType.size(64 * KB, 64 * GB),
                     SnapshotTriggers.DEFAULT.bytes(),
-                    "A snapshot is taken once the log has grown by so much since the last one, and by at least that"
-                            + " snapshot's size. If it is not set, it waits as `snapshot.entries` does.")
+                    "The log growth after which a snapshot is taken. The log must also have grown by at"
+                            + " least the size of the last snapshot. If left at its default, it is deferred as"
+                            + " `snapshot.entries` is.")
             .harm(
                     "As for `snapshot.entries`.",
-                    "The log fills the disk, or the memory where the temporary directory is a tmpfs.")
+                    "The log fills the disk, or memory if the temporary directory is a tmpfs.")
             .onlyFor(STORES);
 
     static final Setting<Duration> SNAPSHOT_INTERVAL = Setting.of(
                     "snapshot.interval",
                     ValueType.duration(Duration.ofSeconds(1), Duration.ofDays(7)),
                     SnapshotTriggers.DEFAULT.interval(),
-                    "A snapshot is taken after this time if anything was written since the last one. If it is not set, it waits as"
-                            + " `snapshot.entries` does.")
-            .harm("As for `snapshot.entries`.", "A rarely written node replays a longer log at its restart.")
+                    "The time after which a snapshot is taken if anything was written since the last one."
+                            + " If left at its default, it is deferred as `snapshot.entries` is.")
+            .harm(
+                    "As for `snapshot.entries`.",
+                    "A node with few writes replays a longer log when it restarts.")
             .onlyFor(STORES);
 
     static final Setting<Long> KEY_LIMIT = Setting.of(
                     "limits.key",
                     ValueType.size(64, MB),
                     (long) SizeLimits.DEFAULT.keyBytes(),
-                    "The largest key, as stored. A larger one is refused before anything is written. At most half of"
-                            + " `limits.log-entry`. Each node checks its own writes, as for `limits.value`.")
+                    "The maximum size of a serialized key. A larger key is rejected before anything is"
+                            + " written. At most half of `limits.log-entry`. Each node checks its own writes, as for"
+                            + " `limits.value`.")
             .harm(
                     "Operations with legitimate keys fail.",
-                    "Every key is kept in memory and in each log entry that touches it; a faulty caller can fill"
-                            + " both.");
+                    "A faulty caller can fill the heap and the log with large keys.");
 
     static final Setting<Long> VALUE_LIMIT = Setting.of(
                     "limits.value",
                     ValueType.size(KB, 128 * MB),
                     (long) SizeLimits.DEFAULT.valueBytes(),
-                    "The largest value, as stored. A larger one is refused before anything is written. Each node checks its"
-                            + " own writes: a server those of its HTTP API, not those of its clients. Use the same on all"
-                            + " nodes.")
+                    "The maximum size of a stored value. A larger value is rejected before anything is"
+                            + " written. Each node checks its own writes: a server checks those of its HTTP API, but"
+                            + " not those of its clients. Use the same on all nodes.")
             .harm(
                     "Operations with legitimate values fail.",
-                    "One huge value holds up all operations behind it and takes several times its size in memory.");
+                    "One huge value delays all operations behind it and takes several times its size in"
+                            + " memory.");
 
     static final Setting<MemoryLimit> MEMORY_MAX = Setting.of(
                     "memory.max",
                     ValueType.memory(4 * MB).orWord("auto", MemoryLimit.AUTO),
                     MemoryLimit.AUTO,
-                    "The heap that the store may use for entries, near caches and buffers. Near it, entries of bounded caches"
-                            + " are evicted; at it, writes that add data are refused. The lowest budget of all members applies."
-                            + " `auto` is 65% of the heap on a member and 20% on a client, shared by the stores of a JVM.")
+                    "The heap budget of the store for entries, near caches and buffers. Near the budget,"
+                            + " entries of bounded caches are evicted; at the budget, writes that add data are"
+                            + " refused. The lowest budget of all members applies. `auto` is 65% of the heap on a"
+                            + " member and 20% on a client, shared by the stores of a JVM.")
             .harm(
                     "Entries are evicted before they are used again, or writes are refused.",
                     "The JVM spends its time in GC or runs out of memory, sooner if it also runs an application.");
@@ -446,8 +471,8 @@ final class SettingTable {
                     "limits.log-entry",
                     ValueType.size(64 * KB, 4 * MB - KB),
                     (long) SizeLimits.DEFAULT.logEntryBytes(),
-                    "The largest entry of the replicated log. Larger writes are divided. The transport carries less"
-                            + " than 4MB.")
+                    "The maximum size of an entry of the replicated log. Larger writes are split into"
+                            + " chunks. The transport limits it to less than 4MB.")
             .harm(
                     "Large values and bulk operations take many log entries.",
                     "One log entry delays the small ones behind it for longer.");
@@ -456,62 +481,70 @@ final class SettingTable {
                     "serialization.allow",
                     ValueType.classPatterns(),
                     List.of(),
-                    "Classes that keys and values may be of besides those that `serialization.filter` admits, with what"
-                            + " their fields are declared as. A later source replaces the whole list.")
+                    "Classes that are allowed in keys and values in addition to those that"
+                            + " `serialization.filter` admits. The declared types of their fields are allowed too. A"
+                            + " later source replaces the whole list.")
             .harm(
-                    "Operations with such classes fail; the message names them.",
-                    "A class that runs code while it is read is a way in for whoever can write entries; `**` switches"
-                            + " the protection off.")
+                    "Operations with unlisted classes fail; the message names the classes.",
+                    "A class that runs code during deserialization lets anyone who can write entries attack"
+                            + " the readers; `**` disables the protection.")
             .onlyFor(APPLICATIONS);
 
     static final Setting<HostPort> ADMIN = Setting.of(
                     "admin",
                     ValueType.address().orWord("none", null),
                     null,
-                    "Where `concord server` serves the console, the HTTP API, health and metrics; `none` for nowhere. On an"
-                            + " address that others reach only with `tls.enabled` and `access.file`.")
+                    "The address on which `concord server` serves the console, the HTTP API, health and"
+                            + " metrics. `none` disables the admin port. A non-loopback address requires `tls.enabled`"
+                            + " and `access.file`.")
             .onlyFor(Set.of(NodeRole.SERVER));
 
     static final Setting<String> ADMIN_CLIENT_CERTIFICATE = Setting.of(
                     "admin-client-certificate",
                     ValueType.choiceOf("word", "required", "optional"),
                     "optional",
-                    "Whether callers of the port `admin` must show a certificate, health probes too.")
+                    "Whether callers of the admin port, including health probes, must present a"
+                            + " certificate.")
             .onlyFor(Set.of(NodeRole.SERVER));
+
     static final Setting<FilterMode> CLASS_FILTER = Setting.of(
                     "serialization.filter",
                     ValueType.choice("word", List.of(FilterMode.values())),
                     FilterMode.DEFAULT,
-                    "Which classes keys and values may be of without being named. `strict`: the declared key and value"
-                            + " types of the caches, what their fields are declared as, and harmless classes of the JDK."
-                            + " `default`: also the subclasses of those types, plain data, whose code shows that reading"
-                            + " it runs nothing else, and common collections of libraries; in a store alone without a"
-                            + " port, see `serialization.single-node`. `off`: every class. `warn`: every class, with one"
-                            + " warning for each that `default` refuses.")
+                    "Which classes are allowed in keys and values without being listed in"
+                            + " `serialization.allow`. `strict`: the declared key and value types of the caches, the"
+                            + " declared types of their fields, and harmless JDK classes. `default`: also subclasses"
+                            + " of those types, plain data classes whose bytecode shows that deserializing them runs"
+                            + " no other code, and common library collections; for a single node, see"
+                            + " `serialization.single-node`. `off`: every class. `warn`: every class, with one warning"
+                            + " for each that `default` would reject.")
             .harm(
-                    "`strict` refuses what the application itself stores until it is declared or allowed.",
-                    "With `off` and `warn`, whoever can write entries can run code in each JVM that reads them.")
+                    "`strict` rejects the application's own classes until they are declared or allowed.",
+                    "With `off` or `warn`, anyone who can write entries can run code in every JVM that"
+                            + " reads them.")
             .onlyFor(APPLICATIONS);
 
     static final Setting<SingleNodeFilter> SINGLE_NODE_FILTER = Setting.of(
                     "serialization.single-node",
                     ValueType.choice("word", List.of(SingleNodeFilter.values())),
                     SingleNodeFilter.WARN,
-                    "What a store alone without a port, whose entries come from this JVM, does with a class that"
-                            + " `serialization.filter=default` refuses in a cluster. `warn`: stores it, and logs one warning for"
-                            + " each class. `reject`: refuses it as a cluster does; use this in tests.")
+                    "How a single node, whose entries all come from its own JVM, treats a class that"
+                            + " `serialization.filter=default` would reject in a cluster. `warn`: stores it and logs"
+                            + " one warning per class. `reject`: rejects it as a cluster does; use this in tests.")
             .onlyFor(Set.of(NodeRole.SINGLE_NODE));
 
     static final Setting<Long> MAX_DEPTH = Setting.of(
                     "serialization.max-depth",
                     ValueType.count("number of objects", 20, 100_000),
                     (long) StandardMarshaller.DEFAULT_MAX_DEPTH,
-                    "How many objects may be nested in each other in a key, a value or a session attribute. A collection"
-                            + " counts as one, so a many-to-many graph needs up to three for each entity. Use the same on"
-                            + " all nodes; release 0.2.0 reads up to 90. Hibernate's regions always have the default.")
+                    "The maximum nesting depth of objects in a key, a value or a session attribute. A"
+                            + " collection counts as one level, so a many-to-many graph needs up to three per entity."
+                            + " Use the same on all nodes; release 0.2.0 reads up to 90. Hibernate regions always use"
+                            + " the default.")
             .harm(
-                    "Deep graphs are refused.",
-                    "A level takes up to 1.5 KB of a thread's stack, so above the default `-Xss` must grow too.")
+                    "Deep graphs are rejected.",
+                    "Each level takes up to 1.5 KB of thread stack, so raise `-Xss` when you exceed the"
+                            + " default.")
             .onlyFor(APPLICATIONS);
 
     static final Setting<Long> MAX_ENTRIES = Setting.of(
@@ -519,14 +552,15 @@ final class SettingTable {
                     ValueType.count("number of entries", 1, 1_000_000_000_000L)
                             .orWord(CacheSettings.UNLIMITED_WORD, CacheSettings.UNLIMITED),
                     10_000L,
-                    "How many entries the cache holds; beyond it entries are evicted.")
+                    "The maximum number of entries in the cache. Beyond it, entries are evicted.")
             .harm("Entries are evicted before they are used again.", "The heap fills up; `unlimited` has no bound.");
 
     static final Setting<Long> MAX_BYTES = Setting.of(
                     "max-bytes",
                     ValueType.size(KB, 16_384 * GB).orWord(CacheSettings.UNLIMITED_WORD, CacheSettings.UNLIMITED),
                     64 * MB,
-                    "How many bytes of keys and values, as stored, the cache holds; beyond it entries are evicted.")
+                    "The maximum total size of the cache's stored keys and values. Beyond it, entries are"
+                            + " evicted.")
             .harm("As for `max-entries`.", "As for `max-entries`.");
 
     static final Setting<Duration> TIME_TO_LIVE = Setting.of(
@@ -534,19 +568,22 @@ final class SettingTable {
                     ValueType.duration(Duration.ofMillis(1), Duration.ofDays(3650))
                             .orWord("none", CacheLayer.NO_TIME_TO_LIVE),
                     CacheLayer.NO_TIME_TO_LIVE,
-                    "How long an entry lives after its creation or last update. Applies only to caches whose JCache"
-                            + " configuration names no expiry policy, that is, leaves it at eternal; another is left as it is.")
-            .harm("Entries expire before they are used again.", "Readers see old data for longer.");
+                    "The TTL of an entry after its creation or last update. Applies only if the cache's"
+                            + " JCache configuration leaves the expiry policy at eternal.")
+            .harm(
+                    "Entries expire before they are used again.",
+                    "Readers see stale data for longer.");
 
     static final Setting<Duration> REFRESH_AFTER = Setting.of(
                     "refresh-after",
                     ValueType.duration(Duration.ofMillis(1), Duration.ofDays(3650))
                             .orWord("off", Duration.ZERO),
                     Duration.ZERO,
-                    "From this age of an entry on, a hit returns at once and one node reloads the value in the background. Applies to"
-                            + " read-through caches and to `get(key, loader)` on this node.")
+                    "The entry age after which a hit triggers a background reload on one node. The hit"
+                            + " still returns immediately. Applies to read-through caches and to `get(key, loader)` on"
+                            + " this node.")
             .harm(
-                    "The source of the values is read often.",
+                    "The data source is read often.",
                     "Entries expire before they are refreshed, and a caller waits for the load.")
             .onlyFor(APPLICATIONS);
 
@@ -554,66 +591,72 @@ final class SettingTable {
                     "statistics",
                     ValueType.bool(),
                     null,
-                    "Whether statistics are collected from the creation of the cache on. Not set, its JCache configuration"
-                            + " decides.")
+                    "Whether statistics are enabled when the cache is created. If not set, its JCache"
+                            + " configuration decides.")
             .onlyFor(APPLICATIONS);
 
     static final Setting<Boolean> MANAGEMENT = Setting.of(
                     "management",
                     ValueType.bool(),
                     null,
-                    "Whether the configuration MXBean is registered at the creation of the cache. Not set, its JCache"
-                            + " configuration decides.")
+                    "Whether the configuration MXBean is registered when the cache is created. If not set,"
+                            + " its JCache configuration decides.")
             .onlyFor(APPLICATIONS);
 
     static final Setting<ReadLevel> READ_LEVEL = Setting.of(
                     "read-level",
                     ValueType.choice("word", List.of(ReadLevel.values())),
                     ReadLevel.LINEARIZABLE,
-                    "What a read promises in a cluster. `linearizable`: the newest acknowledged value. `session`: this"
-                            + " JVM's own writes, and never back in time. `eventual`: what the nearest replica has.")
+                    "The consistency of reads in a cluster. `linearizable`: the latest acknowledged value."
+                            + " `session`: read-your-writes and monotonic reads within this JVM. `eventual`: whatever"
+                            + " the nearest replica has.")
             .harm(
-                    "`session` and `eventual` may show old values, on a partitioned member for as long as it is.",
-                    "`linearizable` costs a message where there is no read lease; it fails without a majority.")
+                    "`session` and `eventual` may return stale values; on a partitioned member, for as long"
+                            + " as the partition lasts.",
+                    "`linearizable` costs a round trip without a read lease, and fails without a quorum.")
             .onlyFor(Set.of(NodeRole.MEMBER, NodeRole.CLIENT));
 
     static final Setting<Boolean> NEAR_CACHE = Setting.of(
                     "near-cache",
                     ValueType.onOff(),
                     true,
-                    "Whether decoded values are kept near the caller, so that a hit need not decode. On a member it makes no"
-                            + " difference to what a read promises: the current entry is looked up each time. A client keeps"
-                            + " copies of entries too. `linearizable` reads get them while the client has a `read-lease`, and keep"
-                            + " their promise.")
+                    "Whether deserialized values are cached in this JVM, so that a hit skips"
+                            + " deserialization. On a member this does not affect consistency, because every read"
+                            + " looks up the current entry. On a client the near cache also saves the round trip; it"
+                            + " serves `linearizable` reads only while the client holds a `read-lease`, so they stay"
+                            + " linearizable.")
             .onlyFor(APPLICATIONS);
 
     static final Setting<Long> NEAR_CACHE_MAX_ENTRIES = Setting.of(
                     "near-cache-max-entries",
                     ValueType.count("number of entries", 1, 1_000_000_000L),
                     10_000L,
-                    "How many decoded values, and on a client copies, are kept near the caller.")
-            .harm("Hits decode their value, and on a client cost a message.", "They take heap beside the entries.")
+                    "The maximum number of near-cache entries.")
+            .harm(
+                    "Hits deserialize their value, and on a client cost a round trip.",
+                    "The near cache takes heap in addition to the entries.")
             .onlyFor(APPLICATIONS);
 
     static final Setting<Duration> NEAR_CACHE_MAX_STALENESS = Setting.of(
                     "near-cache-max-staleness",
                     ValueType.duration(Duration.ofMillis(100), Duration.ofMinutes(10)),
                     Duration.ofSeconds(1),
-                    "On a client, for reads of level `session` and `eventual`: no copy is served that was overwritten"
-                            + " longer ago, whatever happens to the connection"
-                            + " over which it hears of changes; usually it hears within milliseconds.")
+                    "The staleness bound for `session` and `eventual` reads on a client. A near-cache entry"
+                            + " that was overwritten longer ago is never served, even if the connection that delivers"
+                            + " invalidations fails. Invalidations usually arrive within milliseconds.")
             .harm(
-                    "A short pause of the connection makes every read ask a member.",
-                    "A client that is cut off serves old values for longer.")
+                    "A short stall of the connection sends every read to a member.",
+                    "A partitioned client serves stale values for longer.")
             .onlyFor(Set.of(NodeRole.CLIENT));
 
     static final Setting<ValueFormat> MARSHALLER = Setting.of(
                     "marshaller",
                     ValueType.choice("word", List.of(ValueFormat.values())),
                     ValueFormat.JAVA,
-                    "How this JVM writes the values of a JCache or Spring cache. `java`: short forms and Java serialization."
-                            + " `json`: by Jackson 3 or 2, which must be on the class path; for declared types, which need not be"
-                            + " `Serializable`. A node with `json` reads both; to one with `java`, JSON entries are misses. A"
+                    "How this JVM serializes the values of a JCache or Spring cache. `java`: compact forms"
+                            + " for simple types, otherwise Java serialization. `json`: Jackson 3 or 2, which must be"
+                            + " on the class path; for declared types, which need not be `Serializable`. A node with"
+                            + " `json` reads both formats; a node with `java` treats JSON entries as misses. A"
                             + " `valueMarshaller` in the cache's configuration takes precedence.")
             .onlyFor(APPLICATIONS);
 
@@ -621,19 +664,21 @@ final class SettingTable {
                     "compression",
                     ValueType.choice("word", List.of(Compression.values())),
                     Compression.OFF,
-                    "How large values are compressed in this JVM before they are written. `lz4`: fast; needs the library"
-                            + " `at.yawk.lz4:lz4-java` on the class path. `zstd`: smaller, slower to write; needs"
-                            + " `com.github.luben:zstd-jni`. Values that do not become smaller are written as they are. Nodes may"
-                            + " differ: each reads what any has written, if it has the library. Not for values with a marshaller"
-                            + " of the application's own.")
+                    "How this JVM compresses large values before writing them. `lz4`: fast; needs"
+                            + " `at.yawk.lz4:lz4-java` on the class path. `zstd`: smaller, but slower to write; needs"
+                            + " `com.github.luben:zstd-jni`. A value that does not shrink is stored uncompressed."
+                            + " Nodes may differ: each reads every format for which it has the library. Does not apply"
+                            + " to values with a custom marshaller.")
             .onlyFor(APPLICATIONS);
 
     static final Setting<Long> COMPRESSION_THRESHOLD = Setting.of(
                     "compression-threshold",
                     ValueType.size(64, 128 * MB),
                     KB,
-                    "Values of so many bytes and more, as stored, are compressed.")
-            .harm("Small values cost time and gain little.", "Large values stay as large as they are.")
+                    "The serialized size from which values are compressed.")
+            .harm(
+                    "Compressing small values costs CPU and saves little.",
+                    "Large values stay uncompressed.")
             .onlyFor(APPLICATIONS);
 
     /** The settings of the node, in the order in which they are printed. */
@@ -712,7 +757,7 @@ final class SettingTable {
 
     private SettingTable() {}
 
-    /** The setting of a full key, or null if there is none. */
+    /** Returns the setting of a full key, or null if there is none. */
     static @Nullable Setting<?> find(String key) {
         if (!key.startsWith(CACHES)) {
             return NODE_BY_KEY.get(key);
@@ -721,7 +766,7 @@ final class SettingTable {
         return lastDot > CACHES.length() ? CACHE_BY_KEY.get(key.substring(lastDot + 1)) : null;
     }
 
-    /** The cache name or pattern in the key of a cache's setting: what stands before the last dot. */
+    /** Returns the cache name or pattern in the full key of a cache setting. */
     static String cacheIn(String key) {
         return key.substring(CACHES.length(), Math.max(CACHES.length(), key.lastIndexOf('.')));
     }
@@ -730,14 +775,14 @@ final class SettingTable {
         return CACHES + cache + "." + setting.key();
     }
 
-    /** Whether other keys continue this one, as {@code snapshot}. What follows {@code caches} is a name, not one. */
+    /** Returns whether the key is a prefix of other keys, such as {@code snapshot}. A cache name is not a section. */
     static boolean isSection(String key) {
         String start = key + ".";
         return start.equals(CACHES)
                 || NODE.stream().anyMatch(setting -> setting.key().startsWith(start));
     }
 
-    /** The full keys of all settings, those of a cache under the given name. */
+    /** Returns the full keys of all settings, with the given name for the cache settings. */
     static List<String> keys(String cache) {
         List<String> keys = new ArrayList<>();
         NODE.forEach(setting -> keys.add(setting.key()));

@@ -30,7 +30,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
-/** Builds the records from the value that won for each key; checks what concerns more than one setting. */
+/**
+ * Builds the settings records from the winning value of each key, and checks constraints that span several settings.
+ */
 final class SettingsAssembler {
     private static final Logger LOG = Log.of(SettingsAssembler.class);
 
@@ -46,7 +48,10 @@ final class SettingsAssembler {
             SettingTable.TLS_KEYSTORE_PASSWORD,
             SettingTable.TLS_TRUST);
 
-    /** Where a password may stand: URIs and files are logged and copied, arguments of a process seen by all. */
+    /**
+     * The sources that may hold a secret. URIs and files get logged and copied, and process arguments are visible to
+     * all users.
+     */
     private static final Set<Origin.Source> PRIVATE = Set.of(Origin.Source.ENVIRONMENT, Origin.Source.PROPERTIES);
 
     private final Map<String, RawValue> byKey;
@@ -59,7 +64,7 @@ final class SettingsAssembler {
         List<String> caches = byKey.keySet().stream()
                 .filter(key -> key.startsWith(SettingTable.CACHES))
                 .map(SettingTable::cacheIn)
-                .collect(Collectors.toCollection(() -> new TreeSet<>(CacheLayer.MOST_PARTICULAR_FIRST)))
+                .collect(Collectors.toCollection(() -> new TreeSet<>(CacheLayer.MOST_SPECIFIC_FIRST)))
                 .stream()
                 .filter(cache -> !cache.equals(SettingTable.DEFAULT_CACHE))
                 .toList();
@@ -96,13 +101,13 @@ final class SettingsAssembler {
         return value(SettingTable.SERVERS) == null ? member() : client();
     }
 
-    /** What a client has no use for must not be set: it would do nothing. */
+    /** Builds a client's settings. Rejects member settings, which would have no effect. */
     private ClientSettings client() {
         for (Setting<?> setting : MEMBERS_ONLY) {
             RawValue raw = byKey.get(setting.key());
             refuse(
                     raw != null && !Objects.equals(setting.parse(raw), setting.defaultValue())
-                            ? setting.key() + " is for members, but servers are named, which makes this JVM a client;"
+                            ? setting.key() + " is for members, but servers is set, which makes this JVM a client;"
                                     + " remove one of the two"
                             : null,
                     SettingTable.SERVERS,
@@ -139,7 +144,7 @@ final class SettingsAssembler {
                 SettingTable.TOKEN_FILE);
         refuse(
                 tls == null && (text != null || file != null)
-                        ? "a token is set, but tls.enabled is false: it could be read on its way; set both"
+                        ? "a token is set, but tls.enabled is false: it would be sent in clear text; set both"
                         : null,
                 text != null ? SettingTable.TOKEN : SettingTable.TOKEN_FILE,
                 SettingTable.TLS);
@@ -160,7 +165,7 @@ final class SettingsAssembler {
                 given != null
                                 && secret.parse(given) != null
                                 && !PRIVATE.contains(given.origin().source())
-                        ? secret.key() + " stands where it could be seen; write it into a file and name that by "
+                        ? secret.key() + " is set in a source that could expose it; put it in a file and set "
                                 + file.key() + ", or set the environment variable " + Setting.variable(secret.key())
                         : null,
                 secret);
@@ -180,7 +185,7 @@ final class SettingsAssembler {
         Path trust = value(SettingTable.TLS_TRUST);
         refuse(
                 trust == null
-                        ? "tls.enabled is true, but tls.trust does not say whose certificates are accepted"
+                        ? "tls.enabled is true, but tls.trust is not set; set it to the trusted CA certificates"
                         : null,
                 SettingTable.TLS,
                 SettingTable.TLS_TRUST);
@@ -217,7 +222,7 @@ final class SettingsAssembler {
         HostPort dns = value(SettingTable.MEMBERS_DNS);
         Path file = value(SettingTable.MEMBERS_FILE);
         refuse(
-                members != null && dns != null ? "members and members.dns exclude each other; keep one" : null,
+                members != null && dns != null ? "members and members.dns are mutually exclusive; keep one" : null,
                 SettingTable.MEMBERS,
                 SettingTable.MEMBERS_DNS);
         refuse(
@@ -234,31 +239,29 @@ final class SettingsAssembler {
                 refuse(e.getMessage(), SettingTable.MEMBERS_FILE);
             }
         }
-        long most = required(SettingTable.MEMBERS_VOTERS);
+        long maxVoters = required(SettingTable.MEMBERS_VOTERS);
         refuse(
-                most != ClusterSettings.ALL && most % 2 == 0
-                        ? "members.voters is " + most + ", but an even number survives no more failures than one less;"
-                                + " choose " + (most - 1) + " or " + (most + 1)
+                maxVoters != ClusterSettings.ALL && maxVoters % 2 == 0
+                        ? "members.voters is " + maxVoters + ", but an even number of voters adds no fault tolerance;"
+                                + " choose " + (maxVoters - 1) + " or " + (maxVoters + 1)
                         : null,
                 SettingTable.MEMBERS_VOTERS);
         LostMajority lostMajority = required(SettingTable.LOST_MAJORITY);
         refuse(
-                lostMajority == LostMajority.START_EMPTY && most != ClusterSettings.ALL
-                        ? "lost-majority is start-empty, but members come and go: nobody knows then whether half of them are"
-                                + " lost; remove one of the two settings"
+                lostMajority == LostMajority.START_EMPTY && maxVoters != ClusterSettings.ALL
+                        ? "lost-majority is start-empty, but with dynamic membership (members.voters) a lost majority cannot be detected; remove one of the two settings"
                         : null,
                 SettingTable.LOST_MAJORITY,
                 SettingTable.MEMBERS_VOTERS);
         refuse(
                 lostMajority == LostMajority.START_EMPTY && required(SettingTable.JOIN)
-                        ? "lost-majority is start-empty, but join is true: members that an operator adds are not on the list of"
-                                + " all; remove one of the two settings"
+                        ? "lost-majority is start-empty, but join is true: members that an operator adds are not in the initial member list; remove one of the two settings"
                         : null,
                 SettingTable.LOST_MAJORITY,
                 SettingTable.JOIN);
         if (members == null && dns == null) {
             refuse(
-                    value(SettingTable.MEMBER) == null ? null : "member is set, but no members are",
+                    value(SettingTable.MEMBER) == null ? null : "member is set, but members is not",
                     SettingTable.MEMBER,
                     SettingTable.MEMBERS);
             return null;
@@ -268,24 +271,24 @@ final class SettingsAssembler {
                     new Topology(Dns.ofThisMachine(), ClusterSettings.memberOf(value(SettingTable.DIRECTORY)));
             int voters = Math.toIntExact(required(SettingTable.MEMBERS_VOTERS));
             long count = required(SettingTable.MEMBERS_COUNT);
-            boolean takesIn = voters != ClusterSettings.ALL;
+            boolean isDynamic = voters != ClusterSettings.ALL;
             List<Member> all = members != null
                     ? members
-                    : takesIn
+                    : isDynamic
                             ? topology.lookUpAll(Objects.requireNonNull(dns), count)
                             : topology.lookUp(Objects.requireNonNull(dns), count);
             String named = value(SettingTable.MEMBER);
-            Member comes = takesIn && named != null ? Topology.unlisted(all, named) : null;
+            Member unlisted = isDynamic && named != null ? Topology.unlisted(all, named) : null;
             // Members that DNS does not list may still have disks, so a short list must not bootstrap a durable
             // cluster.
             boolean mayMissDisks =
-                    takesIn && members == null && all.size() < count && value(SettingTable.DIRECTORY) != null;
-            boolean isLate = comes != null || mayMissDisks;
+                    isDynamic && members == null && all.size() < count && value(SettingTable.DIRECTORY) != null;
+            boolean isLate = unlisted != null || mayMissDisks;
             return new ClusterSettings(
-                    comes == null ? Topology.self(all, named) : comes,
-                    comes == null
+                    unlisted == null ? Topology.self(all, named) : unlisted,
+                    unlisted == null
                             ? all
-                            : Stream.concat(all.stream(), Stream.of(comes)).toList(),
+                            : Stream.concat(all.stream(), Stream.of(unlisted)).toList(),
                     isLate || required(SettingTable.JOIN),
                     voters,
                     required(SettingTable.MEMBERS_AWAY),
@@ -307,7 +310,7 @@ final class SettingsAssembler {
             refuse(
                     Objects.equals(value(setting), setting.defaultValue())
                             ? null
-                            : setting.key() + " is for clients, but no servers are named; remove it",
+                            : setting.key() + " is for clients, but servers is not set; remove it",
                     setting,
                     SettingTable.SERVERS);
         }
@@ -329,7 +332,7 @@ final class SettingsAssembler {
         Path access = value(SettingTable.ACCESS_FILE);
         refuse(
                 access != null && tls == null
-                        ? "access.file is set, but tls.enabled is false: nobody could show who it is; set both"
+                        ? "access.file is set, but tls.enabled is false: clients cannot authenticate without TLS; set both"
                         : null,
                 SettingTable.ACCESS_FILE,
                 SettingTable.TLS);
@@ -379,8 +382,7 @@ final class SettingsAssembler {
         }
         return directory != null
                 ? null
-                : "durability is " + word + ", but no directory is given to keep the log in; set directory, or choose"
-                        + " durability memory to keep nothing";
+                : "durability is " + word + ", but directory is not set; set directory, or choose durability memory";
     }
 
     private static @Nullable String limitProblem(long maxKeyBytes, long maxEntryBytes) {
@@ -389,7 +391,7 @@ final class SettingsAssembler {
                 : "limits.key is " + SettingTable.KEY_LIMIT.type().print(maxKeyBytes)
                         + ", more than half of limits.log-entry, which is "
                         + SettingTable.LOG_ENTRY_LIMIT.type().print(maxEntryBytes)
-                        + ", and a log entry must have room for a key and more; lower limits.key or raise"
+                        + ", and a log entry must hold more than a key; lower limits.key or raise"
                         + " limits.log-entry";
     }
 

@@ -21,22 +21,21 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Reads the configuration of a cache manager from all its sources. A later source overrides an earlier one:
- * defaults, the file, the URI's query, {@code CONCORD_…} environment variables, {@code concord.…} system
- * properties, the {@code Properties} handed over with the URI. Every value is checked, also one that is
- * overridden. A file is read only if the URI names it.
+ * Loads the configuration of a cache manager. The sources, in increasing precedence, are: defaults, the file, the URI's
+ * query, {@code CONCORD_…} environment variables, {@code concord.…} system properties, and the {@code Properties}
+ * passed with the URI. Every value is validated, even if it is overridden. A file is read only if the URI names it.
  *
- * <p>Immutable, for any thread.
+ * <p>Immutable and thread-safe.
  */
 public final class SettingsLoader {
-    /** A node alone, with nothing configured in the URI. */
+    /** The URI of a single node without settings. */
     public static final URI DEFAULT_URI = URI.create("concord:local");
 
     private static final Logger LOG = Log.of(SettingsLoader.class);
 
     /**
-     * What Kubernetes puts into each container for a service whose name begins with "concord"; the second kind
-     * also by its value. Refusing these would keep a pod from starting because of a name elsewhere.
+     * Variables that Kubernetes injects for a service whose name starts with "concord"; {@code …_PORT} is recognized by
+     * its value too. Rejecting them would keep a pod from starting because of an unrelated service's name.
      */
     private static final Pattern SERVICE_VARIABLE =
             Pattern.compile("CONCORD_(.*_)?(SERVICE_(HOST|PORT(_.+)?)|PORT_\\d+_(TCP|UDP|SCTP)(_(PROTO|PORT|ADDR))?)");
@@ -45,7 +44,7 @@ public final class SettingsLoader {
     private static final Set<String> OTHER_VARIABLES =
             Set.of("CONCORD_CONFIG", "CONCORD_HOME", "CONCORD_JAVA_OPTS", "CONCORD_VERSION");
 
-    /** Shorter keys are near to too many words that mean something to others. */
+    /** Shorter keys resemble too many unrelated property names to be checked for typos. */
     private static final int SHORTEST_MISTYPED = 8;
 
     private static final Pattern SERVICE_PORT_VARIABLE = Pattern.compile("CONCORD_(.*_)?PORT");
@@ -72,7 +71,7 @@ public final class SettingsLoader {
         this.systemProperties = Map.copyOf(systemProperties);
     }
 
-    /** Takes the environment and the system properties of this process as they are now. */
+    /** Returns a loader with a copy of this process's current environment and system properties. */
     public static SettingsLoader ofThisProcess() {
         Properties properties = System.getProperties();
         Map<String, String> copy = new TreeMap<>();
@@ -84,15 +83,16 @@ public final class SettingsLoader {
     }
 
     /**
-     * Reads, checks and combines all sources. Blocks while it reads the file.
+     * Reads, validates and merges all sources. Blocks while it reads the file.
      *
      * @param uri {@code concord:local}, {@code concord:file:PATH} or {@code concord:classpath:NAME}, or
-     *     {@code concord://HOST:PORT,HOST:PORT} for a client, each with an optional query of settings; null means {@link #DEFAULT_URI}
+     *     {@code concord://HOST:PORT,HOST:PORT} for a client, each with an optional query of settings; null means
+     *     {@link #DEFAULT_URI}
      * @param loader finds the resource of a {@code classpath} URI
-     * @param properties settings with or without the prefix {@code concord.}; null means none. Others may be among them,
-     *     and are left alone, unless they begin with {@code concord.} or are but a typing error away from a setting
-     * @throws ConfigurationException if anything in any source is unknown, malformed, out of range or
-     *     contradictory, or the file cannot be read
+     * @param properties settings with or without the prefix {@code concord.}; may be null. Other properties are
+     *     ignored, unless they start with {@code concord.} or are one typo away from a setting
+     * @throws ConfigurationException if anything in any source is unknown, malformed, out of range or contradictory, or
+     *     the file cannot be read
      */
     public ConcordSettings load(@Nullable URI uri, ClassLoader loader, @Nullable Properties properties) {
         ConcordUri target = ConcordUri.parse(ManagerUri.given(uri == null ? DEFAULT_URI : uri));
@@ -143,7 +143,7 @@ public final class SettingsLoader {
         });
     }
 
-    /** A copy that holds the defaults of these properties as well; empty for null. */
+    /** Returns a copy that includes the defaults of these properties; empty for null. */
     public static Properties copyOf(@Nullable Properties properties) {
         Properties copy = new Properties();
         if (properties != null) {
@@ -156,7 +156,7 @@ public final class SettingsLoader {
         return copy;
     }
 
-    /** The same sources without what does not concern these settings, be it none at all. */
+    /** Returns a loader that sees only the variables and system properties of these settings. */
     SettingsLoader of(Collection<Setting<?>> some) {
         Map<String, String> variables = new TreeMap<>(environment);
         variables
@@ -171,7 +171,7 @@ public final class SettingsLoader {
         return new SettingsLoader(variables, names, fileSystem);
     }
 
-    /** The error for a key that is in no source's vocabulary. */
+    /** Returns the error for an unknown key. */
     static ConfigurationException unknown(String key, Origin origin) {
         return unknown(key, origin, candidates(key));
     }
@@ -180,11 +180,11 @@ public final class SettingsLoader {
         String help = SpellingSuggester.to(written, known)
                 .map(nearest -> "did you mean " + Text.quote(nearest) + "?")
                 .orElseGet(
-                        () -> "known are " + known.stream().map(Text::shorten).collect(Collectors.joining(", ")));
+                        () -> "the known settings are " + known.stream().map(Text::shorten).collect(Collectors.joining(", ")));
         return new ConfigurationException("unknown setting " + Text.quote(written) + " (" + origin + "); " + help);
     }
 
-    /** The keys that this one may stand for: those of the cache that it names, or any. */
+    /** Returns the keys that this one may be a misspelling of: those of the cache that it names, or else all. */
     private static List<String> candidates(String key) {
         String cache = key.startsWith(SettingTable.CACHES) ? SettingTable.cacheIn(key) : "";
         return cache.isEmpty() || cache.length() > CacheNames.MAX_BYTES
@@ -242,7 +242,7 @@ public final class SettingsLoader {
         if (name.startsWith(Setting.variable(SettingTable.CACHES))
                 && !name.startsWith(Setting.variable(SettingTable.CACHES + SettingTable.DEFAULT_CACHE))) {
             return new ConfigurationException("unknown setting " + Text.quote(name) + " (" + origin
-                    + "); a variable cannot name a cache, only CONCORD_CACHES_DEFAULT_… exist: set single caches in"
+                    + "); a variable cannot name a cache, only CONCORD_CACHES_DEFAULT_… exist: configure individual caches in"
                     + " the file, the URI, system properties or properties");
         }
         return unknown(name, origin, known);
@@ -267,8 +267,8 @@ public final class SettingsLoader {
     private static List<RawValue> fromProperties(Properties properties) {
         properties.forEach((name, value) -> {
             if (name instanceof String text && isOwn(text) && !(value instanceof String)) {
-                throw new ConfigurationException("the properties hold " + Text.quote(text)
-                        + ", whose value is not a String; hand it over as text");
+                throw new ConfigurationException("the properties contain " + Text.quote(text)
+                        + ", whose value is not a String; pass it as a String");
             }
         });
         Map<String, RawValue> values = new LinkedHashMap<>();
@@ -287,7 +287,7 @@ public final class SettingsLoader {
         return new ArrayList<>(values.values());
     }
 
-    /** Whether a name among properties is, or should be, that of a setting; all others are somebody else's. */
+    /** Returns whether a property name is a setting or a likely misspelling of one. */
     private static boolean isOwn(String name) {
         return name.startsWith(SettingTable.PROPERTY_PREFIX)
                 || SettingTable.find(name) != null

@@ -1,10 +1,10 @@
 package io.concordcache.raft.config;
 
-/** What a store alone without a port does with a class that the default filter refuses. */
+/** How a single node treats a class that the default filter rejects. */
 public enum SingleNodeFilter {
     /** Stores it, and logs one warning. */
     WARN,
 
-    /** Refuses it. */
+    /** Rejects it. */
     REJECT
 }

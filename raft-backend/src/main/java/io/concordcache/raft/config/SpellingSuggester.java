@@ -4,18 +4,18 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.Optional;
 
-/** Finds the word that was probably meant. */
+/** Suggests the known word for a misspelled one. */
 final class SpellingSuggester {
     private static final int SHORTEST_PART = 4;
-    /** Nothing that is longer was meant to be a known word, and comparing it would take long. */
+    /** Longer input is not a typo, and comparing it would be slow. */
     private static final int LONGEST_WORD = 500;
 
     private SpellingSuggester() {}
 
     /**
-     * The known word with the least distance, unless it is so far that it would be a guess. A known word that
-     * contains the given one is near, {@code timeout} means {@code operation-timeout}, and so are one that it contains
-     * and one with the same last part.
+     * Returns the known word with the smallest edit distance, if it is close enough. Otherwise falls back to a known
+     * word that contains the given one ({@code timeout} suggests {@code operation-timeout}), has the same last segment,
+     * or is contained in it.
      */
     static Optional<String> to(String word, Collection<String> known) {
         if (word.length() > LONGEST_WORD) {
@@ -39,10 +39,7 @@ final class SpellingSuggester {
         return part.length() >= SHORTEST_PART && whole.contains(part);
     }
 
-    /**
-     * Damerau-Levenshtein distance, in its restricted form: insertions, deletions, substitutions and swaps of
-     * neighbours that are not edited again.
-     */
+    /** Returns the restricted Damerau-Levenshtein (optimal string alignment) distance. */
     static int distance(String a, String b) {
         int[] beforeLast = new int[b.length() + 1];
         int[] last = new int[b.length() + 1];

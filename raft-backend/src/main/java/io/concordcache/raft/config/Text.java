@@ -1,6 +1,6 @@
 package io.concordcache.raft.config;
 
-/** How foreign text is shown in messages: on one line, in quotes, of bounded length. */
+/** Formats untrusted text for messages: on one line, quoted and truncated. */
 final class Text {
     private static final int LONGEST = 120;
 
@@ -18,14 +18,14 @@ final class Text {
                 .toString();
     }
 
-    /** The whole text, on one line. */
+    /** Escapes the text to one line without truncating it. */
     static String line(String text) {
         StringBuilder out = new StringBuilder();
         text.codePoints().forEach(c -> out.append(escape(c)));
         return out.toString();
     }
 
-    /** The character itself, or its escape if it could break or disguise a line of a log. */
+    /** Returns the character, or its escape if it could break or disguise a log line. */
     static String escape(int codePoint) {
         return switch (codePoint) {
             case '\n' -> "\\n";
@@ -38,7 +38,7 @@ final class Text {
         };
     }
 
-    /** Control characters, line and paragraph separators, and halves of surrogate pairs. */
+    /** Returns whether this is a control character, a line or paragraph separator, or an unpaired surrogate. */
     static boolean isUnsafe(int codePoint) {
         return switch (Character.getType(codePoint)) {
             case Character.CONTROL, Character.LINE_SEPARATOR, Character.PARAGRAPH_SEPARATOR, Character.SURROGATE ->

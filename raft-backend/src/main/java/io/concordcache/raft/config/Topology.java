@@ -18,22 +18,22 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Which members there are, and which of them this machine is. */
+/** Resolves the initial members through DNS, and determines which member this machine is. */
 final class Topology {
     private static final long LOOK_UP_SECONDS = 60;
-    /** Fewer members than a cluster starts with are waited for so long. */
+    /** How long to wait for the expected number of members before accepting fewer. */
     private static final long FEWER_SECONDS = 30;
-    /** So often DNS is asked for names when it gives those of some members only, or does not answer. */
+    /** How often a reverse lookup is tried if it fails or names only some members. */
     private static final int TRIES = 5;
 
     private static final Pattern AS_NUMBERS = Pattern.compile("[0-9.]+:\\d+|\\[[0-9a-fA-F:.]+]:\\d+");
 
     private final Dns dns;
     private final @Nullable String known;
-    /** Between two looks. */
+    /** The pause between two lookups. */
     private final long pauseMillis;
 
-    /** @param known the id of the member whose directory this node has, null if that is new */
+    /** @param known the member id recorded in this node's directory, or null if the directory is new */
     Topology(Dns dns, @Nullable String known) {
         this(dns, known, TimeUnit.SECONDS.toMillis(1));
     }
@@ -45,7 +45,7 @@ final class Topology {
     }
 
     /**
-     * The member of this id or address, or the only one on this machine.
+     * Returns the member with this id or address, or else the only one on this machine.
      *
      * @throws IllegalArgumentException if there is none, or more than one
      */
@@ -70,10 +70,10 @@ final class Topology {
         throw new IllegalArgumentException((found.isEmpty()
                         ? "none of the members " + members + " has an address of this machine"
                         : "more than one of the members has an address of this machine: " + found)
-                + "; say by the setting member which one this is");
+                + "; use the setting member to select this node");
     }
 
-    /** The member that this text gives with its address, if the list does not have it; else null. */
+    /** Parses {@code id=host:port} and returns the member if the list lacks its id; else null. */
     static @Nullable Member unlisted(List<Member> members, String text) {
         int end = text.indexOf('=');
         if (end < 0 || members.stream().anyMatch(member -> member.id().equals(text.substring(0, end)))) {
@@ -91,11 +91,11 @@ final class Topology {
             }
             return false;
         } catch (UnknownHostException | SocketException e) {
-            return false; // a member that is not up yet may have no name
+            return false; // a member that is not up yet may have no DNS record
         }
     }
 
-    /** Whether the text is the address, as numbers, of a member that the list has by name. */
+    /** Returns whether the text is the numeric address of a member that is listed by host name. */
     private static boolean isAt(String text, Member member) {
         try {
             return AS_NUMBERS.matcher(text).matches()
@@ -110,7 +110,7 @@ final class Topology {
         return new HostPort(address.getHostAddress(), port).toString();
     }
 
-    /** What a DNS name gives. */
+    /** The result of one DNS lookup. */
     private record Found(List<InetAddress> addresses, List<Member> members) {}
 
     private Found find(HostPort name) {
@@ -124,9 +124,9 @@ final class Topology {
     }
 
     /**
-     * The members behind a DNS name. Waits while there are not so many addresses: they come one by one.
+     * Resolves the members behind a DNS name. Waits for {@code count} addresses, because they appear one by one.
      *
-     * @throws IllegalArgumentException if there are never so many
+     * @throws IllegalArgumentException if the name does not resolve to that many within the timeout
      */
     List<Member> lookUp(HostPort name, long count) {
         List<Member> members = List.of();
@@ -153,10 +153,10 @@ final class Topology {
     }
 
     /**
-     * The members behind a DNS name whose addresses come and go; this machine is always one of them. Returns when the list is stable
-     * and has {@code count} addresses. A shorter list is accepted after {@value #FEWER_SECONDS} s, because the deployment may be
-     * that small. This machine alone is accepted only if DNS has given nothing else for that long: with no other member to ask, a
-     * partial answer would bootstrap a second cluster.
+     * Resolves the members behind a DNS name for dynamic membership; this machine is always one of them. Returns when
+     * the list is stable and has {@code count} addresses. A shorter list is accepted after {@value #FEWER_SECONDS} s,
+     * because the deployment may be that small. This machine alone is accepted only if DNS has returned nothing else
+     * for that long: with no other member to contact, a partial result would bootstrap a second cluster.
      *
      * @throws IllegalArgumentException if the name does not resolve to this machine, or its addresses keep changing
      */
@@ -183,16 +183,16 @@ final class Topology {
                 + " should resolve to a stable list of members that includes this machine, but gave " + members);
     }
 
-    /** False when the thread was interrupted. */
+    /** Sleeps between lookups. Returns false if the thread was interrupted. */
     private boolean pause() {
         LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(pauseMillis));
         return !Thread.currentThread().isInterrupted();
     }
 
-    /** Those that have a name which stays when their address changes; null if DNS does not answer. */
+    /** Returns the members that have a stable DNS name, or null if DNS does not respond. */
     private @Nullable List<Member> byName(Found found, HostPort domain) {
         if (found.members.stream().anyMatch(member -> member.id().equals(known))) {
-            return List.of(); // a member that was known by its address when its directory was made stays so
+            return List.of(); // a member whose directory identifies it by address keeps that id
         }
         Set<String> names = new TreeSet<>();
         try {
@@ -207,7 +207,10 @@ final class Topology {
                 .toList();
     }
 
-    /** The name of one member below the name of all. One made of the address, as of pods without a name, does not stay. */
+    /**
+     * Returns the member's name directly below the domain. Names derived from the address, as for pods without a
+     * hostname, are not stable and are skipped.
+     */
     private Optional<String> name(InetAddress address, String domain) throws IOException {
         String above = "." + domain.toLowerCase(Locale.ROOT).replaceAll("\\.$", "") + ".";
         String madeOfAddress = address.getHostAddress().replaceAll("[.:]", "-") + ".";

@@ -20,16 +20,15 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How one kind of value is written: its forms, its range, its parser and its printer. What the printer writes,
- * the parser reads back to an equal value.
+ * The syntax, range, parser and printer of one kind of value. Printed values parse back to equal values.
  *
- * @param unit what a value is, with its unit
- * @param allowed the legal values in words
- * @param forms examples of how to write one
+ * @param unit the kind of value, with its unit
+ * @param allowed a description of the legal values
+ * @param forms examples of the syntax
  * @param list whether a file may give a sequence
- * @param parser throws IllegalArgumentException with a phrase that follows the value: "is not a duration"
- * @param word one more legal word, or null
- * @param wordValue what that word stands for; may be null, "no value"
+ * @param parser throws IllegalArgumentException with a predicate that follows the value: "is not a duration"
+ * @param word an additional keyword, or null
+ * @param wordValue the value of that keyword; null for "no value"
  */
 record ValueType<T>(
         String unit,
@@ -45,19 +44,22 @@ record ValueType<T>(
             Pattern.compile("(\\d+)(?:\\.(\\d{1,20}))?\\s*(?:([KMGT])I?B?|B)?", Pattern.CASE_INSENSITIVE);
     private static final String SIZE_UNITS = "KMGT";
     private static final int LARGEST_PRINTED_POWER = 3;
-    private static final String PATH_UNIT = "path, relative ones from the working directory of the JVM";
+    private static final String PATH_UNIT = "path, absolute or relative to the working directory of the JVM";
     private static final Pattern NUMBER = Pattern.compile("\\d+");
-    /** More digits than any legal number has; to read very many takes very long. */
+    /** More digits than any legal number has. Parsing a very long number is slow. */
     private static final int MOST_DIGITS = 100;
 
-    /** Servers have always taken any; who reads a log or a page must see where it ends. */
+    /**
+     * Permissive for compatibility with earlier releases, but a name's boundaries must be visible in logs and in the
+     * console.
+     */
     private static final Pattern NAME = Pattern.compile("[^\\s\\p{Cntrl}](?:[^\\p{Cntrl}]{0,198}[^\\s\\p{Cntrl}])?");
 
-    /** Part by part, since a pattern for all of them would call itself for each. */
+    /** Matches one segment, because a regex for the whole name would recurse for each segment. */
     private static final Pattern IDENTIFIER =
             Pattern.compile("\\p{javaJavaIdentifierStart}\\p{javaJavaIdentifierPart}*");
 
-    /** The value that the text stands for; null only if the type has a word for "no value". */
+    /** Parses the text. Returns null only if the type has a keyword for "no value". */
     @Nullable
     T parse(String text) {
         try {
@@ -75,7 +77,7 @@ record ValueType<T>(
         }
     }
 
-    /** Whether a value names a file or a directory. */
+    /** Returns whether a value names a file or a directory. */
     boolean isPath() {
         return unit.equals(PATH_UNIT);
     }
@@ -94,7 +96,7 @@ record ValueType<T>(
         }
     }
 
-    /** The canonical text of a value, "not set" for null where the type has no word for it. */
+    /** Returns the canonical text of a value; "not set" for null if the type has no keyword for it. */
     String print(@Nullable T value) {
         if (word != null && Objects.equals(value, wordValue)) {
             return word;
@@ -102,7 +104,12 @@ record ValueType<T>(
         return value == null ? "not set" : printer.apply(value);
     }
 
-    /** This type with one more legal word. */
+    /** Returns this type with another description of its legal values. */
+    ValueType<T> withAllowed(String description) {
+        return new ValueType<>(unit, description, forms, list, parser, printer, word, wordValue);
+    }
+
+    /** Returns this type with an additional keyword. */
     ValueType<T> orWord(String extra, @Nullable T value) {
         return new ValueType<>(
                 unit, allowed + ", or " + extra, forms + ", or " + extra, list, parser, printer, extra, value);
@@ -146,7 +153,7 @@ record ValueType<T>(
         return of("switch", "true or false", "true or false", ValueType::parseSwitch, String::valueOf);
     }
 
-    /** A switch that reads as on or off. */
+    /** A switch that is printed as on or off. */
     static ValueType<Boolean> onOff() {
         return of("word", "on or off", "on or off", ValueType::parseSwitch, on -> on ? "on" : "off");
     }
@@ -155,7 +162,7 @@ record ValueType<T>(
         return switch (text.toLowerCase(Locale.ROOT)) {
             case "true", "on", "yes" -> true;
             case "false", "off", "no" -> false;
-            default -> throw new IllegalArgumentException("is none of the legal words");
+            default -> throw new IllegalArgumentException("is not an allowed value");
         };
     }
 
@@ -175,7 +182,7 @@ record ValueType<T>(
                 text -> {
                     T value = words.get(text.toLowerCase(Locale.ROOT));
                     if (value == null) {
-                        throw new IllegalArgumentException("is none of the legal words");
+                        throw new IllegalArgumentException("is not an allowed value");
                     }
                     return value;
                 },
@@ -185,11 +192,11 @@ record ValueType<T>(
     static ValueType<String> name() {
         return of(
                 "name",
-                "1 to 200 characters, none for control, no space at either end",
+                "1 to 200 characters, no control characters, no leading or trailing space",
                 "a name such as orders-eu",
                 text -> {
                     if (!NAME.matcher(text).matches()) {
-                        throw new IllegalArgumentException("is not such a name");
+                        throw new IllegalArgumentException("is not a valid name");
                     }
                     return text;
                 },
@@ -208,7 +215,7 @@ record ValueType<T>(
                     try {
                         return Path.of(text);
                     } catch (InvalidPathException e) {
-                        throw new IllegalArgumentException("is no legal path", e);
+                        throw new IllegalArgumentException("is not a valid path", e);
                     }
                 },
                 Path::toString);
@@ -225,7 +232,7 @@ record ValueType<T>(
 
     static ValueType<List<Member>> members() {
         return new ValueType<>(
-                "list of members; separated by commas where the source has one line",
+                "list of members; comma-separated, or a YAML list",
                 "host:port, or id=host:port",
                 "a:7800,b:7800,c:7800 or one=10.0.0.1:7800,two=10.0.0.2:7800,three=10.0.0.3:7800",
                 true,
@@ -246,7 +253,7 @@ record ValueType<T>(
         try {
             return Member.parse(text);
         } catch (IllegalArgumentException e) {
-            throw new IllegalArgumentException("holds " + Text.quote(text) + ", which names no member", e);
+            throw new IllegalArgumentException("contains " + Text.quote(text) + ", which is not a valid member", e);
         }
     }
 
@@ -256,8 +263,8 @@ record ValueType<T>(
 
     static ValueType<List<String>> classPatterns() {
         return new ValueType<>(
-                "list of class name patterns; separated by commas where the source has one line",
-                "classes, packages ending in .*, packages with all below them ending in .**, or ** for every class",
+                "list of class name patterns; comma-separated, or a YAML list",
+                "classes, packages ending in .*, packages with their subpackages ending in .**, or ** for every class",
                 "com.acme.Order,com.acme.model.*",
                 true,
                 ValueType::parsePatterns,
@@ -354,7 +361,7 @@ record ValueType<T>(
                 Arrays.stream(text.split(",", -1)).map(String::strip).toList();
         for (String pattern : patterns) {
             if (!isClassPattern(pattern)) {
-                throw new IllegalArgumentException("holds " + Text.quote(pattern) + ", which names no classes");
+                throw new IllegalArgumentException("contains " + Text.quote(pattern) + ", which is not a valid class pattern");
             }
         }
         return patterns;

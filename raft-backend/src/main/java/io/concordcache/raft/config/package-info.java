@@ -1,16 +1,16 @@
 /**
- * The configuration: strings from a file, a URI, the environment, system properties and {@code Properties},
- * parsed once into the immutable {@link io.concordcache.raft.config.ConcordSettings}.
+ * Parses the configuration from a file, a URI, the environment, system properties and {@code Properties} into the
+ * immutable {@link io.concordcache.raft.config.ConcordSettings}.
  *
- * <p>{@link io.concordcache.raft.config.SettingsLoader} is the only way in. Every setting is one line of
- * {@code SettingTable}; parsing, ranges, error messages, the printed configuration and
- * {@code docs/settings.md} derive from that table, so that none can say something else than the others.
- * Nothing is accepted and ignored: an unknown key, a repeated key or a value out of range is a
- * {@link io.concordcache.raft.config.ConfigurationException} that names where it came from.
+ * <p>{@link io.concordcache.raft.config.SettingsLoader} is the entry point. Every setting is one entry of
+ * {@code SettingTable}, from which parsing, ranges, error messages, the printed configuration and
+ * {@code docs/settings.md} derive. An unknown key, a repeated key or a value out of range causes a
+ * {@link io.concordcache.raft.config.ConfigurationException} that names its origin.
  *
- * <p>What opens a store, JCache or Hibernate, takes its settings from here, so that the same URI means the same to both.
- * Depends on the port, {@code marshal}, {@code settings}, and SnakeYAML Engine, the last only from
- * {@code ConfigFile}. Nothing here starts a node or knows Ratis.
+ * <p>JCache and Hibernate both take their settings from here, so a URI means the same to both. Only {@code ConfigFile}
+ * uses SnakeYAML Engine. Nothing here starts a node or uses Ratis.
+ *
+ * <p>Only {@code ConfigurationException} is API. The rest is internal: not part of the public API.
  */
 @NullMarked
 package io.concordcache.raft.config;

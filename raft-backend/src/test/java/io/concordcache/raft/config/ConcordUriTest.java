@@ -58,7 +58,7 @@ class ConcordUriTest {
         "concord:file:, names no file",
         "concord:file://host/concord.yaml, names a file on another host",
         "concord:classpath:/, names no resource",
-        "concord:local#x, a part after #",
+        "concord:local#x, has a fragment",
         "concord:local?durability, holds 'durability'",
         "concord:local?=disk, holds '=disk'",
         "concord:local?a=1&&b=2, holds ''",

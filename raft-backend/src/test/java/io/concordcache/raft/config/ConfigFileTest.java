@@ -60,18 +60,18 @@ class ConfigFileTest {
 
     static Stream<Arguments> wrong() {
         return Stream.of(
-                arguments("serialization.allow: [a, b", "concord.yaml:1:27: this is not YAML"),
-                arguments("durability: disk\n\tlisten: none", "concord.yaml:2:1: this is not YAML"),
-                arguments("- durability", "concord.yaml:1:1: the file must hold settings"),
-                arguments("durability", "concord.yaml:1:1: the file must hold settings"),
-                arguments("durability: disk\n---\ndurability: fsync", "concord.yaml:2:1: a second document"),
+                arguments("serialization.allow: [a, b", "concord.yaml:1:27: invalid YAML"),
+                arguments("durability: disk\n\tlisten: none", "concord.yaml:2:1: invalid YAML"),
+                arguments("- durability", "concord.yaml:1:1: the file must contain settings"),
+                arguments("durability", "concord.yaml:1:1: the file must contain settings"),
+                arguments("durability: disk\n---\ndurability: fsync", "concord.yaml:2:1: the file has a second YAML document"),
                 arguments(
                         "durability: disk\ndurability: fsync",
-                        "concord.yaml:2:1: the key 'durability' stands also in line 1"),
-                arguments("caches:\ncaches:", "concord.yaml:2:1: the key 'caches' stands also in line 1"),
+                        "concord.yaml:2:1: the key 'durability' also appears on line 1"),
+                arguments("caches:\ncaches:", "concord.yaml:2:1: the key 'caches' also appears on line 1"),
                 arguments(
                         "snapshot.entries: 5\nsnapshot:\n  entries: 6",
-                        "concord.yaml:3:3: snapshot.entries is given also at concord.yaml:1"),
+                        "concord.yaml:3:3: snapshot.entries is also set at concord.yaml:1"),
                 arguments("a: &x 1", "concord.yaml:1:4: anchors and aliases are not allowed ('x')"),
                 arguments("a: *x", "concord.yaml:1:4: anchors and aliases"),
                 arguments("&x a: 1", "concord.yaml:1:1: anchors and aliases"),
@@ -81,8 +81,8 @@ class ConfigFileTest {
                 arguments("[a]: 5", "concord.yaml:1:1: a key must be plain text"),
                 arguments("directory:", "concord.yaml:1:1: directory has no value"),
                 arguments("directory: ~", "concord.yaml:1:1: directory has no value"),
-                arguments("durability: [disk]", "concord.yaml:1:1: durability takes one value, but here is a list"),
-                arguments("durability: {}", "concord.yaml:1:1: durability takes a value, but here is a section"),
+                arguments("durability: [disk]", "concord.yaml:1:1: durability takes one value, not a list"),
+                arguments("durability: {}", "concord.yaml:1:1: durability takes a value, not a section"),
                 arguments("serialization.allow: [[a]]", "an item of the list serialization.allow must be plain text"),
                 arguments("durabilty:", "unknown setting 'durabilty' (concord.yaml:1); did you mean 'durability'?"),
                 arguments("durabilty: []", "unknown setting 'durabilty' (concord.yaml:1); did you mean 'durability'?"),

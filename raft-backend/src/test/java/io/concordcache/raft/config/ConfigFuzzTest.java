@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 import net.jqwik.api.Example;
 import net.jqwik.api.Tag;
 
-/** Whatever stands in a file, a URI or a property is a configuration or an error in one line. */
+/** Any file, URI or property yields either a configuration or a one-line error. */
 @Tag("sampled")
 class ConfigFuzzTest {
     private static final String[] YAML = {
@@ -128,7 +128,7 @@ class ConfigFuzzTest {
                 .run();
     }
 
-    /** What the JDK refuses does not come to us. */
+    /** A URI that the JDK rejects never reaches the loader. */
     private static URI uri(String text) {
         try {
             return new URI(text);
@@ -137,7 +137,7 @@ class ConfigFuzzTest {
         }
     }
 
-    /** The same key and text as an environment variable, a property of the system, and a property. */
+    /** The same key and text as an environment variable, a system property and a property. */
     @Example
     void settings() throws Exception {
         List<byte[]> valid = bytes(
@@ -181,7 +181,7 @@ class ConfigFuzzTest {
         return new SettingsLoader(none, none).load(null, loader, properties);
     }
 
-    /** The text of each setting, whichever it is. */
+    /** Arbitrary text for each setting. */
     @Example
     void values() throws Exception {
         List<byte[]> some = bytes(

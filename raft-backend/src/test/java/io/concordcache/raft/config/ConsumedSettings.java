@@ -26,7 +26,10 @@ public final class ConsumedSettings {
         this.role = role;
     }
 
-    /** What an application reads: {@code Nodes}, {@code OpenCache}, {@code Marshalling} and the cache manager. */
+    /**
+     * The values that an application reads in {@code Nodes}, {@code OpenCache}, {@code Marshalling} and the cache
+     * manager.
+     */
     public static ConsumedSettings of(ConcordSettings settings) {
         ConsumedSettings consumed = new ConsumedSettings(NodeRole.ofApplication(settings.node()));
         CacheSettings cache = settings.cacheSettings(CACHE);
@@ -34,7 +37,7 @@ public final class ConsumedSettings {
             consumed.add(client.clusterName(), client.servers(), client.token(), client.operationTimeout());
             consumed.add(client.limits(), client.readLease(), client.startWithoutServers());
             consumed.addIdentity(client.tls());
-            consumed.add(cache.near().maxStaleness()); // MemberStore.reader keeps no copies
+            consumed.add(cache.near().maxStaleness()); // MemberStore.reader keeps no near-cache entries
         } else {
             consumed.addMember((MemberSettings) settings.node());
         }
@@ -51,7 +54,7 @@ public final class ConsumedSettings {
         return consumed;
     }
 
-    /** What {@code ServerCommand} and {@code ServerRuntime} read. */
+    /** The values that {@code ServerCommand} and {@code ServerRuntime} read. */
     static ConsumedSettings of(ServerSettings settings) {
         ConsumedSettings consumed = new ConsumedSettings(NodeRole.SERVER);
         consumed.addMember(settings.member());

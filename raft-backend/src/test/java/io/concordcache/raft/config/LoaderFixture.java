@@ -11,7 +11,7 @@ import java.util.Properties;
 import java.util.TreeMap;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Places where settings come from, and what is loaded from them. */
+/** Sets up the sources of settings and loads from them. */
 abstract class LoaderFixture {
     static final ClassLoader LOADER = LoaderFixture.class.getClassLoader();
 

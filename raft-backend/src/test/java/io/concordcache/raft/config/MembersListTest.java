@@ -82,7 +82,7 @@ class MembersListTest {
         assertThat(cluster("lost-majority", "start-empty").startsEmpty()).isTrue();
         assertThat(cluster().startsEmpty()).isFalse();
         assertThatThrownBy(() -> cluster("lost-majority", "start-empty", "members.voters", "3"))
-                .hasMessageContaining("members come and go");
+                .hasMessageContaining("dynamic membership");
         assertThatThrownBy(() -> cluster("lost-majority", "start-empty", "join", "true"))
                 .hasMessageContaining("join is true");
     }

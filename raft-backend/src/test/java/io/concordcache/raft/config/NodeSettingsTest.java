@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What a member or a client is told: the cluster, TLS, and who may do what. */
+/** The cluster, TLS and access settings of members and clients. */
 class NodeSettingsTest extends LoaderFixture {
     private static final String THREE = "members=m1=127.0.0.1:7801,m2=127.0.0.1:7802,m3=127.0.0.1:7803";
 
@@ -63,14 +63,14 @@ class NodeSettingsTest extends LoaderFixture {
                 "concord:local?" + THREE + "&member=m4 | name one of them",
                 "concord:local?members=a:1,b:2&member=a:1&durability=disk&directory=/d | an odd number of members",
                 "concord:local?members=a:1,b:2,a:1&member=b:2&durability=disk&directory=/d | twice",
-                "concord:local?members=a,b:2 | which names no member",
-                "concord:local?member=a:1 | no members are",
-                "concord:local?members=a:1&members.dns=x:1 | exclude each other",
+                "concord:local?members=a,b:2 | which is not a valid member",
+                "concord:local?member=a:1 | members is not",
+                "concord:local?members=a:1&members.dns=x:1 | are mutually exclusive",
                 "concord://a:7800?directory=/d | directory is for members",
                 "concord://a:7800?members=a:7800 | members is for members",
                 "concord://a:7800/x | names no servers",
                 "concord:// | ",
-                "concord://a | which names no member",
+                "concord://a | which is not a valid member",
             })
     @DisplayName("Row 45: lists of members that are even, repeat one or lack this one")
     void refusesClustersThatMakeNoSense(String uri, String message) {
@@ -118,14 +118,14 @@ class NodeSettingsTest extends LoaderFixture {
     @CsvSource(
             delimiter = '|',
             value = {
-                "tls.keystore-password=hush | stands where it could be seen",
+                "tls.keystore-password=hush | could expose it",
                 "tls.enabled=true&tls.keystore=/s&tls.trust=/t&tls.keystore-password=hush | CONCORD_TLS_KEYSTORE_PASSWORD",
                 "tls.certificate=/c&tls.key=/k | tls.enabled is false",
-                "tls.enabled=true&tls.certificate=/c&tls.key=/k | tls.trust does not say",
+                "tls.enabled=true&tls.certificate=/c&tls.key=/k | tls.trust is not set",
                 "tls.enabled=true&tls.trust=/t | a member needs a certificate",
                 "tls.enabled=true&tls.certificate=/c&tls.trust=/t | belong together",
                 "tls.enabled=true&tls.certificate=/c&tls.key=/k&tls.keystore=/s&tls.trust=/t | keep one",
-                "access.file=/a | nobody could show who it is",
+                "access.file=/a | clients cannot authenticate without TLS",
                 "token.file=/a | is for clients",
             })
     void refusesTlsThatIsIncompleteAndPasswordsThatCouldBeSeen(String query, String message) {
@@ -160,7 +160,7 @@ class NodeSettingsTest extends LoaderFixture {
             delimiter = '|',
             value = {
                 "tls.enabled=true&tls.trust=/t&token.value=hush-hush-hush-hush | CONCORD_TOKEN_VALUE",
-                "token.file=/no/such/file | could be read on its way",
+                "token.file=/no/such/file | sent in clear text",
                 "tls.enabled=true&tls.trust=/t&token.file=/no/such/file | /no/such/file",
                 "access.file=/a | access.file is for members",
                 "limits.caches=5 | limits.caches is for members",

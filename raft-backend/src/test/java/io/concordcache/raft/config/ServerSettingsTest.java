@@ -128,10 +128,10 @@ class ServerSettingsTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "durability | fsnc | durability = 'fsnc' (option --durability) is none of the legal words",
+                "durability | fsnc | durability = 'fsnc' (option --durability) is not an allowed value",
                 "members | a:1,b:1,c:1 | none of the members",
-                "durability | disk | no directory is given to keep the log in; set directory",
-                "access.file | /a | tls.enabled is false: nobody could show who it is; set both (access.file: option",
+                "durability | disk | directory is not set; set directory",
+                "access.file | /a | tls.enabled is false: clients cannot authenticate without TLS; set both (access.file: option",
                 "tls.key | /k | (tls.key: option --tls-key; tls.enabled: default)",
             })
     void anErrorNamesTheOption(String key, String text, String message) {

@@ -69,7 +69,7 @@ class SettingsLoaderTest extends LoaderFixture {
     void propertiesOfOthersAreLeftAlone() {
         properties.setProperty("javax.cache.test.1", "value1");
         properties.setProperty("my.app.region", "eu");
-        properties.setProperty("server", "7"); // near to ours, but so short that it may well mean something
+        properties.setProperty("server", "7"); // close to a setting, but too short to count as a typo
         properties.setProperty("ssl.keystore", "/other");
         properties.put("my.app.clock", Duration.ZERO);
         properties.put(7, "seven");
@@ -222,7 +222,7 @@ class SettingsLoaderTest extends LoaderFixture {
                 "tls.key", "/k",
                 "tls.keystore", "none",
                 "tls.keystore-password-file", "/p",
-                "tls.keystore-password", "none", // of all sources another value is refused
+                "tls.keystore-password", "none", // no source accepts another value
                 "tls.trust", "/t",
                 "tls.client-certificate", "optional"));
         assertThat(values.keySet()).containsExactlyInAnyOrderElementsOf(SettingTable.keys("default"));
@@ -260,7 +260,7 @@ class SettingsLoaderTest extends LoaderFixture {
         assertThat(actual.serializationFilter()).isEqualTo(expected.serializationFilter());
     }
 
-    /** Runs code when it is read. */
+    /** Runs code when it is deserialized. */
     private static final class Gadget implements Serializable {
         private void readObject(ObjectInputStream in) throws IOException, ClassNotFoundException {
             in.defaultReadObject();
@@ -437,13 +437,13 @@ class SettingsLoaderTest extends LoaderFixture {
                 .hasMessageContaining("does not exist");
         assertThatThrownBy(() -> load("concord:file:a%00b"))
                 .isInstanceOf(ConfigurationException.class)
-                .hasMessageContaining("'a\\u0000b' is no legal path");
+                .hasMessageContaining("'a\\u0000b' is not a valid path");
         assertThat(load(file(""))).isEqualTo(ConcordSettings.defaults());
     }
 
     static Stream<Arguments> contradictions() {
         return Stream.of(
-                arguments("durability=disk", "durability is disk, but no directory is given"),
+                arguments("durability=disk", "durability is disk, but directory is not set"),
                 arguments("durability=fsync", "(durability: URI; directory: default)"),
                 arguments("directory=/data", "choose durability disk or fsync to keep the entries there"),
                 arguments("limits.key=40KB&limits.log-entry=64KB", "more than half of limits.log-entry"),
@@ -453,8 +453,8 @@ class SettingsLoaderTest extends LoaderFixture {
                 arguments("memory.max=91%25", "is too large; allowed: 4MB to 90% of the heap, or auto"),
                 arguments("operation-timeout=99ms", "is too small; allowed: 100ms to 1d"),
                 arguments("caches.default.max-entries=0", "is too small"),
-                arguments("caches.a%0Ab.max-entries=1", "holds the character \\n at position 1"),
-                arguments("cluster.name=a%0Ab", "is not such a name"),
+                arguments("caches.a%0Ab.max-entries=1", "contains the character \\n at position 1"),
+                arguments("cluster.name=a%0Ab", "is not a valid name"),
                 arguments("durability=memroy", "allowed: memory, disk or fsync"),
                 arguments("caches.default.statistics=maybe", "allowed: true or false"),
                 arguments("directory=", "is empty"));
@@ -485,7 +485,7 @@ class SettingsLoaderTest extends LoaderFixture {
         assertUnknown("concord:local?caches.users.max-entrys=5", "did you mean 'caches.users.max-entries'?");
         assertUnknown("concord:local?caches.max-entries=5", "did you mean 'caches.default.max-entries'?");
         assertUnknown("concord:local?caches..max-entries=5", "did you mean 'caches.default.max-entries'?");
-        assertUnknown("concord:local?banana=5", "known are cluster.name, durability");
+        assertUnknown("concord:local?banana=5", "the known settings are cluster.name, durability");
 
         environment.put("CONCORD_DURABILTY", "disk");
         assertUnknown("concord:local", "(environment CONCORD_DURABILTY); did you mean 'CONCORD_DURABILITY'?");

@@ -77,7 +77,7 @@ public final class SettingsMatrix {
     }
 
     /**
-     * What is wrong with the cells when they come from this source.
+     * Returns the problems of the cells when they come from this source.
      *
      * @param warnings receives the warnings that are logged; cleared for each cell
      */
@@ -240,7 +240,7 @@ public final class SettingsMatrix {
                 return "the error does not name it: " + error;
             }
             boolean isOfSource =
-                    error.contains("where it could be seen") || error.contains("a variable cannot name a cache");
+                    error.contains("could expose it") || error.contains("a variable cannot name a cache");
             if (isOfSource || !isComplete) {
                 return null;
             }

@@ -2,12 +2,12 @@ package io.concordcache.raft.config;
 
 import java.util.stream.Collectors;
 
-/** The reference of all settings, written from the table that the parser uses. */
+/** Generates the settings reference from the table that the parser uses. */
 final class SettingsReference {
     private static final String INTRODUCTION = """
             # Settings
 
-            This page is generated from the table of settings in the code. Do not edit it; a test compares the two.
+            This page is generated from `SettingTable`. Do not edit it by hand.
 
             ## Where settings come from
 
@@ -16,70 +16,70 @@ final class SettingsReference {
             1. the defaults below;
             2. the file that the cache manager's URI names;
             3. the query of that URI;
-            4. environment variables `CONCORD_…`: the key in capitals, with `_` for `.` and `-`. They cannot name a \
+            4. environment variables `CONCORD_…`: the key in upper case, with `_` for `.` and `-`. They cannot name a \
             cache or a pattern, only `CONCORD_CACHES_DEFAULT_…`;
             5. system properties `concord.…`: the key with this prefix;
-            6. the `Properties` handed to `getCacheManager(uri, classLoader, properties)`: the key with or without \
-            the prefix `concord.`. Properties of others may be among them.
+            6. the `Properties` passed to `getCacheManager(uri, classLoader, properties)`: the key with or without \
+            the prefix `concord.`. Unrelated properties are ignored.
 
-            Every value is checked, also one that is overridden. An unknown key, a key given twice in one source and \
-            a value out of range are errors, in every source; the message names the place and what is allowed. \
+            Every value is validated, even if it is overridden. An unknown key, a key given twice in one source and \
+            a value out of range are errors, in every source; the message names the source and the allowed values. \
             Variables that Kubernetes adds for services, such as `CONCORD_SERVICE_HOST`, are ignored, and so are \
             `CONCORD_CONFIG`, `CONCORD_JAVA_OPTS`, `CONCORD_HOME` and `CONCORD_VERSION`.
 
-            `manager.unwrap(ConcordCacheManager.class).describeSettings()` gives the values in force, each with its origin.
+            `manager.unwrap(ConcordCacheManager.class).describeSettings()` returns the effective values with their origins.
 
             ## Roles
 
             Each setting below lists the roles that it applies to:
 
-            | role | what it is |
+            | role | description |
             |---|---|
             | single node | an application without `members` or `servers`; it opens no port |
             | member | an application with `members`, `members.dns` or `members.file` |
             | server | `concord server` |
             | client | an application with `servers` |
 
-            A client refuses the node settings of members, and the other roles refuse the node settings of clients. \
+            A client rejects the node settings of members, and the other roles reject the node settings of clients. \
             Other settings that do not apply to the role are ignored, as are those that lack a prerequisite, such as \
-            `members.count` without `members.dns`. One warning at the start lists them with their origins. A value \
-            that equals the default is neither refused nor listed.
+            `members.count` without `members.dns`. One warning at startup lists them with their origins. A value \
+            that equals the default is neither rejected nor listed.
 
             ## The cache manager's URI
 
             | URI | meaning |
             |---|---|
-            | `concord:local` | a node alone, the default |
-            | `concord:file:/etc/concord.yaml` | settings from a file; a relative path starts at the working \
+            | `concord:local` | a single node; the default |
+            | `concord:file:/etc/concord.yaml` | settings from a file; a relative path is resolved against the working \
             directory of the JVM |
-            | `file:/etc/concord.yaml`, `file:/C:/app/concord.yaml`, `jar:file:/app.jar!/concord.yaml` | the same, as frameworks write it |
+            | `file:/etc/concord.yaml`, `file:/C:/app/concord.yaml`, `jar:file:/app.jar!/concord.yaml` | the same, in the forms that frameworks pass |
             | `concord:classpath:concord.yaml` | settings from a resource, found by the cache manager's class loader |
             | `concord://a:7800,b:7800` | a client of these servers |
 
-            Each takes a query: `concord:local?durability=disk&directory=/var/lib/concord`. Write `%26` for `&`, \
-            `%23` for `#`, `%25` for `%`, `%20` for a blank. No file is read unless the URI names it: a \
-            `concord.yaml` that happens to be on the class path changes nothing.
+            Each form accepts a query: `concord:local?durability=disk&directory=/var/lib/concord`. Write `%26` for `&`, \
+            `%23` for `#`, `%25` for `%`, `%20` for a space. No file is read unless the URI names it: a \
+            `concord.yaml` that happens to be on the class path has no effect.
 
-            `CacheManager.getURI()` gives the URI as it was written, unless it holds `,`, `=`, `?` or `*`, which the \
-            names of MBeans do not take as they are, and tools such as Micrometer make such names of it. Then these \
-            are encoded: of `concord://a:7800,b:7800` it makes `concord:uri:concord://a:7800%2Cb:7800`. Both stand for \
-            the same manager wherever a URI is given.
+            `CacheManager.getURI()` returns the URI as written, unless it contains `,`, `=`, `?` or `*`. Tools \
+            such as Micrometer build MBean names from the URI, where these characters are special, so they are \
+            encoded: `concord://a:7800,b:7800` becomes `concord:uri:concord://a:7800%2Cb:7800`. Both forms identify \
+            the same manager.
 
             ## The server and the commands
 
-            `concord server` has the same settings: from the file that its option `--config` or the variable \
-            `CONCORD_CONFIG` names, from variables, from system properties (`CONCORD_JAVA_OPTS`), and from options, \
-            which come last: `--snapshot-entries 50000` is `snapshot.entries`. Without `members` it is a member alone \
-            at `listen`, or at 127.0.0.1:7800. With a `directory`, `durability` is `disk` unless you say otherwise. \
-            It ignores variables that are for clients, and warns of them unless `CONCORD_SERVERS` names this server, \
-            as it does for commands that run beside it.
+            `concord server` reads the same settings from the file named by `--config` or `CONCORD_CONFIG`, from \
+            environment variables, from system properties (`CONCORD_JAVA_OPTS`) and from options, in increasing \
+            precedence: `--snapshot-entries 50000` is `snapshot.entries`. Without `members` it is a one-member cluster \
+            at `listen`, by default 127.0.0.1:7800. With a `directory`, `durability` defaults to `disk`. \
+            It ignores client variables. It warns about them unless `CONCORD_SERVERS` names this server, in which \
+            case they are meant for commands that run beside it.
 
-            The other commands take `servers`, `cluster.name`, `tls.…` and `token.…` from the same places, and leave \
-            alone what is for members.
+            The other commands take `servers`, `cluster.name`, `tls.…` and `token.…` from the same sources, and ignore \
+            the member settings.
 
             ## The file
 
-            YAML in UTF-8 or UTF-16: one document, a mapping. Nested sections and dotted keys mean the same. Anchors, aliases \
+            YAML in UTF-8 or UTF-16: one document, a mapping. Nested sections and dotted keys are equivalent. Anchors, aliases \
             and tags are not allowed. An empty file means the defaults. Comments may be in Windows-1252.
 
             ```yaml
@@ -98,33 +98,33 @@ final class SettingsReference {
                 max-bytes: unlimited
             ```
 
-            ## How values are written
+            ## Value syntax
 
-            - Durations: `250ms`, `30s`, `5m`, `2h`, `1d`, or ISO-8601 such as `PT1M30S`; a unit is demanded.
-            - Sizes: `64MB`, `64MiB`, `512KB`, `1.5GB`, `1Gi`, `1TB`; a plain number is bytes. K, Ki, KB and KiB all are \
+            - Durations: `250ms`, `30s`, `5m`, `2h`, `1d`, or ISO-8601 such as `PT1M30S`; a unit is required.
+            - Sizes: `64MB`, `64MiB`, `512KB`, `1.5GB`, `1Gi`, `1TB`; a plain number is bytes. K, Ki, KB and KiB all mean \
             1024 bytes, and so on.
-            - Switches: `true`, `on` or `yes`; `false`, `off` or `no`. Words may stand in capitals.
+            - Switches: `true`, `on` or `yes`; `false`, `off` or `no`. Words are case-insensitive.
             - Paths: a leading `~` is the home directory. `${NAME}`, or a leading `$NAME`, is an environment variable or a \
             system property; an unset or empty one is an error. If a file or a non-empty directory exists under the literal \
             name, it is used instead, with a warning.
-            - `none` takes back a value that an earlier source has set, where the setting allows it.
+            - `none` unsets a value that an earlier source has set, where the setting allows it.
             """;
 
     private static final String CACHES = """
 
             ## Settings of caches
 
-            `caches.NAME.…` counts for the cache of that name, `caches.PATTERN.…`, with `*` for any characters, for \
-            every cache whose name matches, `caches.default.…` for all. Each setting is looked up by itself: the \
-            name beats a pattern, a pattern with more characters besides `*` beats one with fewer, a pattern beats \
-            the default. What is more particular wins wherever it was set; sources compete only for the same key. \
-            That holds within one node; for bounds and TTL, \
+            `caches.NAME.…` applies to the cache of that name, `caches.PATTERN.…` to every cache whose name matches \
+            (`*` matches any characters), and `caches.default.…` to all caches. Each setting is resolved separately, \
+            and the most specific key wins: the name, then the pattern with the most characters besides `*`, then the \
+            default. The order of sources matters only for identical keys. These rules apply within one node; for \
+            bounds and TTL, \
             [servers, applications and commands have a precedence](operations.md#changing-a-cache).
             """;
 
     private SettingsReference() {}
 
-    /** The text of {@code docs/settings.md}. */
+    /** Returns the text of {@code docs/settings.md}. */
     static String markdown() {
         StringBuilder out = new StringBuilder(INTRODUCTION);
         out.append("\n## Settings of the node\n");
@@ -138,7 +138,7 @@ final class SettingsReference {
         return out.toString();
     }
 
-    private static void describe(StringBuilder out, String key, Setting<?> setting, String variable, String forWhom) {
+    private static void describe(StringBuilder out, String key, Setting<?> setting, String variable, String variableSuffix) {
         out.append("\n### `").append(key).append("`\n\n");
         out.append(setting.about()).append("\n\n");
         String written = setting.shownDefault();
@@ -149,10 +149,10 @@ final class SettingsReference {
         line(out, "Value", setting.type().unit());
         line(out, "Allowed", setting.type().allowed().replace("*", "\\*"));
         line(out, "Default", written.isEmpty() ? "empty" : written);
-        line(out, "Environment", "`" + variable + "`" + forWhom);
+        line(out, "Environment", "`" + variable + "`" + variableSuffix);
         line(out, "Option of `concord server`", ServerSettings.option(setting));
-        line(out, "Harm of too little", setting.tooSmall());
-        line(out, "Harm of too much", setting.tooLarge());
+        line(out, "Too low", setting.tooSmall());
+        line(out, "Too high", setting.tooLarge());
         line(out, "Secret", setting.secret() ? "never shown" : "");
     }
 

@@ -23,19 +23,19 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Members behind a DNS name, as Kubernetes has them. */
+/** Member discovery through a DNS name, as on Kubernetes. */
 @Timeout(60)
 class TopologyTest {
     private static final HostPort ALL = HostPort.parse("concord:7800");
     private static final String DOMAIN = "concord.shop.svc.cluster.local";
 
-    /** What a DNS server would say. */
+    /** A fake DNS zone. */
     private static final class Zone implements Dns {
         private final Map<String, InetAddress> members = new TreeMap<>();
         private final Map<InetAddress, List<String>> names = new HashMap<>();
         private int silences;
 
-        /** A pod has come up at an address. */
+        /** Adds a pod at an address. */
         Zone with(String name, String address) {
             InetAddress at = address(address);
             members.put(name, at);
@@ -121,7 +121,7 @@ class TopologyTest {
         return zone;
     }
 
-    /** One that is there from the start of a deployment, and others that appear one by one. */
+    /** One member exists from the start of a deployment, and the others appear one by one. */
     @Test
     void membersThatComeAndGoAreAllThatAreThere() {
         Zone zone = machines("127.0.0.1", "10.0.0.2");
@@ -152,7 +152,7 @@ class TopologyTest {
                 .isEqualTo(members("10.0.0.2:7800", "127.0.0.1:7800"));
     }
 
-    /** Answers by the number of the lookup, of which there is one a second. */
+    /** Responds according to the lookup count; there is one lookup per second. */
     private static final class ChangingZone implements Dns {
         private final IntFunction<Zone> answers;
         private int lookups;
@@ -222,7 +222,7 @@ class TopologyTest {
                 .hasMessageContaining("name one of them");
     }
 
-    /** Answers one question with names, as RFC 1035 has it, or with "no such name". */
+    /** Responds to one query with PTR records (RFC 1035), or with NXDOMAIN. */
     private static void answerOnce(DatagramSocket socket, String question, String... names) throws IOException {
         DatagramPacket packet = new DatagramPacket(new byte[512], 512);
         socket.receive(packet);

@@ -137,7 +137,7 @@ class ValueTypeTest {
     void refusesOtherPatterns(String text) {
         assertThatThrownBy(() -> ValueType.classPatterns().parse(text))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining("names no classes");
+                .hasMessageContaining("is not a valid class pattern");
     }
 
     @ParameterizedTest
