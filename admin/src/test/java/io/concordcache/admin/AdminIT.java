@@ -165,7 +165,7 @@ class AdminIT {
                 "{\"name\":\"x\",\"ttl\":\"soon\"} | is not a valid duration",
                 "{\"name\":\"x\",\"maxEntries\":0} | must be positive",
                 "{\"name\":\"x\",\"maxEntries\":1.5} | must be a whole number",
-                "{\"name\":\"x\",\"maxEntires\":5} | no field 'maxEntires'",
+                "{\"name\":\"x\",\"maxEntires\":5} | unknown field 'maxEntires'",
                 "[] | must be a JSON object",
                 "{\"name\":\"x\" | is not valid JSON",
                 "{'name':'x'} | is not valid JSON",

@@ -59,9 +59,9 @@ class ConcordUriTest {
         "concord:file://host/concord.yaml, names a file on another host",
         "concord:classpath:/, names no resource",
         "concord:local#x, has a fragment",
-        "concord:local?durability, holds 'durability'",
-        "concord:local?=disk, holds '=disk'",
-        "concord:local?a=1&&b=2, holds ''",
+        "concord:local?durability, contains 'durability'",
+        "concord:local?=disk, contains '=disk'",
+        "concord:local?a=1&&b=2, contains ''",
         "concord:local?a=1&%61=2, gives 'a' more than once",
         "concord:local?a=%FF, is not UTF-8"
     })
