@@ -9,21 +9,23 @@ import java.util.Properties;
 import java.util.stream.Collectors;
 
 /**
- * What an application may choose. A CDI bean of this type, or system properties that begin with {@code jcache.annotations.}.
+ * Settings for the cache annotations, supplied as a CDI bean of this type or as system properties with the prefix
+ * {@code jcache.annotations.}. Immutable.
  *
- * @param createCaches which caches that do not exist are created at the first call that needs them: property {@code
- *     create-caches}, {@code generated}, {@code all} or {@code none}; default {@code generated}
- * @param statistics whether calls are counted for each method, by MXBeans in the domain {@code io.concordcache.annotations}:
- *     property {@code statistics}, {@code true} or {@code false}; default {@code false}
- * @param snapshotAge how old the database snapshot of a transaction may be, for isolation levels above read committed. A result
- *     that is computed in a transaction is not cached if its key was written within that time: property {@code
- *     snapshot-age-millis}, 0 or more; default 0
- * @param onUnavailable what a {@code @CacheResult} method does while Concord's store does not answer: property {@code on-unavailable},
- *     {@code run-method} or {@code fail}; default {@code run-method}
+ * @param createCaches which missing caches are created on first use: property {@code create-caches}, {@code generated},
+ *     {@code all} or {@code none}; default {@code generated}
+ * @param statistics whether per-method statistics are published as MXBeans in the domain
+ *     {@code io.concordcache.annotations}: property {@code statistics}, {@code true} or {@code false}; default
+ *     {@code false}
+ * @param snapshotAge the maximum age of a transaction's database snapshot, for isolation levels above read committed. A
+ *     result computed in a transaction is not cached if its key was written within that time: property
+ *     {@code snapshot-age-millis}, 0 or more; default 0
+ * @param onUnavailable how a {@code @CacheResult} method behaves while Concord's store is unavailable: property
+ *     {@code on-unavailable}, {@code run-method} or {@code fail}; default {@code run-method}
  */
 public record AnnotationSettings(
         CreateCaches createCaches, boolean statistics, Duration snapshotAge, OnUnavailable onUnavailable) {
-    /** What the names of system properties begin with. */
+    /** The prefix of the system properties. */
     public static final String PREFIX = "jcache.annotations.";
 
     private static final String CREATE_CACHES = PREFIX + "create-caches";
@@ -33,20 +35,20 @@ public record AnnotationSettings(
 
     private static final String ON_UNAVAILABLE = PREFIX + "on-unavailable";
 
-    /** Without any property. */
+    /** The settings that apply when no property is set. */
     public static final AnnotationSettings DEFAULTS = new AnnotationSettings(CreateCaches.GENERATED, false);
 
-    /** Which caches may be created by a call. */
+    /** Selects which missing caches a call may create. */
     public enum CreateCaches {
-        /** None: each must have been created before. */
+        /** None: every cache must already exist. */
         NONE,
-        /** Those of methods that name none, so that their name is generated. A name that is written may be misspelt. */
+        /** Only caches with a generated name, for methods that specify none. An explicit name may be misspelt. */
         GENERATED,
-        /** Any, as the reference implementation did. */
+        /** Any cache, as in the reference implementation. */
         ALL
     }
 
-    /** What becomes of a {@code @CacheResult} call in an outage. Puts and removals fail in either case. */
+    /** The behaviour of a {@code @CacheResult} call during an outage. Puts and removals always fail. */
     public enum OnUnavailable {
         /** The method runs, and its result is not cached. */
         RUN_METHOD,
@@ -54,7 +56,12 @@ public record AnnotationSettings(
         FAIL
     }
 
-    /** Checks that each choice is made, and that the age is not negative. */
+    /**
+     * Validates the settings.
+     *
+     * @throws NullPointerException if an argument is null
+     * @throws IllegalArgumentException if {@code snapshotAge} is negative
+     */
     public AnnotationSettings {
         Objects.requireNonNull(createCaches, "createCaches is null");
         Objects.requireNonNull(onUnavailable, "onUnavailable is null");
@@ -63,28 +70,28 @@ public record AnnotationSettings(
         }
     }
 
-    /** Settings with which methods run in an outage. */
+    /** Creates settings that use {@link OnUnavailable#RUN_METHOD}. */
     public AnnotationSettings(CreateCaches createCaches, boolean statistics, Duration snapshotAge) {
         this(createCaches, statistics, snapshotAge, OnUnavailable.RUN_METHOD);
     }
 
-    /** Settings for transactions that read committed data. */
+    /** Creates settings for read-committed transactions that use {@link OnUnavailable#RUN_METHOD}. */
     public AnnotationSettings(CreateCaches createCaches, boolean statistics) {
         this(createCaches, statistics, Duration.ZERO);
     }
 
     /**
-     * From properties such as the system's.
+     * Parses settings from properties, such as the system properties.
      *
-     * @throws IllegalArgumentException for a property with the prefix that is not known, or a value that is not; the message
-     *     says what is
+     * @throws IllegalArgumentException if a property with the prefix is unknown or has an invalid value; the message
+     *     lists the valid ones
      */
     public static AnnotationSettings from(Properties properties) {
         List<String> known = List.of(CREATE_CACHES, STATISTICS, SNAPSHOT_AGE, ON_UNAVAILABLE);
         for (String name : properties.stringPropertyNames()) {
             if (name.startsWith(PREFIX) && !known.contains(name)) {
                 throw new IllegalArgumentException(
-                        "unknown setting " + name + "; there are " + String.join(" and ", known));
+                        "unknown setting " + name + "; valid settings are " + String.join(", ", known));
             }
         }
         return new AnnotationSettings(
@@ -99,7 +106,7 @@ public record AnnotationSettings(
             case "run-method" -> OnUnavailable.RUN_METHOD;
             case "fail" -> OnUnavailable.FAIL;
             default ->
-                throw new IllegalArgumentException(ON_UNAVAILABLE + " is '" + text + "'; it can be run-method or fail");
+                throw new IllegalArgumentException(ON_UNAVAILABLE + " is '" + text + "'; it must be run-method or fail");
         };
     }
 
@@ -117,7 +124,7 @@ public record AnnotationSettings(
                 return choice;
             }
         }
-        throw new IllegalArgumentException(CREATE_CACHES + " is '" + text + "'; it can be "
+        throw new IllegalArgumentException(CREATE_CACHES + " is '" + text + "'; it must be "
                 + Arrays.stream(CreateCaches.values())
                         .map(AnnotationSettings::lower)
                         .collect(Collectors.joining(", ")));
@@ -127,7 +134,7 @@ public record AnnotationSettings(
         return switch (text) {
             case "true" -> true;
             case "false" -> false;
-            default -> throw new IllegalArgumentException(STATISTICS + " is '" + text + "'; it can be true or false");
+            default -> throw new IllegalArgumentException(STATISTICS + " is '" + text + "'; it must be true or false");
         };
     }
 

@@ -10,9 +10,15 @@ import javax.cache.annotation.GeneratedCacheKey;
 import javax.cache.configuration.CompleteConfiguration;
 import org.jspecify.annotations.Nullable;
 
-/** What annotated methods need of a cache beyond JSR-107. Concord guards loads; with other providers they are plain puts. */
+/**
+ * The cache operations beyond JSR-107 that annotated methods need. Concord guards loads against stale puts; with other
+ * providers a load is a plain put.
+ */
 interface CacheAccess {
-    /** The access to this cache. A wrapper around a Concord cache counts as another provider, since it may change keys. */
+    /**
+     * Returns the access for a cache. A wrapper around a Concord cache is treated as another provider, since it may
+     * change keys.
+     */
     static CacheAccess of(Cache<GeneratedCacheKey, ?> cache) {
         @SuppressWarnings("unchecked") // the cache checks its values
         Cache<GeneratedCacheKey, Object> untyped = (Cache<GeneratedCacheKey, Object>) cache;
@@ -21,10 +27,11 @@ interface CacheAccess {
     }
 
     /**
-     * A value that is being computed.
+     * A load in progress.
      *
-     * @param prepare takes the value, and returns what stores it; that returns false if the value may be stale, and was not stored
-     * @param isCurrent whether the key is absent and has not been written since the computation began
+     * @param prepare takes the value and returns the action that stores it; the action returns false if it skipped a
+     *     possibly stale value
+     * @param isCurrent whether the key is absent and has not been written since the load began
      */
     record Load(Function<Object, BooleanSupplier> prepare, BooleanSupplier isCurrent) {}
 
@@ -37,27 +44,28 @@ interface CacheAccess {
     /** Removes an entry without calling a writer; does nothing if that is impossible. */
     void invalidate(GeneratedCacheKey key);
 
-    /** Tells Concord a type of the cache's values. Does nothing for other providers. */
+    /** Declares a value type of the cache to Concord. Does nothing for other providers. */
     static void declareValueType(Cache<?, ?> cache, Type type) {
         if (Standard.HAS_CONCORD) {
             ConcordAccess.declareValueType(cache, type);
         }
     }
 
-    /** Whether Concord's store did not answer. Failures of other providers do not say. */
+    /** Returns whether the failure means that Concord's store is unavailable. Always false for other providers. */
     static boolean isOutage(Throwable failure) {
         return Standard.HAS_CONCORD && ConcordAccess.isOutage(failure);
     }
 
-    /** Whether Concord's store has no room for a value or a cache. The provider logs that. */
+    /** Returns whether Concord's store rejected a value or a cache because it is full. The provider logs this. */
     static boolean isStoreFull(Throwable failure) {
         return Standard.HAS_CONCORD && ConcordAccess.isStoreFull(failure);
     }
 
     /**
-     * Runs a change of the cache. If an outage fails it, the stale entry is removed when the store is back.
+     * Runs a cache update. If it fails because of an outage, the stale entry is removed once the store is available
+     * again.
      *
-     * @param key null for a change of all entries
+     * @param key null if the update affects all entries
      */
     static void change(Cache<GeneratedCacheKey, ?> cache, @Nullable GeneratedCacheKey key, Runnable change) {
         try {
@@ -70,7 +78,7 @@ interface CacheAccess {
         }
     }
 
-    /** Stores whatever has happened to the key. In a full store it removes the old value instead, and returns false. */
+    /** Returns an unconditional put. If the store is full, the put removes the old value instead and returns false. */
     static Function<Object, BooleanSupplier> plainPut(Cache<GeneratedCacheKey, Object> cache, GeneratedCacheKey key) {
         return value -> () -> {
             try {
@@ -96,7 +104,7 @@ interface CacheAccess {
         }
     }
 
-    /** By JSR-107 alone. */
+    /** The implementation that uses only JSR-107 operations. */
     record Standard(Cache<GeneratedCacheKey, Object> cache) implements CacheAccess {
         private static final boolean HAS_CONCORD = hasConcord();
 

@@ -25,9 +25,9 @@ import javax.cache.annotation.CacheValue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the annotations of one method say, in the class whose object is called: resolved once. Immutable.
+ * The resolved cache annotations of one method on one target class. Immutable.
  *
- * <p>The class counts, since a subclass may bring {@code @CacheDefaults}, or an annotation for all its methods, of its own.
+ * <p>The target class matters because a subclass may have its own {@code @CacheDefaults} or class-level annotation.
  */
 final class CacheMethod<A extends Annotation> implements CacheMethodDetails<A> {
     private final Method method;
@@ -46,7 +46,7 @@ final class CacheMethod<A extends Annotation> implements CacheMethodDetails<A> {
     private final boolean asynchronous;
     private final @Nullable ComputeOnce once;
 
-    /** What the four annotations have in common, and what only some have. */
+    /** The union of the attributes of the four annotations. */
     private record Attributes(
             String cacheName,
             Class<? extends CacheKeyGenerator> keyGenerator,
@@ -94,9 +94,9 @@ final class CacheMethod<A extends Annotation> implements CacheMethodDetails<A> {
     }
 
     /**
-     * Resolves a method as called on an object of a class.
+     * Resolves a method for calls on an instance of {@code type}.
      *
-     * @return null if neither method nor class have a cache annotation
+     * @return null if neither the method nor the class has a cache annotation
      */
     static @Nullable CacheMethod<?> of(Method method, Class<?> type) {
         CacheDefaults defaults = ofClass(type, CacheDefaults.class);
@@ -115,7 +115,10 @@ final class CacheMethod<A extends Annotation> implements CacheMethodDetails<A> {
         return null;
     }
 
-    /** The annotation of the class or its nearest superclass: a proxy's class has none, as these are not inherited. */
+    /**
+     * Returns the annotation from the class or its nearest superclass. These annotations are not {@code @Inherited}, so
+     * a proxy class has none.
+     */
     private static <T extends Annotation> @Nullable T ofClass(Class<?> type, Class<T> annotation) {
         for (Class<?> each = type; each != null; each = each.getSuperclass()) {
             T found = each.getAnnotation(annotation);
@@ -216,12 +219,12 @@ final class CacheMethod<A extends Annotation> implements CacheMethodDetails<A> {
         return parameterAnnotations.get(position);
     }
 
-    /** Not a copy. */
+    /** Returns the internal array; do not modify it. */
     int[] keyPositions() {
         return keyPositions;
     }
 
-    /** The position of the parameter with {@code @CacheValue}, -1 if there is none. */
+    /** Returns the position of the {@code @CacheValue} parameter, or -1 if there is none. */
     int valuePosition() {
         return valuePosition;
     }
@@ -230,12 +233,12 @@ final class CacheMethod<A extends Annotation> implements CacheMethodDetails<A> {
         return generatedName;
     }
 
-    /** The interface itself stands for the default. */
+    /** Returns the key generator class; {@code CacheKeyGenerator.class} means the default. */
     Class<? extends CacheKeyGenerator> keyGenerator() {
         return keyGenerator;
     }
 
-    /** The interface itself stands for the default. */
+    /** Returns the resolver factory class; {@code CacheResolverFactory.class} means the default. */
     Class<? extends CacheResolverFactory> resolverFactory() {
         return resolverFactory;
     }
@@ -260,7 +263,7 @@ final class CacheMethod<A extends Annotation> implements CacheMethodDetails<A> {
         return attributes.filter;
     }
 
-    /** Whether it is declared to return a future or a stage. */
+    /** Returns whether the declared return type is a {@code Future} or {@code CompletionStage}. */
     boolean isAsynchronous() {
         return asynchronous;
     }
@@ -270,7 +273,7 @@ final class CacheMethod<A extends Annotation> implements CacheMethodDetails<A> {
         return once;
     }
 
-    /** What is cached, with its type arguments, as far as the declaration tells. */
+    /** Returns the declared type of the cached value, with its type arguments. */
     Type genericValueType() {
         Type type =
                 valuePosition >= 0 ? method.getGenericParameterTypes()[valuePosition] : method.getGenericReturnType();
@@ -280,7 +283,7 @@ final class CacheMethod<A extends Annotation> implements CacheMethodDetails<A> {
         return type;
     }
 
-    /** The class of what is cached, as far as the declaration tells. */
+    /** Returns the declared class of the cached value, boxed; {@code Object.class} if unknown. */
     Class<?> valueType() {
         Type type = genericValueType();
         if (type instanceof ParameterizedType generic) {

@@ -8,8 +8,8 @@ import javax.cache.CacheException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All annotated methods of an application, and what happens around their calls (JSR-107 chapter 11). Thread-safe; a call
- * blocks as long as its cache does, and its method.
+ * Applies the caching behaviour of JSR-107 chapter 11 to the annotated methods of an application. Thread-safe; a call
+ * blocks while its cache operations and its method do.
  */
 public final class CacheMethods implements AutoCloseable {
     private final Components components;
@@ -20,8 +20,10 @@ public final class CacheMethods implements AutoCloseable {
     private final Map<Class<?>, Map<Method, Prepared<?>>> prepared = new ConcurrentHashMap<>();
 
     /**
-     * @param components where generators, resolvers and the cache manager come from
-     * @param meters null for the counters that are built in, if the settings want statistics
+     * Creates an instance, which resolves each method at its first call.
+     *
+     * @param components supplies key generators, resolver factories and the cache manager
+     * @param meters null to use the built-in counters if the settings enable statistics
      */
     public CacheMethods(Components components, AnnotationSettings settings, @Nullable MethodMeters meters) {
         this.components = components;
@@ -36,12 +38,15 @@ public final class CacheMethods implements AutoCloseable {
         this.meters = meters != null ? meters : counters != null ? counters : method -> MethodMeter.NONE;
     }
 
-    /** The counters that are built in, by {@code package.Class.method(package.Type)}; empty if statistics are off. */
+    /**
+     * Returns the built-in counters, keyed by {@code package.Class.method(package.Type)}; empty if statistics are
+     * disabled or custom meters are used.
+     */
     public Map<String, MethodStatisticsMXBean> statistics() {
         return counters == null ? Map.of() : counters.byMethod();
     }
 
-    /** Ends what was begun for statistics and futures; cache managers are not closed. */
+    /** Unregisters the statistics MXBeans and stops the thread that polls futures. Does not close cache managers. */
     @Override
     public void close() {
         shared.completions().close();
@@ -51,14 +56,15 @@ public final class CacheMethods implements AutoCloseable {
     }
 
     /**
-     * Calls a method, or answers from its cache.
+     * Invokes an annotated method, or returns its cached result.
      *
-     * @param method as declared
-     * @param target the object; its class may be a subclass that a container made
-     * @param arguments not changed
-     * @return what the method returns, or would have returned
-     * @throws CacheException if the key cannot be made, the cache is not there, or fails; and what the method throws, or has
-     *     thrown when its exception was cached
+     * @param method the method as declared
+     * @param target the receiver; its class may be a container-generated subclass
+     * @param arguments the arguments, which are not modified
+     * @param invocation runs the method itself
+     * @return the method's result or the cached result; null if the method returns null or is void
+     * @throws CacheException if the key cannot be generated, or the cache is missing or fails
+     * @throws Exception if the method throws it, or it is found in the exception cache
      */
     public @Nullable Object call(Method method, Object target, @Nullable Object[] arguments, Invocation invocation)
             throws Exception {
@@ -74,7 +80,7 @@ public final class CacheMethods implements AutoCloseable {
     private Prepared<?> prepare(Method method, Class<?> type) {
         CacheMethod<?> resolved = CacheMethod.of(method, type);
         if (resolved == null) {
-            throw new CacheException(MethodNames.of(method) + " has no cache annotation, nor has " + type.getName());
+            throw new CacheException(MethodNames.of(method) + " has no cache annotation, and neither does " + type.getName());
         }
         Prepared<?> made = new Prepared<>(resolved);
         Prepared<?> other = prepared.computeIfAbsent(type, each -> new ConcurrentHashMap<>())
@@ -82,7 +88,7 @@ public final class CacheMethods implements AutoCloseable {
         return other == null ? made : other;
     }
 
-    /** A method, whose handlers are made at its first call. */
+    /** A method whose handlers are created at its first call. */
     private final class Prepared<A extends Annotation> {
         private record Handlers<A extends Annotation>(ResultHandler<A> results, ChangeHandler<A> changes) {}
 
@@ -93,7 +99,10 @@ public final class CacheMethods implements AutoCloseable {
             this.method = method;
         }
 
-        /** Not in the constructor: what a container makes may call annotated methods itself. */
+        /**
+         * Creates the handlers lazily, because beans that the container instantiates may call annotated methods
+         * themselves.
+         */
         private synchronized Handlers<A> makeHandlers() {
             Handlers<A> made = handlers;
             if (made == null) {

@@ -7,13 +7,13 @@ import javax.cache.annotation.CacheInvocationParameter;
 import javax.cache.annotation.CacheKeyInvocationContext;
 import org.jspecify.annotations.Nullable;
 
-/** One call of an annotated method, as generators and resolvers see it. */
+/** The invocation context of one call, as passed to key generators and resolvers. */
 final class Call<A extends Annotation> implements CacheKeyInvocationContext<A> {
     private final CacheMethod<A> method;
     private final Object target;
     private final @Nullable Object[] arguments;
 
-    /** @param arguments not copied; a call makes its key and finds its cache before anything can change them */
+    /** @param arguments not copied; the key and the cache are resolved before anything can modify them */
     Call(CacheMethod<A> method, Object target, @Nullable Object[] arguments) {
         this.method = method;
         this.target = target;
@@ -24,7 +24,7 @@ final class Call<A extends Annotation> implements CacheKeyInvocationContext<A> {
             Class<?> getRawType, @Nullable Object value, Set<Annotation> getAnnotations, int getParameterPosition)
             implements CacheInvocationParameter {
         @Override
-        @SuppressWarnings("NullAway") // a parameter may be null, whatever an interface without annotations allows
+        @SuppressWarnings("NullAway") // an argument may be null; the interface has no null annotations
         public Object getValue() {
             return value;
         }
@@ -51,7 +51,7 @@ final class Call<A extends Annotation> implements CacheKeyInvocationContext<A> {
     }
 
     @Override
-    @SuppressWarnings("NullAway") // null is what the interface promises
+    @SuppressWarnings("NullAway") // the interface specifies null
     public CacheInvocationParameter getValueParameter() {
         return method.kind() == Kind.PUT ? parameter(method.valuePosition()) : null;
     }
@@ -70,13 +70,13 @@ final class Call<A extends Annotation> implements CacheKeyInvocationContext<A> {
         return parameters;
     }
 
-    /** @throws IllegalArgumentException for another type than that of this object */
+    /** @throws IllegalArgumentException if this object is not an instance of {@code type} */
     @Override
     public <T> T unwrap(Class<T> type) {
         if (type.isInstance(this)) {
             return type.cast(this);
         }
-        throw new IllegalArgumentException("the context of a call of " + method + " is no " + type.getName());
+        throw new IllegalArgumentException("the invocation context of " + method + " cannot be unwrapped to " + type.getName());
     }
 
     @Override

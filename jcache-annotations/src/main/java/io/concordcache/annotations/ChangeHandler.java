@@ -8,7 +8,7 @@ import javax.cache.Cache;
 import javax.cache.annotation.GeneratedCacheKey;
 import org.jspecify.annotations.Nullable;
 
-/** What happens around the calls of one {@code @CachePut}, {@code @CacheRemove} or {@code @CacheRemoveAll} method. Thread-safe. */
+/** Handles the calls of one {@code @CachePut}, {@code @CacheRemove} or {@code @CacheRemoveAll} method. Thread-safe. */
 final class ChangeHandler<A extends Annotation> {
     private final ResolvedMethod<A> resolved;
     private final CacheMethod<A> method;
@@ -33,7 +33,7 @@ final class ChangeHandler<A extends Annotation> {
         return around(invocation, () -> {
             if (value == null) {
                 throw new NullPointerException(method
-                        + ": the parameter marked @CacheValue is null, which a cache of JSR-107 cannot hold; "
+                        + ": the parameter marked @CacheValue is null, which a JSR-107 cache cannot store; "
                         + (method.afterInvocation() ? "the method has run" : "the method was not called"));
             }
             TransactionScope transaction = transactions.join();
@@ -50,7 +50,7 @@ final class ChangeHandler<A extends Annotation> {
         var unused = resolved.putValue(cache, CacheAccess.plainPut(cache, key).apply(value), value, "its @CacheValue");
     }
 
-    /** Removes the old value now, and returns what stores the new one after the commit. */
+    /** Removes the old value now, and returns the action that stores the new one after the commit. */
     private BooleanSupplier putLater(
             Cache<GeneratedCacheKey, Object> cache, GeneratedCacheKey key, Object value, TransactionScope transaction) {
         transaction.changed(cache, key, TransactionScope.Change.REMOVAL); // in case the cache fails here
@@ -114,7 +114,10 @@ final class ChangeHandler<A extends Annotation> {
         resolved.meter.removal();
     }
 
-    /** The action before the call, or after it if it returns, or throws what the annotation lists. */
+    /**
+     * Runs the action before the call or, with {@code afterInvocation}, after it returns or throws an exception that
+     * the annotation lists.
+     */
     private @Nullable Object around(Invocation invocation, Runnable action) throws Exception {
         if (!method.afterInvocation()) {
             action.run();
@@ -140,7 +143,10 @@ final class ChangeHandler<A extends Annotation> {
         return result;
     }
 
-    /** The caller gets the method's exception in any case, with that of the cache beside it. */
+    /**
+     * Runs the action if the filter accepts the method's exception. A cache failure is added to that exception as
+     * suppressed.
+     */
     private void afterFailure(Throwable failure, Runnable action) {
         if (method.filter().accepts(failure)) {
             try {

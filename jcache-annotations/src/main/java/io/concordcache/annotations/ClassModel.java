@@ -5,13 +5,13 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What {@link MethodRules} have to know of a class: the same whether a container tells it by reflection, at run time, or by
- * its own model of the sources, at build time.
+ * The description of a class that {@link MethodRules} validates. A container builds it either by reflection at run time
+ * or from its own language model at build time. Immutable.
  *
  * @param name as in {@code Class.getTypeName}
- * @param annotations the cache annotations of the class itself
- * @param ownKeyGenerator whether {@code @CacheDefaults} names a key generator
- * @param methods those that it declares and inherits, without synthetic ones and those of {@code Object}
+ * @param annotations the class-level cache annotations
+ * @param ownKeyGenerator whether {@code @CacheDefaults} specifies a key generator
+ * @param methods the declared and inherited methods, except synthetic ones and those of {@code Object}
  */
 public record ClassModel(
         String name, List<AnnotationModel> annotations, boolean ownKeyGenerator, List<MethodModel> methods) {
@@ -22,12 +22,12 @@ public record ClassModel(
     }
 
     /**
-     * One method.
+     * Describes a method.
      *
-     * @param owner the class that declares it
+     * @param owner the name of the declaring class
      * @param isPublic, isPrivate, isStatic, isFinal its modifiers
      * @param annotations its cache annotations
-     * @param once its {@code @ComputeOnce}
+     * @param once its {@code @ComputeOnce}, or null if it has none
      */
     public record MethodModel(
             String owner,
@@ -46,7 +46,7 @@ public record ClassModel(
             annotations = List.copyOf(annotations);
         }
 
-        /** {@code package.Class.method(package.Type)}, unique among the methods of a class. */
+        /** Returns {@code package.Class.method(package.Type)}, which is unique among the methods of a class. */
         public String id() {
             return MethodNames.of(
                     owner,
@@ -58,18 +58,18 @@ public record ClassModel(
     }
 
     /**
-     * One parameter.
+     * Describes a parameter.
      *
-     * @param key whether it bears {@code @CacheKey}
-     * @param value whether it bears {@code @CacheValue}
+     * @param key whether it is annotated with {@code @CacheKey}
+     * @param value whether it is annotated with {@code @CacheValue}
      */
     public record ParameterModel(TypeModel type, boolean key, boolean value) {}
 
     /**
-     * A type without its type arguments.
+     * Describes a raw type.
      *
      * @param name as in {@code Class.getTypeName}
-     * @param supertypes the names of all its superclasses and interfaces, its own name included
+     * @param supertypes the names of all its superclasses and interfaces, including its own
      */
     public record TypeModel(String name, Shape shape, Set<String> supertypes) {
         /** Copies the set. */
@@ -78,15 +78,15 @@ public record ClassModel(
         }
     }
 
-    /** What kind of type. */
+    /** The category of a type. */
     public enum Shape {
-        /** No value. */
+        /** {@code void}. */
         VOID,
-        /** {@code int} and the like. */
+        /** A primitive type. */
         PRIMITIVE,
         /** An array of any component type. */
         ARRAY,
-        /** Also a type variable: the object decides. */
+        /** An interface or a type variable, whose actual class is known only at run time. */
         INTERFACE,
         /** A record or an enum. */
         DATA,
@@ -95,11 +95,11 @@ public record ClassModel(
     }
 
     /**
-     * One cache annotation.
+     * Describes a cache annotation.
      *
-     * @param exceptionCache whether there is a cache for exceptions
-     * @param exceptionLists whether one of the two lists of exceptions is not empty
-     * @param ownKeyGenerator whether it names a key generator
+     * @param exceptionCache whether it specifies an exception cache
+     * @param exceptionLists whether either of its exception lists is non-empty
+     * @param ownKeyGenerator whether it specifies a key generator
      */
     public record AnnotationModel(
             Kind kind,
@@ -109,6 +109,6 @@ public record ClassModel(
             boolean exceptionLists,
             boolean ownKeyGenerator) {}
 
-    /** A {@code @ComputeOnce}. */
+    /** Describes a {@code @ComputeOnce} annotation. */
     public record OnceModel(boolean cluster, long deadlineMillis) {}
 }

@@ -13,11 +13,11 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** What to do when an asynchronous result is there. Thread-safe. */
+/** Runs actions when asynchronous results complete. Thread-safe. */
 final class Completions implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(Completions.class.getName());
-    private static final long FIRST_LOOK_MILLIS = 1;
-    private static final long LAST_LOOK_MILLIS = 50;
+    private static final long MIN_POLL_MILLIS = 1;
+    private static final long MAX_POLL_MILLIS = 50;
 
     private @Nullable ScheduledThreadPoolExecutor watcher;
     private boolean closed;
@@ -26,24 +26,24 @@ final class Completions implements AutoCloseable {
     interface Action extends BiConsumer<@Nullable Object, @Nullable Throwable> {}
 
     /**
-     * Has the action done when the result is there.
+     * Runs the action when the result completes.
      *
-     * @return what stands for the result. Of a stage, one that completes after the action, and with its exception if it
-     *     throws one. Of a plain future, one whose {@code get} has done the action when it returns; nobody is told when it
-     *     is done, so it is looked at every 1 to 50 ms too.
+     * @return the object to return instead of the result. For a stage, a stage that completes after the action and
+     *     fails if the action throws. For a plain future, a future whose {@code get} returns after the action has run;
+     *     since a plain future has no callback, it is also polled every 1 to 50 ms.
      */
     @SuppressWarnings("FutureReturnValueIgnored") // it is returned
     Object then(Object result, Class<?> declared, Action action) {
         if (result instanceof CompletionStage<?> stage) {
             CompletionStage<?> after = stage.whenComplete((value, failure) -> action.accept(value, unwrapped(failure)))
-                    .thenApply(value -> value); // cancelling the stage of an action would skip the action
+                    .thenApply(value -> value); // cancelling the whenComplete stage itself would skip the action
             return declared.isInstance(after) ? after : after.toCompletableFuture();
         }
         Watched<?> watched = new Watched<>((Future<?>) result, action);
         if (watched.isDone()) {
             return watched;
         }
-        watch(watched, FIRST_LOOK_MILLIS);
+        watch(watched, MIN_POLL_MILLIS);
         return watched;
     }
 
@@ -62,7 +62,7 @@ final class Completions implements AutoCloseable {
         var unused = executor.schedule(
                 () -> {
                     if (!watched.isDone()) {
-                        watch(watched, Math.min(LAST_LOOK_MILLIS, delay * 2));
+                        watch(watched, Math.min(MAX_POLL_MILLIS, delay * 2));
                     }
                 },
                 delay,
@@ -92,7 +92,7 @@ final class Completions implements AutoCloseable {
         }
     }
 
-    /** A future that does the action once, as soon as anybody sees that it is done. */
+    /** A future that runs the action once, as soon as any thread observes its completion. */
     private static final class Watched<T> implements Future<T> {
         private final Future<T> future;
         private final Action action;
@@ -119,7 +119,7 @@ final class Completions implements AutoCloseable {
                 started.set(false);
             } catch (RuntimeException | Error e) {
                 acted.completeExceptionally(e);
-                LOG.log(System.Logger.Level.WARNING, "what was to follow an asynchronous result failed", e);
+                LOG.log(System.Logger.Level.WARNING, "the cache update after an asynchronous result failed", e);
             }
         }
 
@@ -127,7 +127,7 @@ final class Completions implements AutoCloseable {
             try {
                 action.accept(null, unwrapped(failure));
             } catch (RuntimeException | Error e) {
-                LOG.log(System.Logger.Level.WARNING, "what was to follow a failed asynchronous result failed", e);
+                LOG.log(System.Logger.Level.WARNING, "the cache update after an asynchronous method's exception failed", e);
             }
         }
 

@@ -2,19 +2,25 @@ package io.concordcache.annotations;
 
 import javax.cache.CacheManager;
 
-/** Where the objects come from that annotations name by class: from a container, or by their constructors. Thread-safe. */
+/**
+ * Supplies the objects that annotated methods depend on, from a container or by calling constructors. Implementations
+ * must be thread-safe.
+ */
 public interface Components {
     /**
-     * An object of the class, to be kept.
+     * Returns an instance of a class named in an annotation, never null. The caller keeps it.
      *
-     * @throws javax.cache.CacheException if there is none; the message says why
+     * @throws javax.cache.CacheException if no instance is available; the message says why
      */
     <T> T get(Class<T> type);
 
-    /** The manager of the caches that are found by name; asked once a name is needed. Does not belong to the caller. */
+    /**
+     * Returns the manager in which caches are looked up by name, never null. Called when a name must be resolved; the
+     * caller does not close it.
+     */
     CacheManager cacheManager();
 
-    /** The transactions of the application; asked once, at the first miss or change. */
+    /** Returns the application's transactions, never null. Called at the first miss or update; the result is kept. */
     default Transactions transactions() {
         return Transactions.NONE;
     }

@@ -7,34 +7,36 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * Beside {@code @CacheResult}: of the calls that miss the same key at the same time, one runs the method and the others wait
- * for its result. Without it each of them runs the method, as the specification says.
+ * Prevents cache stampedes on a {@code @CacheResult} method: of the concurrent calls that miss the same key, one runs
+ * the method and the others wait for its result. Without this annotation each call runs the method, as JSR-107
+ * specifies.
  *
- * <p>Those that wait get what the cache then has, or the exception of the one that ran. None waits longer than the deadline:
- * then it runs the method itself.
+ * <p>Waiting calls receive the cached result, or the exception of the call that ran the method. A call that is still
+ * waiting at the deadline runs the method itself.
  */
 @Documented
 @Target(ElementType.METHOD)
 @Retention(RetentionPolicy.RUNTIME)
 public @interface ComputeOnce {
-    /** Whom a call waits for. */
+    /** Returns the scope within which calls wait for each other. */
     Scope scope() default Scope.JVM;
 
     /**
-     * Milliseconds, above 0. Longer than the method ever takes: when it has passed, those that wait run the method too, and
-     * with {@link Scope#CLUSTER} the lock of a process that has died is free again.
+     * Returns the maximum wait in milliseconds, which must be positive and should exceed the method's longest run time.
+     * After it, waiting calls run the method too, and with {@link Scope#CLUSTER} the lock of a crashed process expires.
      */
     long deadlineMillis() default 30_000;
 
-    /** Whom a call waits for. */
+    /** The scope within which calls wait for each other. */
     enum Scope {
-        /** The threads of this process (of this container, to be exact). */
+        /** The threads of this process (more precisely, of this container). */
         JVM,
         /**
-         * Every process with this cache. One call in each process contends for a lock, an entry of the key in the cache
-         * {@code NAME.locks-DEADLINE}, by {@code putIfAbsent}; it ends by {@code remove} or by its expiry after the deadline.
-         * Any provider can do that; between processes it is as exclusive as the provider's {@code putIfAbsent} is. Those that
-         * wait ask every 5 to 50 ms. Not for asynchronous methods.
+         * All processes that use the cache. One call per process competes for a lock, which is an entry for the key in
+         * the cache {@code NAME.locks-DEADLINE}. The lock is acquired with {@code putIfAbsent} and released with
+         * {@code remove}, or expires at the deadline. This works with any provider, and is as exclusive across
+         * processes as the provider's {@code putIfAbsent}. Waiting calls poll every 5 to 50 ms. Not supported for
+         * asynchronous methods.
          */
         CLUSTER
     }

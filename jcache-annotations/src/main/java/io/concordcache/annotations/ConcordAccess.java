@@ -11,7 +11,7 @@ import javax.cache.Cache;
 import javax.cache.annotation.GeneratedCacheKey;
 import org.jspecify.annotations.Nullable;
 
-/** Guarded loads of a Concord cache. Loaded only if the provider is on the class path. */
+/** The {@link CacheAccess} for Concord caches, with guarded loads. Loaded only if the provider is on the class path. */
 final class ConcordAccess implements CacheAccess {
     private final ConcordCache<GeneratedCacheKey, Object> cache;
 
@@ -19,7 +19,7 @@ final class ConcordAccess implements CacheAccess {
         this.cache = cache;
     }
 
-    /** Null for a cache of another provider. */
+    /** Returns null for a cache of another provider. */
     static @Nullable CacheAccess of(Cache<GeneratedCacheKey, Object> cache) {
         return cache instanceof ConcordCache<GeneratedCacheKey, Object> concord ? new ConcordAccess(concord) : null;
     }
@@ -32,7 +32,7 @@ final class ConcordAccess implements CacheAccess {
         return CacheRejectedException.isStoreFull(failure);
     }
 
-    /** False also for a cache of another provider. */
+    /** Returns whether the cache's store is available; false for a cache of another provider. */
     static boolean isAvailable(Cache<?, ?> cache) {
         return cache instanceof ConcordCache
                 && cache.getCacheManager().unwrap(StoreHolder.class).store().outage() == null;

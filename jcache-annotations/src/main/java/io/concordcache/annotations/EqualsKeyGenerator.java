@@ -11,12 +11,13 @@ import javax.cache.annotation.GeneratedCacheKey;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keys of any serializable parameters, compared by {@code Arrays.deepEquals}: to be named by {@code cacheKeyGenerator} where
- * parameters have an {@code equals} of their own and no stable text. Only for providers that compare keys by {@code equals}:
- * those that compare bytes, Concord among them, may not find such a key again. Thread-safe.
+ * Generates keys from any serializable parameters, compared with {@code Arrays.deepEquals}. Specify it as
+ * {@code cacheKeyGenerator} when parameters implement {@code equals} but have no stable text form. Use it only with
+ * providers that compare keys by {@code equals}: providers that compare serialized bytes, including Concord, may not
+ * find such a key again. Thread-safe.
  */
 public final class EqualsKeyGenerator implements CacheKeyGenerator {
-    /** Has no state. */
+    /** Creates a generator, which is stateless. */
     public EqualsKeyGenerator() {}
 
     /** @throws CacheException if a parameter is not serializable; the message says which */

@@ -3,11 +3,11 @@ package io.concordcache.annotations;
 import java.util.List;
 
 /**
- * The rules for exceptions that all annotations share: two lists, and what none of them means.
+ * Matches exceptions against an annotation's include and exclude lists.
  *
- * @param included if not empty, only these
- * @param excluded never these
- * @param ifBothEmpty whether an exception counts when nothing is listed
+ * @param included if not empty, only these match
+ * @param excluded these never match
+ * @param ifBothEmpty the result when both lists are empty
  */
 record ExceptionFilter(
         List<Class<? extends Throwable>> included, List<Class<? extends Throwable>> excluded, boolean ifBothEmpty) {

@@ -24,13 +24,13 @@ import javax.cache.expiry.CreatedExpiryPolicy;
 import javax.cache.expiry.Duration;
 import org.jspecify.annotations.Nullable;
 
-/** {@link ComputeOnce}: computations under way, by cache and key. Thread-safe. */
+/** Implements {@link ComputeOnce} by tracking the computations in flight for each cache and key. Thread-safe. */
 final class Flights {
     private static final System.Logger LOG = System.getLogger(Flights.class.getName());
     private static final long FIRST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
     private static final long LAST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
-    /** A call that could use the results of none of so many flights computes for itself. */
+    /** After waiting for this many computations without a usable result, a call runs the method itself. */
     private static final int MAX_WAITS = 2;
 
     /** Causes may form a cycle. */
@@ -56,14 +56,17 @@ final class Flights {
         }
     }
 
-    /** In place of a failure that an interrupt of the computing thread may have caused: those that wait try for themselves. */
+    /**
+     * Replaces a failure that an interrupt of the computing thread may have caused, so that waiters retry instead of
+     * failing.
+     */
     private static final class AbandonedException extends Exception {
         private static final long serialVersionUID = 1;
     }
 
-    /** What a call wants to know, and how it finds out. */
+    /** The lookup and computation of one call. */
     interface Search {
-        /** What the cache has now, null if nothing; throws an exception that is cached. */
+        /** Returns the cached result, or null if there is none. Throws a cached exception. */
         @Nullable
         Object look() throws Exception;
 
@@ -71,13 +74,14 @@ final class Flights {
         @Nullable
         Object compute() throws Exception;
 
-        /** Whether what {@link #compute} returned, and the cache does not have, is still current. May block. */
+        /** Returns whether the uncached result of {@link #compute} is still current. May block. */
         boolean isCurrent();
     }
 
     /**
-     * One computation at a time; those that come meanwhile wait for it, for the deadline at most. One that was under way when a call
-     * came may have read data from before a removal, so its result or failure is taken only from the cache, or after a check.
+     * Runs one computation per key at a time; concurrent calls wait for it until the deadline. A computation that was
+     * already in flight when a call arrived may have read data from before a removal, so its result or failure is used
+     * only if it is cached or still current.
      */
     @Nullable
     Object run(Cache<GeneratedCacheKey, Object> cache, GeneratedCacheKey key, ComputeOnce once, Search search)
@@ -91,11 +95,11 @@ final class Flights {
                 return lead(place, mine, once);
             }
             if (other.isMine()) {
-                return search.compute(); // the method has called itself
+                return search.compute(); // a recursive call
             }
             try {
                 Object computed = other.result.get(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
-                // The cache's own copy, as a caller that comes later would get it.
+                // Prefer the cached value, which is what a later caller would get.
                 Object cached = search.look();
                 if (cached != null || other.search.isCurrent()) {
                     return cached == null ? computed : cached;
@@ -119,7 +123,7 @@ final class Flights {
 
     private @Nullable Object lead(Place place, Flight mine, ComputeOnce once) throws Exception {
         try {
-            // One that ended between this call's miss and now has left its result.
+            // A computation that finished since this call's miss may have cached its result.
             Object found = mine.search.look();
             if (found == null) {
                 found = once.scope() == ComputeOnce.Scope.CLUSTER
@@ -134,7 +138,7 @@ final class Flights {
         }
     }
 
-    /** Removes the flight first, so that a waiter which goes on does not find it again. */
+    /** Completes a flight. Removes it first, so that a waiter that retries does not find it again. */
     private void land(Place place, Flight flight, @Nullable Object result, @Nullable Throwable failure) {
         flights.remove(place, flight);
         if (failure == null) {
@@ -153,14 +157,17 @@ final class Flights {
                                 || cause.getClass() == InterruptedIOException.class); // its subclasses are timeouts
     }
 
-    /** As {@link #run} for results that come later; nobody is blocked. {@code compute} caches before it completes. */
+    /**
+     * The non-blocking variant of {@link #run} for asynchronous methods. {@code compute} caches the result before its
+     * stage completes.
+     */
     CompletionStage<?> runStage(
             Cache<GeneratedCacheKey, Object> cache, GeneratedCacheKey key, ComputeOnce once, Search search)
             throws Exception {
         return runStage(new Place(cache, key), once, search, 0);
     }
 
-    /** @param waits for how many flights this call has waited in vain */
+    /** @param waits the number of flights this call has waited for without a usable result */
     private CompletionStage<?> runStage(Place place, ComputeOnce once, Search search, int waits) throws Exception {
         Flight mine = new Flight(search);
         Flight other = flights.putIfAbsent(place, mine);
@@ -181,7 +188,7 @@ final class Flights {
         }
         return Objects.<CompletionStage<?>>requireNonNullElse(stage, CompletableFuture.completedFuture(null))
                 .whenComplete((value, failure) -> land(place, mine, value, failure))
-                .thenApply(value -> value); // a caller that cancels must not keep the flight from landing
+                .thenApply(value -> value); // cancellation by the caller must not prevent the flight's completion
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // it is returned
@@ -190,7 +197,7 @@ final class Flights {
         return leader.result
                 .copy()
                 .orTimeout(once.deadlineMillis(), TimeUnit.MILLISECONDS)
-                // Not on the one thread of the JDK that looks after timeouts.
+                // Async, to keep this work off the JDK's single timeout thread.
                 .handleAsync((computed, failure) -> stage(() -> {
                     if (!leader.result.isDone()) {
                         return search.compute();
@@ -207,7 +214,7 @@ final class Flights {
                 .thenCompose(stage -> stage);
     }
 
-    /** The stage that a call returns; one with its exception if it throws, or with null for null. */
+    /** Returns the call's stage: a failed stage if the call throws, or a stage of null if it returns null. */
     @SuppressWarnings("unchecked") // values are objects
     static CompletionStage<@Nullable Object> stage(Callable<@Nullable Object> call) {
         try {
@@ -256,7 +263,7 @@ final class Flights {
         }
     }
 
-    /** Null if the store has no room for the lock; each process computes for itself then. */
+    /** Returns null if the store is too full for the lock; each process then runs the method itself. */
     private static <T> @Nullable T unlessFull(Supplier<T> step) {
         try {
             return step.get();
@@ -270,12 +277,12 @@ final class Flights {
 
     private static void unlock(Cache<GeneratedCacheKey, String> locks, GeneratedCacheKey key, String token) {
         try {
-            // Only this call's own: after the deadline it may be another's.
+            // Remove only this call's lock: after the deadline another call may hold it.
             locks.remove(key, token);
         } catch (RuntimeException e) {
             LOG.log(
                     System.Logger.Level.WARNING,
-                    "the lock of " + key + " in the cache '" + locks.getName() + "' stays until its deadline",
+                    "could not release the lock for " + key + " in the cache '" + locks.getName() + "'; it expires at its deadline",
                     e);
         }
     }
@@ -305,13 +312,13 @@ final class Flights {
 
     private static CacheException interrupted(InterruptedException e) {
         Thread.currentThread().interrupt();
-        return new CacheException("interrupted while another call computes the result", e);
+        return new CacheException("interrupted while waiting for another call to compute the result", e);
     }
 
     static Exception asException(Throwable failure) {
         if (failure instanceof Error error) {
             throw error;
         }
-        return failure instanceof Exception exception ? exception : new CacheException("a cached throwable", failure);
+        return failure instanceof Exception exception ? exception : new CacheException("the method threw a Throwable that is neither an Exception nor an Error", failure);
     }
 }

@@ -25,13 +25,13 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Parameters as texts that are equal if and only if the parameters are. Types of which that is not known are refused: a key
- * that is another one in the next JVM, or at the next call, would make a cache that never hits and never says so.
+ * Encodes parameters as strings that are equal if and only if the parameters are equal. Rejects types for which this
+ * cannot be guaranteed: a key that differs between JVMs or calls would silently make every lookup a miss.
  */
 final class KeyText {
     private static final int DEPTH = 100;
 
-    /** Writes one non-null object of the type that it was made for. */
+    /** Writes a non-null object of one specific type. */
     private interface Writer {
         void write(StringBuilder out, Object value, int depth);
     }
@@ -45,7 +45,7 @@ final class KeyText {
 
     private KeyText() {}
 
-    /** @throws UnstableException if the value, or what it holds, is of a type without a stable form */
+    /** @throws UnstableException if the value, or an object it contains, has a type without a stable form */
     static void append(StringBuilder out, @Nullable Object value) {
         append(out, value, 0);
     }
@@ -156,12 +156,12 @@ final class KeyText {
         };
     }
 
-    @SuppressWarnings("JavaUtilDate") // users have them
+    @SuppressWarnings("JavaUtilDate") // applications use Date parameters
     private static void writeDate(StringBuilder out, Object value, int depth) {
         out.append("Date(").append(((Date) value).getTime()).append(')');
     }
 
-    /** As {@code Arrays.deepEquals}: an array of objects equals one of any other class of objects. */
+    /** Follows {@code Arrays.deepEquals}: the component type of an object array is ignored. */
     private static Writer arrayWriter(Class<?> component) {
         String prefix = component.isPrimitive() ? component.getName() : "";
         return (out, value, depth) -> {
@@ -213,7 +213,7 @@ final class KeyText {
         } catch (RuntimeException | Error e) {
             throw e;
         } catch (Throwable e) {
-            throw new IllegalStateException("an accessor of a record cannot throw this", e);
+            throw new IllegalStateException("a record accessor threw a checked exception", e);
         }
     }
 
@@ -252,7 +252,7 @@ final class KeyText {
         out.append(name).append('(').append(String.join(",", texts)).append(')');
     }
 
-    /** A parameter that cannot be part of a key. */
+    /** Thrown when a parameter cannot be part of a key. */
     static final class UnstableException extends IllegalArgumentException {
         private static final long serialVersionUID = 1;
 

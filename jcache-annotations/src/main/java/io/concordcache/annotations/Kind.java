@@ -6,7 +6,7 @@ import javax.cache.annotation.CacheRemove;
 import javax.cache.annotation.CacheRemoveAll;
 import javax.cache.annotation.CacheResult;
 
-/** The four annotations that make a call something with a cache. */
+/** The four JSR-107 annotations that add caching to a method. */
 public enum Kind {
     /** {@link CacheResult}. */
     RESULT(CacheResult.class),
@@ -23,12 +23,12 @@ public enum Kind {
         this.annotation = annotation;
     }
 
-    /** The annotation that this stands for. */
+    /** Returns the annotation type. */
     public Class<? extends Annotation> annotation() {
         return annotation;
     }
 
-    /** As written in a source: {@code @CacheResult}. */
+    /** Returns the annotation as written in source code, such as {@code @CacheResult}. */
     @Override
     public String toString() {
         return "@" + annotation.getSimpleName();

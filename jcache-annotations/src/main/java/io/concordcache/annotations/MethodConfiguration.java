@@ -8,9 +8,9 @@ import javax.cache.configuration.MutableConfiguration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The configuration of a cache that is made for one method. A configuration has classes for types, so that of {@code
- * List<Product>} a list is left; this one is also the generic type of itself, {@code Configuration<GeneratedCacheKey,
- * List<Product>>}, for providers that want to know what the lists hold.
+ * The configuration of a cache created for one method. A JSR-107 configuration holds only raw classes, which reduces
+ * {@code List<Product>} to {@code List}. This one therefore also implements its own generic type, such as
+ * {@code Configuration<GeneratedCacheKey, List<Product>>}, for providers that need the type arguments.
  */
 final class MethodConfiguration extends MutableConfiguration<GeneratedCacheKey, Object> implements ParameterizedType {
     private static final long serialVersionUID = 1;
@@ -18,15 +18,15 @@ final class MethodConfiguration extends MutableConfiguration<GeneratedCacheKey, 
     private final transient Type returned;
 
     /**
-     * @param valueClass the class of what the method returns
-     * @param returned the same with its type arguments
+     * @param valueClass the class of the method's result
+     * @param returned the same type with its type arguments
      */
     MethodConfiguration(Class<?> valueClass, Type returned) {
         this.returned = returned;
         setTypes(GeneratedCacheKey.class, asObject(valueClass));
     }
 
-    @SuppressWarnings("unchecked") // a configuration of objects that are all of one class
+    @SuppressWarnings("unchecked") // the values are all of that class
     private static Class<Object> asObject(Class<?> type) {
         return (Class<Object>) type;
     }

@@ -12,7 +12,7 @@ import javax.management.JMException;
 import javax.management.MBeanServer;
 import javax.management.ObjectName;
 
-/** The counters that are built in, each an MXBean too. Thread-safe. */
+/** The built-in per-method counters, each registered as an MXBean. Thread-safe. */
 final class MethodCounters implements MethodMeters, AutoCloseable {
     private static final System.Logger LOG = System.getLogger(MethodCounters.class.getName());
 
@@ -29,12 +29,12 @@ final class MethodCounters implements MethodMeters, AutoCloseable {
             server.registerMBean(counter, name);
             registered.put(name, counter);
         } catch (JMException e) {
-            LOG.log(System.Logger.Level.WARNING, "no MXBean for " + counter.method, e);
+            LOG.log(System.Logger.Level.WARNING, "could not register the MXBean for " + counter.method, e);
         }
         return counter;
     }
 
-    /** Another container of this JVM may have the method too. */
+    /** Returns an unused name; another container in this JVM may have registered the same method. */
     private static ObjectName freeName(MBeanServer server, String method) throws JMException {
         String base = "io.concordcache.annotations:type=CacheMethod,name=" + ObjectName.quote(method);
         ObjectName name = new ObjectName(base);
@@ -44,7 +44,7 @@ final class MethodCounters implements MethodMeters, AutoCloseable {
         return name;
     }
 
-    /** The counters by method; of several beans with one method, the first. */
+    /** Returns the counters by method. If several beans share a method, the first one's counter is used. */
     Map<String, MethodStatisticsMXBean> byMethod() {
         Map<String, MethodStatisticsMXBean> counters = new TreeMap<>();
         all.forEach(counter -> counters.putIfAbsent(counter.method, counter));
@@ -58,7 +58,7 @@ final class MethodCounters implements MethodMeters, AutoCloseable {
             try {
                 server.unregisterMBean(name);
             } catch (JMException e) {
-                LOG.log(System.Logger.Level.DEBUG, "the MXBean was gone", e);
+                LOG.log(System.Logger.Level.DEBUG, "could not unregister the MXBean", e);
             }
         }
         registered.clear();

@@ -4,28 +4,32 @@ import java.util.Objects;
 import javax.cache.annotation.GeneratedCacheKey;
 
 /**
- * The key that is generated unless a method names another {@code CacheKeyGenerator}: the parameters of the key as one text,
- * such as {@code "anna",42L}.
+ * The default key of an annotated method: its key parameters as one string, such as {@code "anna",42L}. Immutable.
  *
- * <p>Two keys are equal if and only if their parameters are, as {@code Arrays.deepEquals} would compare them. The text is the
- * same in every JVM and for every provider, whether it compares keys by {@code equals} or by their bytes. It names neither
- * method nor cache: methods with the same parameters and the same cache share entries, as the specification demands.
+ * <p>Two keys are equal if and only if their parameters are equal according to {@code Arrays.deepEquals}. The text is
+ * the same in every JVM and works with every provider, whether it compares keys by {@code equals} or by their bytes. It
+ * contains neither the method nor the cache name, so methods with the same parameters and cache share entries, as
+ * JSR-107 requires.
  *
- * @param text the parameters, in Java's notation where it has one
+ * @param text the parameters, as Java literals where possible
  */
 public record MethodKey(String text) implements GeneratedCacheKey {
     private static final long serialVersionUID = 1;
 
-    /** Checks that there is a text. */
+    /**
+     * Creates a key.
+     *
+     * @throws NullPointerException if {@code text} is null
+     */
     public MethodKey {
         Objects.requireNonNull(text, "the text of a key is null");
     }
 
     /**
-     * The key of a call with these parameters, for those who look into an annotated method's cache by themselves.
+     * Returns the key of a call with these parameters, for direct access to an annotated method's cache.
      *
-     * @param parameters those that belong to the key, in their order; each may be null
-     * @throws IllegalArgumentException if one is of a type without a stable form
+     * @param parameters the key parameters in declaration order; each may be null
+     * @throws IllegalArgumentException if a parameter has a type without a stable form
      */
     public static MethodKey of(Object... parameters) {
         StringBuilder text = new StringBuilder();

@@ -7,12 +7,12 @@ import javax.cache.annotation.CacheKeyGenerator;
 import javax.cache.annotation.CacheKeyInvocationContext;
 import javax.cache.annotation.GeneratedCacheKey;
 
-/** The default: a {@link MethodKey} of the key parameters. Thread-safe. */
+/** The default key generator, which creates a {@link MethodKey} from the key parameters. Thread-safe. */
 public final class MethodKeyGenerator implements CacheKeyGenerator {
-    /** Has no state. */
+    /** Creates a generator, which is stateless. */
     public MethodKeyGenerator() {}
 
-    /** @throws CacheException if a parameter is of a type without a stable form; the message says which */
+    /** @throws CacheException if a parameter has a type without a stable form; the message says which */
     @Override
     public GeneratedCacheKey generateCacheKey(CacheKeyInvocationContext<? extends Annotation> context) {
         CacheInvocationParameter[] parameters = context.getKeyParameters();

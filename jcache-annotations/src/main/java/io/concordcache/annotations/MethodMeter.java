@@ -1,28 +1,33 @@
 package io.concordcache.annotations;
 
-/** Told what becomes of the calls of one method. For any thread; must be quick and must not throw. */
+/**
+ * Receives the outcomes of one method's calls. Called on any thread; implementations must be fast and must not throw.
+ */
 public interface MethodMeter {
-    /** Counts nothing. */
+    /** A meter that records nothing. */
     MethodMeter NONE = new MethodMeter() {};
 
-    /** A result, or an exception, came from the cache. */
+    /** Records that a result or an exception was served from the cache. */
     default void hit() {}
 
-    /** A result was not in the cache, or was not looked for ({@code skipGet}). */
+    /** Records that a result was not in the cache, or that {@code skipGet} skipped the lookup. */
     default void miss() {}
 
-    /** Something was put into a cache: a result, a value, an exception. */
+    /** Records that a result, value or exception was stored. */
     default void put() {}
 
-    /** An entry, or all, were removed. */
+    /** Records the removal of one entry or of all entries. */
     default void removal() {}
 
-    /** The method returned null, which no cache of JSR-107 can hold. */
+    /** Records that the method returned null, which a JSR-107 cache cannot store. */
     default void nullResult() {}
 
-    /** A cache failed; the call may have failed with it. */
+    /** Records a failed cache operation, which may also have failed the call. */
     default void error() {}
 
-    /** A call went on without its cache, because the store was unavailable. */
+    /**
+     * Records that a call proceeded without its cache because the store was unavailable or too full to create the
+     * cache.
+     */
     default void fallback() {}
 }

@@ -2,9 +2,12 @@ package io.concordcache.annotations;
 
 import javax.cache.annotation.CacheMethodDetails;
 
-/** Makes the meter of each method; a CDI bean of this type takes the place of the counters that are built in. */
+/** Creates a meter for each method. A CDI bean of this type replaces the built-in counters. */
 @FunctionalInterface
 public interface MethodMeters {
-    /** Called once for each method, at its first call. */
+    /**
+     * Returns the meter for a method, never null. Called on the thread of the method's first call, once for each target
+     * class.
+     */
     MethodMeter meterOf(CacheMethodDetails<?> method);
 }

@@ -4,11 +4,11 @@ import java.lang.reflect.Method;
 import java.util.Arrays;
 import java.util.stream.Collectors;
 
-/** How a method is written in messages, and as the default name of its cache. */
+/** Formats method names for messages and default cache names. */
 final class MethodNames {
     private MethodNames() {}
 
-    /** As the specification says: {@code package.Class.method(package.Type,package.Type)}. */
+    /** Returns the name that JSR-107 specifies: {@code package.Class.method(package.Type,package.Type)}. */
     static String of(Method method) {
         return of(
                 method.getDeclaringClass().getName(),

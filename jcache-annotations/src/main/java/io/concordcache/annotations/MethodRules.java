@@ -13,21 +13,21 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Which methods of a class the annotations are about, and what is wrong with them. Whatever would make an annotation do
- * nothing, or something else than it says, is a problem: a container reports it when it starts.
+ * Determines which methods of a class are intercepted, and validates their annotations. Anything that would make an
+ * annotation ineffective or misleading is a problem, which the container reports at startup. Thread-safe.
  */
 public final class MethodRules {
     static final String KEY_ADVICE =
-            "Mark the parameters that tell the result with @CacheKey, pass strings, numbers, enums,"
-                    + " java.time, UUIDs, records, or lists, sets and maps of these, or name a cacheKeyGenerator;"
-                    + " io.concordcache.annotations.EqualsKeyGenerator takes whatever has equals and is serializable, for"
+            "Mark the parameters that determine the result with @CacheKey, pass strings, numbers, enums,"
+                    + " java.time, UUIDs, records, or lists, sets and maps of these, or specify a cacheKeyGenerator;"
+                    + " io.concordcache.annotations.EqualsKeyGenerator accepts any serializable type that implements equals, for"
                     + " providers that do not compare bytes";
 
     private static final String FUTURE = "java.util.concurrent.Future";
     private static final String STAGE = "java.util.concurrent.CompletionStage";
     private static final String COMPLETABLE = "java.util.concurrent.CompletableFuture";
 
-    /** Classes that are no records, and may be part of a key as they are, or have subclasses that may. */
+    /** Non-record classes that may be part of a key, or that have subclasses that may. */
     private static final Set<String> KEYS = Set.of(
             "java.lang.Object",
             "java.lang.Number",
@@ -59,7 +59,7 @@ public final class MethodRules {
 
     private MethodRules() {}
 
-    /** The ids of the methods that are to be intercepted. */
+    /** Returns the ids of the methods to intercept. */
     public static Set<String> affected(ClassModel type) {
         Set<String> ids = new LinkedHashSet<>();
         for (MethodModel method : type.methods()) {
@@ -72,7 +72,7 @@ public final class MethodRules {
         return ids;
     }
 
-    /** Whether an annotation of a class is about a method that has none of its own. */
+    /** Returns whether a class-level annotation applies to a method. A method's own annotation takes precedence. */
     static boolean appliesTo(AnnotationModel ofClass, MethodModel method) {
         if (!method.isPublic() || method.isStatic() || !method.annotations().isEmpty()) {
             return false;
@@ -84,26 +84,26 @@ public final class MethodRules {
         };
     }
 
-    /** What is wrong, each with class, method and rule; empty if nothing is. */
+    /** Returns the problems found, each naming the class, method and rule; empty if there are none. */
     public static List<String> check(ClassModel type) {
         List<String> problems = new ArrayList<>();
         List<AnnotationModel> ofClass = type.annotations();
         if (ofClass.size() > 1) {
-            problems.add(type.name() + ": the class has " + names(ofClass) + "; one class bears one cache annotation");
+            problems.add(type.name() + ": the class has " + names(ofClass) + "; a class may have only one cache annotation");
         }
         for (AnnotationModel annotation : ofClass) {
             if (type.methods().stream().noneMatch(method -> appliesTo(annotation, method))) {
                 problems.add(type.name() + ": " + annotation.kind()
-                        + " of the class is about no method: there is no public method without an annotation of its own"
+                        + " on the class applies to no method: there is no public method without its own cache annotation"
                         + (annotation.kind() == Kind.PUT ? " that has a parameter marked @CacheValue" : "")
-                        + (annotation.kind() == Kind.RESULT ? " that returns something" : ""));
+                        + (annotation.kind() == Kind.RESULT ? " that returns a value" : ""));
             }
         }
         for (MethodModel method : type.methods()) {
             Checked checked = new Checked(method, problems);
             checked.checkPlace();
             if (method.annotations().size() > 1) {
-                checked.add("has " + names(method.annotations()) + "; one method bears one cache annotation");
+                checked.add("has " + names(method.annotations()) + "; a method may have only one cache annotation");
             } else if (method.annotations().size() == 1) {
                 checked.check(method.annotations().get(0), type.ownKeyGenerator());
             } else if (ofClass.size() == 1 && appliesTo(ofClass.get(0), method)) {
@@ -119,7 +119,7 @@ public final class MethodRules {
         return annotations.stream().map(each -> each.kind().toString()).collect(Collectors.joining(" and "));
     }
 
-    /** One method, and where its problems go. */
+    /** Validates one method and collects its problems. */
     private record Checked(MethodModel method, List<String> problems) {
         void add(String problem) {
             problems.add(method.id() + ": " + problem);
@@ -131,16 +131,16 @@ public final class MethodRules {
             }
             String names = names(method.annotations());
             if (method.isPrivate()) {
-                add("is private: no container intercepts such a method, so " + names
-                        + " would do nothing; make it at least package-private, and call it through the bean");
+                add("is private: containers cannot intercept it, so " + names
+                        + " would have no effect; make it at least package-private, and call it through the bean");
             }
             if (method.isStatic()) {
-                add("is static: no container intercepts such a method, so " + names
-                        + " would do nothing; make it a method of the bean");
+                add("is static: containers cannot intercept it, so " + names
+                        + " would have no effect; make it an instance method");
             }
             if (method.isFinal() && !method.isPrivate() && !method.isStatic()) {
-                add("is final: no container intercepts such a method, so " + names
-                        + " would do nothing; make it not final");
+                add("is final: containers cannot intercept it, so " + names
+                        + " would have no effect; remove the final modifier");
             }
         }
 
@@ -148,12 +148,12 @@ public final class MethodRules {
             for (ParameterModel parameter : method.parameters()) {
                 if (parameter.key() || parameter.value()) {
                     add("has " + (parameter.key() ? "@CacheKey" : "@CacheValue")
-                            + " at a parameter, but no cache annotation that this could belong to");
+                            + " on a parameter, but no cache annotation");
                     return;
                 }
             }
             if (method.once() != null) {
-                add("has @ComputeOnce, but no @CacheResult that this could belong to");
+                add("has @ComputeOnce, but no @CacheResult");
             }
         }
 
@@ -168,8 +168,7 @@ public final class MethodRules {
             checkParameters(annotation.kind());
             if (annotation.kind() != Kind.RESULT && !annotation.afterInvocation() && annotation.exceptionLists()) {
                 add(annotation.kind()
-                        + " with afterInvocation=false acts before there can be an exception; leave out its lists of"
-                        + " exceptions, or afterInvocation");
+                        + " with afterInvocation=false acts before the method can throw; remove its exception lists or afterInvocation=false");
             }
             if (annotation.kind() != Kind.REMOVE_ALL && !annotation.ownKeyGenerator() && !generatorOfClass) {
                 checkKeys();
@@ -178,12 +177,12 @@ public final class MethodRules {
 
         private void checkResult(AnnotationModel annotation) {
             if (method.returnType().shape() == Shape.VOID) {
-                add("returns nothing that @CacheResult could cache");
+                add("returns void, so @CacheResult has nothing to cache");
             }
             if (annotation.exceptionLists() && !annotation.exceptionCache()) {
                 add(
                         "has cachedExceptions or nonCachedExceptions without an exceptionCacheName, so no exception would be"
-                                + " cached; name the cache");
+                                + " cached; set exceptionCacheName");
             }
         }
 
@@ -191,7 +190,7 @@ public final class MethodRules {
             long values =
                     method.parameters().stream().filter(ParameterModel::value).count();
             if (values != 1) {
-                add("@CachePut needs one parameter marked @CacheValue, the value to put; this has "
+                add("@CachePut needs one parameter marked @CacheValue, the value to put; found "
                         + (values == 0 ? "none" : String.valueOf(values)));
             }
         }
@@ -203,12 +202,12 @@ public final class MethodRules {
             }
             if (!Set.of(FUTURE, STAGE, COMPLETABLE).contains(type.name())) {
                 add("returns " + type.name()
-                        + ", which cannot be made of a cached value; declare CompletionStage, CompletableFuture or"
+                        + ", which cannot be created from a cached value; declare CompletionStage, CompletableFuture or"
                         + " Future");
             }
             if (annotation.exceptionCache()) {
                 add("returns " + type.name()
-                        + ": failures of asynchronous results are never cached; leave out exceptionCacheName");
+                        + ": failures of asynchronous results are never cached; remove exceptionCacheName");
             }
         }
 
@@ -218,19 +217,19 @@ public final class MethodRules {
                 return;
             }
             if (annotation.kind() != Kind.RESULT) {
-                add("has @ComputeOnce beside " + annotation.kind() + "; it belongs to @CacheResult");
+                add("has @ComputeOnce with " + annotation.kind() + "; it requires @CacheResult");
             }
             if (annotation.skipGet()) {
-                add("has @ComputeOnce beside skipGet, which says that each call computes");
+                add("has @ComputeOnce with skipGet, which runs the method on every call");
             }
             if (once.deadlineMillis() <= 0) {
-                add("@ComputeOnce has a deadline of " + once.deadlineMillis() + " ms; it must be above 0");
+                add("@ComputeOnce has a deadline of " + once.deadlineMillis() + " ms; it must be positive");
             }
             if (method.returnType().name().equals(FUTURE)) {
                 add("@ComputeOnce cannot wait for a Future without blocking; declare CompletionStage or"
                         + " CompletableFuture");
             } else if (once.cluster() && method.returnType().supertypes().contains(STAGE)) {
-                add("@ComputeOnce of scope CLUSTER would block the caller of an asynchronous method; use scope JVM");
+                add("@ComputeOnce with scope CLUSTER would block the caller of an asynchronous method; use scope JVM");
             }
         }
 
@@ -238,10 +237,10 @@ public final class MethodRules {
             for (int i = 0; i < method.parameters().size(); i++) {
                 ParameterModel parameter = method.parameters().get(i);
                 if (parameter.key() && parameter.value()) {
-                    add("parameter " + (i + 1) + " is marked @CacheKey and @CacheValue; it can be one of them");
+                    add("parameter " + (i + 1) + " is marked @CacheKey and @CacheValue; use only one of them");
                 }
                 if (parameter.value() && kind != Kind.PUT) {
-                    add("parameter " + (i + 1) + " is marked @CacheValue, which belongs to @CachePut; this has "
+                    add("parameter " + (i + 1) + " is marked @CacheValue, which requires @CachePut; the method has "
                             + kind);
                 }
                 if (parameter.key() && kind == Kind.REMOVE_ALL) {
@@ -262,7 +261,9 @@ public final class MethodRules {
         }
     }
 
-    /** Whether no object of this type can be part of a default key. Of interfaces, the objects decide at the call. */
+    /**
+     * Returns whether no instance of this type can be part of a default key. Interface types are checked at call time.
+     */
     private static boolean isNeverAKey(TypeModel type) {
         return type.shape() == Shape.CLASS
                 && !KEYS.contains(type.name())

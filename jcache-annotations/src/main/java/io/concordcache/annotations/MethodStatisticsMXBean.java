@@ -1,32 +1,38 @@
 package io.concordcache.annotations;
 
-/** The counts of one method since it was called first, in the domain {@code io.concordcache.annotations}. */
+/**
+ * The statistics of one method since its first call, registered in the domain {@code io.concordcache.annotations}.
+ * Thread-safe.
+ */
 public interface MethodStatisticsMXBean {
-    /** {@code package.Class.method(package.Type)}. */
+    /** Returns the method as {@code package.Class.method(package.Type)}. */
     String getMethod();
 
-    /** The name of its cache. */
+    /** Returns the name of the method's cache. */
     String getCacheName();
 
-    /** Calls answered by the cache, by cached exceptions too. */
+    /** Returns the number of calls served from the cache, including cached exceptions. */
     long getHits();
 
-    /** Calls of {@code @CacheResult} not answered by the cache. */
+    /** Returns the number of {@code @CacheResult} calls not served from the cache. */
     long getMisses();
 
-    /** What was put. */
+    /** Returns the number of results, values and exceptions stored. */
     long getPuts();
 
-    /** Removals, one also for all entries at once. */
+    /** Returns the number of removals; removing all entries counts as one. */
     long getRemovals();
 
-    /** Results that were null, and so not cached. */
+    /** Returns the number of null results, which are not cached. */
     long getNullResults();
 
-    /** Failures of a cache. */
+    /** Returns the number of failed cache operations. */
     long getErrors();
 
-    /** Calls that went on without their cache, because the store was unavailable. */
+    /**
+     * Returns the number of calls that proceeded without their cache because the store was unavailable or too full to
+     * create the cache.
+     */
     default long getFallbacks() {
         return 0;
     }

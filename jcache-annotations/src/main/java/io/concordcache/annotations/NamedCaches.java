@@ -14,7 +14,10 @@ import javax.cache.annotation.CacheResolverFactory;
 import javax.cache.annotation.CacheResult;
 import org.jspecify.annotations.Nullable;
 
-/** The default resolvers: caches by their names from one manager, created if the settings allow it. Thread-safe. */
+/**
+ * The default resolver factory. Looks caches up by name in one manager, and creates them if the settings allow it.
+ * Thread-safe.
+ */
 final class NamedCaches implements CacheResolverFactory {
     private static final System.Logger LOG = System.getLogger(NamedCaches.class.getName());
 
@@ -32,7 +35,7 @@ final class NamedCaches implements CacheResolverFactory {
                 ? known
                 : CacheMethod.of(details.getMethod(), details.getMethod().getDeclaringClass());
         boolean generated = method != null && method.hasGeneratedName();
-        // Methods that share a written name may cache results of several types.
+        // Methods that share an explicit cache name may cache results of different types.
         MethodConfiguration configuration = generated && method != null
                 ? new MethodConfiguration(method.valueType(), method.genericValueType())
                 : new MethodConfiguration(Object.class, Object.class);
@@ -48,7 +51,7 @@ final class NamedCaches implements CacheResolverFactory {
                 new MethodConfiguration(Throwable.class, Throwable.class));
     }
 
-    /** One cache; found at the first call, and again if it has been closed. */
+    /** Resolves one cache at the first call, and again after it has been closed. */
     private final class Resolver implements CacheResolver {
         private final Method method;
         private final String name;
@@ -64,7 +67,7 @@ final class NamedCaches implements CacheResolverFactory {
         }
 
         @Override
-        @SuppressWarnings("unchecked") // the caller says which types
+        @SuppressWarnings("unchecked") // the caller chooses the types
         public <K, V> Cache<K, V> resolveCache(CacheInvocationContext<? extends Annotation> context) {
             Cache<?, ?> cache = found;
             if (cache == null || cache.isClosed()) {
@@ -84,7 +87,7 @@ final class NamedCaches implements CacheResolverFactory {
                 return create(caches);
             }
             throw new CacheException(MethodNames.of(method) + ": there is no cache '" + name + "' in the cache manager "
-                    + caches.getURI() + ". Create it there before the first call, name another, give the method a"
+                    + caches.getURI() + ". Create it there before the first call, use another name, give the method a"
                     + " cacheResolverFactory, or set " + AnnotationSettings.PREFIX + "create-caches="
                     + (generated ? "generated" : "all"));
         }
@@ -100,7 +103,7 @@ final class NamedCaches implements CacheResolverFactory {
                         caches.getURI());
                 return created;
             } catch (CacheException e) {
-                // Another thread or process may have created it, as somebody else defines it.
+                // Another thread or process may have created it concurrently, with a different configuration.
                 Cache<?, ?> meanwhile = caches.getCache(name);
                 if (meanwhile != null) {
                     return meanwhile;

@@ -4,7 +4,10 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import javax.cache.Cache;
 import org.jspecify.annotations.Nullable;
 
-/** Decides whether a {@code @CacheResult} method goes on without its cache, and warns once for each outage. Thread-safe. */
+/**
+ * Decides whether a {@code @CacheResult} method proceeds without its cache, and logs one warning per outage.
+ * Thread-safe.
+ */
 final class OutagePolicy {
     private static final System.Logger LOG = System.getLogger(OutagePolicy.class.getName());
 
@@ -15,7 +18,7 @@ final class OutagePolicy {
         this.choice = choice;
     }
 
-    /** Whether the call is to go on after this failure of a cache; it is counted then. */
+    /** Returns whether the call should proceed after this cache failure, and if so records a fallback. */
     boolean tolerates(@Nullable Throwable failure, MethodMeter meter) {
         if (choice == AnnotationSettings.OnUnavailable.FAIL || failure == null || !CacheAccess.isOutage(failure)) {
             return false;
@@ -31,7 +34,10 @@ final class OutagePolicy {
         return true;
     }
 
-    /** A lookup succeeded, which one at a weaker read level may do during an outage. */
+    /**
+     * Re-arms the warning if the outage is over. A successful lookup does not prove that: weaker read levels can
+     * succeed during an outage.
+     */
     void cacheAnswered(Cache<?, ?> cache) {
         if (warned.get() && ConcordAccess.isAvailable(cache)) {
             warned.set(false);

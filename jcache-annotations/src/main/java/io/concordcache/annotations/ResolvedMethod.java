@@ -14,7 +14,7 @@ import javax.cache.annotation.CacheResult;
 import javax.cache.annotation.GeneratedCacheKey;
 import org.jspecify.annotations.Nullable;
 
-/** An annotated method with the key generator, resolvers and meter that its annotations name. Thread-safe. */
+/** An annotated method together with its key generator, resolvers and meter. Thread-safe. */
 final class ResolvedMethod<A extends Annotation> {
     final CacheMethod<A> method;
     final CacheResolver resolver;
@@ -22,10 +22,10 @@ final class ResolvedMethod<A extends Annotation> {
     final MethodMeter meter;
     private final @Nullable CacheKeyGenerator generator;
 
-    /** The cache that was last told the method's value type. */
+    /** The cache to which the method's value type was last declared. */
     private volatile @Nullable Cache<?, ?> declaredTo;
 
-    /** Asks the container for beans, which may call annotated methods themselves. */
+    /** Obtains beans from the container, which may call annotated methods in turn. */
     ResolvedMethod(
             CacheMethod<A> method, Components components, CacheResolverFactory namedCaches, MethodMeters meters) {
         this.method = method;
@@ -40,7 +40,7 @@ final class ResolvedMethod<A extends Annotation> {
         meter = meters.meterOf(method);
     }
 
-    @SuppressWarnings("unchecked") // only @CacheResult has a cache of exceptions
+    @SuppressWarnings("unchecked") // only @CacheResult has an exception cache
     private CacheMethod<CacheResult> ofResult() {
         return (CacheMethod<CacheResult>) method;
     }
@@ -48,7 +48,7 @@ final class ResolvedMethod<A extends Annotation> {
     private <T> T present(@Nullable T answer, Object asked, String operation) {
         if (answer == null) {
             throw new CacheException(
-                    method + ": " + operation + " of " + asked.getClass().getName() + " has returned null");
+                    method + ": " + operation + " of " + asked.getClass().getName() + " returned null");
         }
         return answer;
     }
@@ -59,7 +59,7 @@ final class ResolvedMethod<A extends Annotation> {
                 : present(generator.generateCacheKey(call), generator, "generateCacheKey");
     }
 
-    /** As {@link MethodKeyGenerator}, without making the objects that it would be handed. */
+    /** Returns the same key as {@link MethodKeyGenerator}, without allocating the parameter objects. */
     private GeneratedCacheKey defaultKey(Call<A> call) {
         StringBuilder text = new StringBuilder();
         int[] positions = method.keyPositions();
@@ -76,7 +76,7 @@ final class ResolvedMethod<A extends Annotation> {
         return new MethodKey(text.toString());
     }
 
-    @SuppressWarnings("ReferenceEquality") // the very resolver, and the very cache
+    @SuppressWarnings("ReferenceEquality") // identity of the resolver and the cache is intended
     <V> Cache<GeneratedCacheKey, V> cache(CacheResolver resolver, Call<A> call) {
         Cache<GeneratedCacheKey, V> resolved = resolver.resolveCache(call);
         Cache<GeneratedCacheKey, V> cache = present(resolved, resolver, "resolveCache");
@@ -89,7 +89,7 @@ final class ResolvedMethod<A extends Annotation> {
         return cache;
     }
 
-    /** As {@link #cache}; null if the cache does not exist and the store has no room to create it. */
+    /** Like {@link #cache}, but returns null if the cache does not exist and the store is too full to create it. */
     <V> @Nullable Cache<GeneratedCacheKey, V> cacheUnlessFull(CacheResolver resolver, Call<A> call) {
         try {
             return cache(resolver, call);
@@ -101,7 +101,10 @@ final class ResolvedMethod<A extends Annotation> {
         }
     }
 
-    /** As {@link #cacheUnlessFull} for a change. An application's resolver might give its cache a writer, which must not be skipped. */
+    /**
+     * Like {@link #cacheUnlessFull}, for updates. Never returns null with a custom resolver, whose cache may have a
+     * writer that must not be skipped.
+     */
     @Nullable
     Cache<GeneratedCacheKey, Object> cacheToChange(Call<A> call) {
         return method.resolverFactory() == CacheResolverFactory.class
@@ -110,10 +113,11 @@ final class ResolvedMethod<A extends Annotation> {
     }
 
     /**
-     * Stands in for a change of a cache that could not be created: another call may have created and filled it since.
+     * Substitutes for an update of a cache that could not be created, since another call may have created and filled it
+     * in the meantime.
      *
      * @param key null for all entries
-     * @param transaction after whose end this is repeated; null for none
+     * @param transaction if not null, the invalidation is repeated when it completes
      */
     void invalidateIfCreated(Call<A> call, @Nullable GeneratedCacheKey key, @Nullable TransactionScope transaction) {
         if (transaction != null) {
@@ -128,7 +132,7 @@ final class ResolvedMethod<A extends Annotation> {
         }
     }
 
-    /** @param store returns whether it has stored the value, as this does */
+    /** Runs {@code store} and returns its result: whether the value was stored. */
     boolean putValue(Cache<?, ?> cache, BooleanSupplier store, Object value, String what) {
         boolean isStored = withValue(cache, store::getAsBoolean, value, what);
         if (isStored) {
@@ -137,7 +141,7 @@ final class ResolvedMethod<A extends Annotation> {
         return isStored;
     }
 
-    /** Does a step that may fail for the value, and says so then. */
+    /** Runs a step. If the value causes it to fail, throws an exception that names the method and the value's class. */
     <T> T withValue(Cache<?, ?> cache, Supplier<T> step, Object value, String what) {
         try {
             return step.get();
@@ -150,14 +154,14 @@ final class ResolvedMethod<A extends Annotation> {
                                 + ", cannot be put into the cache '" + cache.getName() + "': " + e.getMessage()
                                 + (value instanceof Serializable
                                         ? ""
-                                        : ". Let the class implement java.io.Serializable"),
+                                        : ". Make the class implement java.io.Serializable"),
                         e);
             }
             throw e;
         }
     }
 
-    /** Whether the value is to blame, and not the store. */
+    /** Returns whether the failure was caused by the value rather than by the store. */
     private static boolean isOfTheValue(RuntimeException failure, Object value) {
         if (failure instanceof ClassCastException || !(value instanceof Serializable)) {
             return true;

@@ -14,11 +14,11 @@ import javax.cache.CacheException;
 import javax.cache.annotation.GeneratedCacheKey;
 import org.jspecify.annotations.Nullable;
 
-/** What happens around the calls of one {@code @CacheResult} method. Thread-safe. */
+/** Handles the calls of one {@code @CacheResult} method. Thread-safe. */
 final class ResultHandler<A extends Annotation> {
     private static final System.Logger LOG = System.getLogger(CacheMethods.class.getName());
 
-    /** What the methods of an application share. */
+    /** The state shared by all methods of an application. */
     record Shared(
             TransactionScopes transactions,
             Completions completions,
@@ -33,7 +33,7 @@ final class ResultHandler<A extends Annotation> {
     private final Flights flights;
     private final OutagePolicy outages;
     private final Duration snapshotAge;
-    private final AtomicBoolean saidNull = new AtomicBoolean();
+    private final AtomicBoolean loggedNull = new AtomicBoolean();
 
     ResultHandler(ResolvedMethod<A> resolved, Shared shared) {
         this.resolved = resolved;
@@ -45,7 +45,7 @@ final class ResultHandler<A extends Annotation> {
         this.snapshotAge = shared.snapshotAge;
     }
 
-    /** Knows whether the method has been called. */
+    /** Records whether the method has been invoked. */
     private static final class TrackedInvocation implements Invocation {
         private final Invocation invocation;
         private volatile boolean hasRun;
@@ -61,7 +61,10 @@ final class ResultHandler<A extends Annotation> {
         }
     }
 
-    /** Only a failure from before the method runs leads here to running it; {@code skipGet} writes, and fails as a put. */
+    /**
+     * Handles a call. Falls back to running the method only if the cache failed before the method ran. A
+     * {@code skipGet} call is a write, and fails like a put.
+     */
     @Nullable
     Object result(Call<A> call, Invocation invocation) throws Exception {
         GeneratedCacheKey key = resolved.key(call);
@@ -113,7 +116,7 @@ final class ResultHandler<A extends Annotation> {
         resolved.meter.miss();
         Computation computation = new Computation(cache, exceptions, key, invocation);
         ComputeOnce once = method.once();
-        if (once == null || own != null) { // what a transaction has changed is its own
+        if (once == null || own != null) { // a transaction's uncommitted changes must not be shared
             return computation.compute();
         }
         return method.isAsynchronous()
@@ -149,14 +152,14 @@ final class ResultHandler<A extends Annotation> {
         }
     }
 
-    /** One call that has missed. */
+    /** The computation for one cache miss. */
     private final class Computation implements Flights.Search {
         private final Cache<GeneratedCacheKey, Object> cache;
         private final @Nullable Cache<GeneratedCacheKey, Throwable> exceptions;
         private final GeneratedCacheKey key;
         private final Invocation invocation;
 
-        /** The loads whose keys must be unwritten for a result or failure to be shared; none until the method runs. */
+        /** The loads that must still be current for a result or failure to be shared; empty until the method runs. */
         private final List<CacheAccess.Load> loads = new CopyOnWriteArrayList<>();
 
         Computation(
@@ -241,7 +244,10 @@ final class ResultHandler<A extends Annotation> {
             }
         }
 
-        /** A method with {@code skipGet} may itself change the source, so what got into the cache beside it may be older. */
+        /**
+         * Stores the result of a {@code skipGet} method. Such a method may itself update the data source, so a value
+         * cached concurrently may be older.
+         */
         private boolean replace(
                 Cache<GeneratedCacheKey, ?> into,
                 @Nullable TransactionScope transaction,
@@ -268,24 +274,24 @@ final class ResultHandler<A extends Annotation> {
     private void keepResult(Cache<GeneratedCacheKey, Object> cache, CacheAccess.Load load, @Nullable Object result) {
         if (result == null) {
             resolved.meter.nullResult();
-            if (saidNull.compareAndSet(false, true)) {
+            if (loggedNull.compareAndSet(false, true)) {
                 LOG.log(
                         System.Logger.Level.DEBUG,
-                        "{0} has returned null, which a cache of JSR-107 cannot hold: it runs at each such call",
+                        "{0} returned null, which a JSR-107 cache cannot store; the method runs on every such call",
                         method);
             }
             return;
         }
         if (result instanceof Future || result instanceof CompletionStage) {
             throw new CacheException(
-                    method + " has returned a " + result.getClass().getName()
+                    method + " returned a " + result.getClass().getName()
                             + ", which cannot be cached; declare CompletionStage, CompletableFuture or Future, and the value"
-                            + " is cached when it is there");
+                            + " is cached on completion");
         }
         var unused = resolved.putValue(cache, () -> load.prepare().apply(result).getAsBoolean(), result, "its result");
     }
 
-    /** The caller gets the method's exception in any case. */
+    /** Caches the method's exception. A cache failure is logged and added to it as suppressed. */
     private void keepException(Cache<GeneratedCacheKey, Throwable> cache, CacheAccess.Load load, Throwable exception) {
         try {
             if (load.prepare().apply(exception).getAsBoolean()) {

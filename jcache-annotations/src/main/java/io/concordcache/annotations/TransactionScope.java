@@ -13,7 +13,7 @@ import javax.cache.Cache;
 import javax.cache.annotation.GeneratedCacheKey;
 import org.jspecify.annotations.Nullable;
 
-/** What annotated methods have done to caches in one transaction, and what is left to do when it ends. Thread-safe. */
+/** Tracks the cache changes of one transaction and finishes them when it completes. Thread-safe. */
 final class TransactionScope {
     private static final System.Logger LOG = System.getLogger(TransactionScope.class.getName());
 
@@ -24,10 +24,10 @@ final class TransactionScope {
     }
 
     /**
-     * The last change of a key.
+     * The latest change to a key.
      *
-     * @param value what the transaction's own calls find; null after a removal
-     * @param publish stores the value after a commit, and returns false if it may be stale by then
+     * @param value the value visible to the transaction's own calls; null after a removal
+     * @param publish stores the value after a commit; returns false if it may be stale by then
      */
     record Change(@Nullable Object value, BooleanSupplier publish) {
         static final Change REMOVAL = new Change(null, () -> false);
@@ -37,19 +37,19 @@ final class TransactionScope {
     private final Map<Slot, Change> changes = new LinkedHashMap<>();
     private final Set<Cache<GeneratedCacheKey, ?>> emptied = new LinkedHashSet<>();
 
-    /** Results that were cached in the transaction, and may show its uncommitted data. */
+    /** Results cached during the transaction, which may reflect its uncommitted data. */
     private final Set<Slot> loaded = new HashSet<>();
 
     private final List<Runnable> lastSteps = new ArrayList<>();
 
-    /** Null while the transaction runs. */
+    /** Null while the transaction is active. */
     private @Nullable Boolean committed;
 
     TransactionScope(Runnable onFirstChange) {
         this.onFirstChange = onFirstChange;
     }
 
-    /** Of a transaction that can only roll back. */
+    /** Returns the scope for a transaction that can only roll back. */
     static TransactionScope doomed() {
         TransactionScope scope = new TransactionScope(() -> {});
         scope.complete(false);
@@ -60,12 +60,15 @@ final class TransactionScope {
         return !changes.isEmpty() || !emptied.isEmpty();
     }
 
-    /** What the transaction has done to a key; null for nothing. */
+    /** Returns the transaction's change to a key, or null if there is none. */
     synchronized @Nullable Change change(Cache<GeneratedCacheKey, ?> cache, GeneratedCacheKey key) {
         return changes.getOrDefault(new Slot(cache, key), emptied.contains(cache) ? Change.REMOVAL : null);
     }
 
-    /** One that comes after the end, with an asynchronous result, is finished at once. */
+    /**
+     * Records a change. If the transaction has already completed, as with an asynchronous result, the change is
+     * finished immediately.
+     */
     void changed(Cache<GeneratedCacheKey, ?> cache, GeneratedCacheKey key, Change change) {
         Slot slot = new Slot(cache, key);
         synchronized (this) {
@@ -86,7 +89,10 @@ final class TransactionScope {
         }
     }
 
-    /** Has a change of a cache that is not open run when the transaction ends; does nothing if it has ended. */
+    /**
+     * Schedules a change to a cache that is not open for when the transaction completes. Has no effect if it already
+     * has.
+     */
     synchronized void afterEnd(String cacheName, Runnable change) {
         lastSteps.add(() -> attempt(cacheName, change));
     }
@@ -108,13 +114,13 @@ final class TransactionScope {
             loaded.add(slot);
         }
         boolean isStored = store.getAsBoolean();
-        if (isRolledBack()) { // meanwhile, by a timeout or beside an asynchronous result
+        if (isRolledBack()) { // concurrently, by a timeout or during an asynchronous computation
             slot.invalidate();
         }
         return isStored;
     }
 
-    /** Whether what the transaction computes for a key must reach no other caller. */
+    /** Returns whether the transaction's result for a key must be hidden from other callers. */
     synchronized boolean isPrivate(Cache<GeneratedCacheKey, ?> cache, GeneratedCacheKey key) {
         return isRolledBack() || change(cache, key) != null;
     }
@@ -123,7 +129,10 @@ final class TransactionScope {
         return Objects.equals(committed, false);
     }
 
-    /** Others may have loaded old values since the changes, so each is repeated. Nobody can be told of a failure but the log. */
+    /**
+     * Repeats every change, because other callers may have loaded old values in the meantime. Failures can only be
+     * logged.
+     */
     void complete(boolean isCommitted) {
         List<Runnable> steps = new ArrayList<>();
         synchronized (this) {

@@ -7,12 +7,15 @@ import javax.cache.Cache;
 import javax.cache.annotation.GeneratedCacheKey;
 import org.jspecify.annotations.Nullable;
 
-/** The {@link TransactionScope} of each open transaction in which an annotated method has missed or changed a cache. Thread-safe. */
+/**
+ * Holds the {@link TransactionScope} of each open transaction in which an annotated method had a miss or changed a
+ * cache. Thread-safe.
+ */
 final class TransactionScopes {
     private final Components components;
     private final Map<Object, TransactionScope> open = new ConcurrentHashMap<>();
 
-    /** Open transactions with changes. While there are none, a hit does not ask the transaction manager. */
+    /** The number of open transactions with changes. While it is zero, a hit does not query the transaction manager. */
     private final AtomicInteger changing = new AtomicInteger();
 
     private volatile @Nullable Transactions transactions;
@@ -30,14 +33,14 @@ final class TransactionScopes {
         return known;
     }
 
-    /** What the calling thread's transaction has done to a key; null for nothing. */
+    /** Returns the current transaction's change to a key, or null if there is none. */
     TransactionScope.@Nullable Change change(Cache<GeneratedCacheKey, ?> cache, GeneratedCacheKey key) {
         Object current = changing.get() == 0 ? null : transactions().current();
         TransactionScope scope = current == null ? null : open.get(current);
         return scope == null ? null : scope.change(cache, key);
     }
 
-    /** The scope of the calling thread's transaction; null outside of one. */
+    /** Returns the scope of the calling thread's transaction, or null outside a transaction. */
     @Nullable
     TransactionScope join() {
         Object current = transactions().current();

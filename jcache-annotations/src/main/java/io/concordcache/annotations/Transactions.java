@@ -3,9 +3,9 @@ package io.concordcache.annotations;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The database transactions that annotated methods run in. Thread-safe. */
+/** Gives access to the database transactions in which annotated methods run. Implementations must be thread-safe. */
 public interface Transactions {
-    /** Where there is no transaction manager. */
+    /** The implementation for applications without a transaction manager. */
     Transactions NONE = new Transactions() {
         @Override
         public @Nullable Object current() {
@@ -18,15 +18,18 @@ public interface Transactions {
         }
     };
 
-    /** Identifies the calling thread's transaction by {@code equals}; null if it has none, or that has committed. */
+    /**
+     * Returns an object that identifies the calling thread's transaction by {@code equals}, or null if there is none or
+     * it has committed.
+     */
     @Nullable
     Object current();
 
     /**
-     * Registers an action for the end of the calling thread's transaction.
+     * Registers an action to run when the calling thread's transaction completes.
      *
-     * @param action is told whether the transaction committed; may be called on any thread
-     * @return false if it cannot be registered, as when the transaction is marked for rollback
+     * @param action receives whether the transaction committed; may be called on any thread
+     * @return false if the action cannot be registered, for example because the transaction is marked for rollback
      */
     boolean afterCompletion(Consumer<Boolean> action);
 }

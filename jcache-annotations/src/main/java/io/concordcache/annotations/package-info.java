@@ -1,9 +1,9 @@
 /**
- * What the annotations of JSR-107 ({@code javax.cache.annotation}) mean, apart from any container: the rules, the keys, and
- * what happens around a call. Over any JCache provider. May use the JDK and {@code javax.cache}; {@code cdi} connects it
- * with Jakarta CDI.
+ * Implements the JSR-107 annotations ({@code javax.cache.annotation}) independently of any container: validation, key
+ * generation and call handling. Works with any JCache provider. Requires only the JDK and {@code javax.cache}; the
+ * {@code cdi} package integrates it with Jakarta CDI.
  *
- * <p>What a method's annotations say is resolved once and kept; a call then looks it up, makes a key, and asks the cache.
+ * <p>A method's annotations are resolved once; each call then looks them up, generates a key and accesses the cache.
  */
 @NullMarked
 package io.concordcache.annotations;

@@ -18,16 +18,19 @@ import javax.cache.annotation.CacheRemove;
 import javax.cache.annotation.CacheRemoveAll;
 import javax.cache.annotation.CacheResult;
 
-/** The annotations in containers of CDI Full. */
+/** The portable extension that enables the cache annotations in CDI Full containers. */
 public class CacheAnnotationsExtension implements Extension {
     private static final System.Logger LOG = System.getLogger(CacheAnnotationsExtension.class.getName());
 
     private final Set<String> problems = new LinkedHashSet<>();
 
-    /** For the container. */
+    /** Called by the container. */
     public CacheAnnotationsExtension() {}
 
-    /** This archive is no bean archive, as it has an extension and no beans.xml: so each class is named once, here. */
+    /**
+     * Registers the bean classes. This JAR has an extension and no beans.xml, so it is not a bean archive and is not
+     * scanned.
+     */
     void addTypes(@Observes BeforeBeanDiscovery event, BeanManager beans) {
         for (Class<?> type : new Class<?>[] {CacheInterceptor.class, CacheMethodsBean.class}) {
             event.addAnnotatedType(beans.createAnnotatedType(type), type.getName());
@@ -46,7 +49,7 @@ public class CacheAnnotationsExtension implements Extension {
         }
     }
 
-    /** Only of beans: a class that is none is not called through a container anyway. */
+    /** Validates managed beans only, since the container never intercepts other classes. */
     void check(@Observes ProcessManagedBean<?> event) {
         ClassModel type = ReflectedClass.of(event.getAnnotatedBeanClass());
         problems.addAll(MethodRules.check(type));
@@ -56,7 +59,10 @@ public class CacheAnnotationsExtension implements Extension {
         }
     }
 
-    /** Thrown rather than added to the event: of what is added, not every container says what it is. */
+    /**
+     * Throws instead of adding the problems to the event, because not every container prints the messages of added
+     * problems.
+     */
     void report(@Observes AfterDeploymentValidation event) {
         if (!problems.isEmpty()) {
             throw new DeploymentException(String.join(System.lineSeparator(), problems));

@@ -18,15 +18,15 @@ import javax.cache.annotation.CacheRemove;
 import javax.cache.annotation.CacheRemoveAll;
 import javax.cache.annotation.CacheResult;
 
-/** The annotations in containers of CDI Lite, which run this when the application is built. */
+/** The build compatible extension that enables the cache annotations in CDI Lite containers. Runs at build time. */
 @SkipIfPortableExtensionPresent(CacheAnnotationsExtension.class)
 public class CacheAnnotationsLiteExtension implements BuildCompatibleExtension {
     private final Set<String> reported = new HashSet<>();
 
-    /** For the container. */
+    /** Called by the container. */
     public CacheAnnotationsLiteExtension() {}
 
-    /** For the container. */
+    /** Registers the interceptor and its supporting classes. Called by the container. */
     @Discovery
     public void addTypes(ScannedClasses classes) {
         classes.add(CacheIntercepted.class.getName());
@@ -34,7 +34,7 @@ public class CacheAnnotationsLiteExtension implements BuildCompatibleExtension {
         classes.add(CacheMethodsBean.class.getName());
     }
 
-    /** For the container. */
+    /** Binds the interceptor to the annotated methods of a class. Called by the container. */
     @Enhancement(
             types = Object.class,
             withSubtypes = true,
@@ -48,7 +48,7 @@ public class CacheAnnotationsLiteExtension implements BuildCompatibleExtension {
         }
     }
 
-    /** For the container. */
+    /** Reports a bean's invalid annotations as errors. Called by the container. */
     @Registration(types = Object.class)
     public void check(BeanInfo bean, Messages messages) {
         if (bean.isClassBean()) {

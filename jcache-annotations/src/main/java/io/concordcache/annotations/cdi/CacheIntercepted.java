@@ -8,18 +8,18 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * Binds {@link CacheInterceptor}. The extensions put it at methods that the annotations of {@code javax.cache.annotation} are
- * about, since those are no bindings of Jakarta's interceptors themselves. Not for applications.
+ * The interceptor binding of {@link CacheInterceptor}. The extensions add it to every method that a
+ * {@code javax.cache.annotation} annotation applies to, since those annotations are not Jakarta interceptor bindings.
+ * Not for use by applications.
  */
 @InterceptorBinding
 @Target({ElementType.METHOD, ElementType.TYPE})
 @Retention(RetentionPolicy.RUNTIME)
 public @interface CacheIntercepted {
-    /** The annotation as an object. */
+    /** The annotation literal. */
     final class Literal extends AnnotationLiteral<CacheIntercepted> implements CacheIntercepted {
         private static final long serialVersionUID = 1;
 
-        /** The only one needed. */
         static final Literal INSTANCE = new Literal();
 
         private Literal() {}

@@ -9,8 +9,8 @@ import java.io.Serializable;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Around each call of an annotated method. Its priority is {@code LIBRARY_BEFORE}, 1000: inside of the platform's
- * interceptors, such as those of transactions (200) and security, and outside of the application's and of fault tolerance.
+ * Intercepts the calls of annotated methods. Its priority is {@code LIBRARY_BEFORE} (1000), so it runs inside platform
+ * interceptors such as transactions (200) and security, and outside application and fault tolerance interceptors.
  */
 @CacheIntercepted
 @Interceptor
@@ -20,13 +20,13 @@ public class CacheInterceptor implements Serializable {
 
     private final CacheMethodsBean methods;
 
-    /** For the container. */
+    /** Called by the container. */
     @Inject
     public CacheInterceptor(CacheMethodsBean methods) {
         this.methods = methods;
     }
 
-    /** For the container. */
+    /** Invokes the method, or returns its cached result. Called by the container. */
     @AroundInvoke
     public @Nullable Object call(InvocationContext context) throws Exception {
         return methods.call(context);

@@ -20,21 +20,23 @@ import javax.cache.Caching;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The annotated methods of this application. Takes from the container, if there are beans of these types, {@link
- * CacheManager} (else {@code Caching.getCachingProvider().getCacheManager()}), {@link AnnotationSettings} (else system
- * properties), {@link Transactions} (else those of JTA, if any) and {@link MethodMeters}; and the generators and resolver factories that annotations name, if they are beans
- * (else by their constructors without parameters).
+ * The application-scoped bean that handles the calls of annotated methods. Thread-safe.
+ *
+ * <p>Uses beans of these types if they exist: {@link CacheManager} (default:
+ * {@code Caching.getCachingProvider().getCacheManager()}), {@link AnnotationSettings} (default: system properties),
+ * {@link Transactions} (default: JTA, if available) and {@link MethodMeters}. Key generators and resolver factories
+ * named in annotations are looked up as beans, or else created with their no-argument constructors.
  */
 @ApplicationScoped
 public class CacheMethodsBean {
     private final @Nullable CacheMethods methods;
 
-    /** For the proxies of the container. */
+    /** Required for container proxies. */
     protected CacheMethodsBean() {
         methods = null;
     }
 
-    /** For the container. */
+    /** Called by the container. */
     @Inject
     public CacheMethodsBean(
             @Any Instance<Object> beans,
@@ -49,20 +51,22 @@ public class CacheMethodsBean {
     }
 
     private CacheMethods methods() {
-        return Objects.requireNonNull(methods, "a proxy has been called without its bean");
+        return Objects.requireNonNull(methods, "the container proxy was called without a bean instance");
     }
 
-    /** Calls the method, or answers from its cache. Public, since a proxy may live in another class loader. */
+    /** Invokes the method, or returns its cached result. Public because the proxy may be in another class loader. */
     public @Nullable Object call(InvocationContext context) throws Exception {
         return methods().call(context.getMethod(), context.getTarget(), context.getParameters(), context::proceed);
     }
 
-    /** The counters that are built in, by {@code package.Class.method(package.Type)}; empty if statistics are off. */
+    /**
+     * Returns the built-in counters, keyed by {@code package.Class.method(package.Type)}; empty if statistics are
+     * disabled or custom meters are used.
+     */
     public Map<String, MethodStatisticsMXBean> statistics() {
         return methods().statistics();
     }
 
-    /** For the container. */
     @PreDestroy
     void close() {
         methods().close();
@@ -71,19 +75,19 @@ public class CacheMethodsBean {
     private static <T> @Nullable T bean(Instance<T> found, String type) {
         if (found.isAmbiguous()) {
             throw new CacheException("there are several beans of type " + type
-                    + "; leave one with the qualifier @Default, or give the method a cacheResolverFactory");
+                    + "; keep the @Default qualifier on only one, or give the method a cacheResolverFactory");
         }
         return found.isUnsatisfied() ? null : found.get();
     }
 
-    /** Objects of the container, and what it does not know by constructors. */
+    /** Looks components up in the container, and instantiates those that are not beans. */
     private record Beans(Instance<Object> beans, Instance<CacheManager> managers) implements Components {
         @Override
         public <T> T get(Class<T> type) {
             Instance<T> found = beans.select(type);
             if (found.isAmbiguous()) {
-                throw new CacheException("there are several beans of " + type.getName()
-                        + ", which an annotation names; it must be clear which is meant");
+                throw new CacheException("there are several beans of type " + type.getName()
+                        + ", which an annotation specifies; exactly one must match");
             }
             return found.isUnsatisfied() ? construct(type) : found.get();
         }
@@ -94,8 +98,7 @@ public class CacheMethodsBean {
             } catch (ReflectiveOperationException e) {
                 throw new CacheException(
                         type.getName()
-                                + ", which an annotation names, is no bean and cannot be made: it needs to be public"
-                                + " with a public constructor without parameters, or a bean",
+                                + ", which an annotation specifies, is not a bean and cannot be instantiated; make it a bean, or a public class with a public no-argument constructor",
                         e);
             }
         }

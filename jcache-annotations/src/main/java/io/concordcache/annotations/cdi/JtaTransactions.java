@@ -10,7 +10,7 @@ import javax.naming.InitialContext;
 import javax.naming.NamingException;
 import org.jspecify.annotations.Nullable;
 
-/** The transactions of Jakarta Transactions (JTA). Loaded only if its API is on the class path. */
+/** Adapts Jakarta Transactions (JTA) to {@link Transactions}. Loaded only if the JTA API is on the class path. */
 final class JtaTransactions implements Transactions {
     private static final String JNDI_NAME = "java:comp/TransactionSynchronizationRegistry";
 
@@ -20,7 +20,10 @@ final class JtaTransactions implements Transactions {
         this.registry = registry;
     }
 
-    /** By the registry that is a bean, else by that in JNDI; {@link Transactions#NONE} without either. */
+    /**
+     * Looks up the synchronization registry as a bean, then in JNDI. Returns {@link Transactions#NONE} if neither has
+     * one.
+     */
     @SuppressWarnings("BanJNDI") // a constant name, which the container resolves locally
     static Transactions find(Instance<Object> beans) {
         Instance<TransactionSynchronizationRegistry> found = beans.select(TransactionSynchronizationRegistry.class);

@@ -30,7 +30,7 @@ import javax.cache.annotation.CacheKeyGenerator;
 import javax.cache.annotation.CacheValue;
 import org.jspecify.annotations.Nullable;
 
-/** A {@link ClassModel} of what CDI Lite tells at build time, when the classes themselves cannot be loaded. */
+/** Builds a {@link ClassModel} from the CDI Lite language model at build time, when the classes cannot be loaded. */
 final class ModelledClass {
     private static final int SYNTHETIC = 0x1000;
 
@@ -51,14 +51,14 @@ final class ModelledClass {
                 methods);
     }
 
-    /** Whether a class of the application declares it: annotations of interfaces are not inherited. */
+    /** Returns whether an application class declares the method. Annotations on interfaces are not inherited. */
     static boolean isOfClass(MethodInfo method) {
         return (method.modifiers() & SYNTHETIC) == 0
                 && !method.declaringClass().isInterface()
                 && !method.declaringClass().name().equals("java.lang.Object");
     }
 
-    /** The same as {@link MethodModel#id}. */
+    /** Returns the same id as {@link MethodModel#id}. */
     static String id(MethodInfo method) {
         List<String> types = new ArrayList<>();
         for (ParameterInfo parameter : method.parameters()) {
@@ -117,7 +117,7 @@ final class ModelledClass {
         return new TypeModel(name(type), shape, supertypes);
     }
 
-    /** Null for type variables. */
+    /** Returns null for a type variable. */
     private static @Nullable ClassInfo declaration(Type type) {
         if (type.isClass()) {
             return type.asClass().declaration();
@@ -157,7 +157,10 @@ final class ModelledClass {
         return annotations;
     }
 
-    /** These annotations are not inherited, but hold for the methods of a subclass too. */
+    /**
+     * Searches the superclasses too: these annotations are not {@code @Inherited}, but apply to the methods of
+     * subclasses.
+     */
     private static @Nullable AnnotationInfo ofClass(ClassInfo type, Class<? extends Annotation> annotation) {
         for (ClassInfo each = type; each != null; each = each.superClassDeclaration()) {
             AnnotationInfo found = each.annotation(annotation);
@@ -198,7 +201,7 @@ final class ModelledClass {
                 !isDefault(annotation, "cacheKeyGenerator", CacheKeyGenerator.class));
     }
 
-    /** Null for one that is not written: not every container knows the defaults. */
+    /** Returns null for a member that is not set explicitly, since not every container knows the defaults. */
     private static @Nullable AnnotationMember member(AnnotationInfo annotation, String name) {
         return annotation.hasMember(name) ? annotation.member(name) : null;
     }

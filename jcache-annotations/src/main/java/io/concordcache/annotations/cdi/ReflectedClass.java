@@ -32,7 +32,7 @@ import javax.cache.annotation.CacheResult;
 import javax.cache.annotation.CacheValue;
 import org.jspecify.annotations.Nullable;
 
-/** A {@link ClassModel} of what CDI Full tells at run time. */
+/** Builds a {@link ClassModel} from CDI Full's annotated types at run time. */
 final class ReflectedClass {
     private ReflectedClass() {}
 
@@ -52,13 +52,13 @@ final class ReflectedClass {
                 methods);
     }
 
-    /** Whether a class of the application declares it: annotations of interfaces are not inherited. */
+    /** Returns whether an application class declares the method. Annotations on interfaces are not inherited. */
     static boolean isOfClass(Method method) {
         Class<?> owner = method.getDeclaringClass();
         return !method.isSynthetic() && !owner.isInterface() && owner != Object.class;
     }
 
-    /** Annotations at methods of interfaces, which do nothing for the class that implements them. */
+    /** Returns a warning for each annotation on an interface method that has no effect on the implementing class. */
     static List<String> ignored(Class<?> type) {
         Set<String> supertypes = new HashSet<>();
         List<String> ignored = new ArrayList<>();
@@ -77,8 +77,7 @@ final class ReflectedClass {
         for (Method method : face.getDeclaredMethods()) {
             for (Kind kind : Kind.values()) {
                 if (method.isAnnotationPresent(kind.annotation()) && !isAnnotated(type, method)) {
-                    ignored.add(id(method) + ": " + kind + " of an interface does nothing, since annotations of"
-                            + " interfaces are not inherited; put it at the method of " + type.getName());
+                    ignored.add(id(method) + ": " + kind + " on an interface has no effect, since interface annotations" + " are not inherited; put it on the method in " + type.getName());
                 }
             }
         }
@@ -102,7 +101,7 @@ final class ReflectedClass {
         }
     }
 
-    /** The same as {@link MethodModel#id}. */
+    /** Returns the same id as {@link MethodModel#id}. */
     static String id(Method method) {
         List<String> types = new ArrayList<>();
         for (Class<?> type : method.getParameterTypes()) {
@@ -176,7 +175,10 @@ final class ReflectedClass {
         return annotations;
     }
 
-    /** These annotations are not inherited, but hold for the methods of a subclass too. */
+    /**
+     * Searches the superclasses too: these annotations are not {@code @Inherited}, but apply to the methods of
+     * subclasses.
+     */
     private static <T extends Annotation> @Nullable T ofClass(Class<?> type, Class<T> annotation) {
         for (Class<?> each = type; each != null; each = each.getSuperclass()) {
             T found = each.getAnnotation(annotation);

@@ -1,7 +1,7 @@
 /**
- * The annotations in Jakarta CDI 4.0 and later: a portable extension for containers of CDI Full, a build compatible one for
- * those of CDI Lite, and the interceptor that both bind. May use all of {@code io.concordcache.annotations}, which knows
- * nothing of CDI.
+ * Integrates the cache annotations with Jakarta CDI 4.0 and later: a portable extension for CDI Full, a build
+ * compatible extension for CDI Lite, and the interceptor that both bind. Depends on
+ * {@code io.concordcache.annotations}, which is independent of CDI.
  */
 @NullMarked
 package io.concordcache.annotations.cdi;
