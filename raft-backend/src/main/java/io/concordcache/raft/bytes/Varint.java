@@ -1,21 +1,21 @@
 package io.concordcache.raft.bytes;
 
-/** Numbers as seven bits a byte, lowest first: small ones are short. They count as unsigned. */
+/** Encodes unsigned variable-length integers: seven bits per byte, least significant group first. */
 public final class Varint {
-    /** The longest takes so many. */
+    /** The maximum encoded length. */
     public static final int MAX_BYTES = 10;
 
     private static final int LAST_SHIFT = 63;
 
     private Varint() {}
 
-    /** Bytes to be read. */
+    /** A source of bytes. */
     public interface Input {
-        /** The next byte, from 0 to 255. */
+        /** Returns the next byte, from 0 to 255. */
         int nextByte();
     }
 
-    /** Writes a number at this place of an array that has {@link #MAX_BYTES} left; returns the place behind it. */
+    /** Writes a varint at offset {@code at}, where {@link #MAX_BYTES} must be free, and returns the offset after it. */
     public static int write(long value, byte[] to, int at) {
         int next = at;
         long rest = value;
@@ -28,7 +28,7 @@ public final class Varint {
     }
 
     /**
-     * Reads a number.
+     * Reads a varint.
      *
      * @throws ArithmeticException if it has more than 64 bits
      */
@@ -44,6 +44,6 @@ public final class Varint {
                 return value;
             }
         }
-        throw new ArithmeticException("a number of more than 64 bits");
+        throw new ArithmeticException("varint has more than 64 bits");
     }
 }

@@ -1,4 +1,4 @@
-/** How numbers are written, in messages and in stored objects alike. */
+/** Integer encodings shared by messages and stored objects. Internal: not part of the public API. */
 @NullMarked
 package io.concordcache.raft.bytes;
 

@@ -25,15 +25,15 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The encoder of one JDK class, for exactly that class. Strings, booleans, enums and records have rules
- * of their own and are not here.
+ * The compact codec for one JDK class, excluding its subclasses. Strings, booleans, enums and records are encoded
+ * elsewhere.
  */
 public record BuiltIn<T>(
         byte tag, Class<T> type, BiConsumer<EncodingWriter, T> body, Function<EncodingReader, T> parser) {
     private static final int USUAL_SIZE = 23;
     private static final int NANOS_PER_SECOND = 1_000_000_000;
 
-    // Users have Dates, whatever is better.
+    // Applications still use Date.
     @SuppressWarnings("JavaUtilDate")
     static final List<BuiltIn<?>> ALL = List.of(
             new BuiltIn<>(Tag.BYTE, Byte.class, (out, v) -> out.writeByte(v), EncodingReader::readByte),
@@ -41,7 +41,7 @@ public record BuiltIn<T>(
             new BuiltIn<>(Tag.CHARACTER, Character.class, (out, v) -> out.writeShort(v), in -> (char) in.readShort()),
             new BuiltIn<>(Tag.INTEGER, Integer.class, (out, v) -> out.writeZigzag(v), EncodingReader::readZigzagInt),
             new BuiltIn<>(Tag.LONG, Long.class, (out, v) -> out.writeZigzag(v), EncodingReader::readZigzag),
-            // Not the raw bits: every NaN equals every other, so all need the same bytes.
+            // Not the raw bits: all NaNs are equal, so they must have the same bytes.
             new BuiltIn<>(
                     Tag.FLOAT,
                     Float.class,
@@ -153,7 +153,7 @@ public record BuiltIn<T>(
     private static int readNanos(EncodingReader in) {
         long nanos = in.readVarint();
         if (nanos < 0 || nanos >= NANOS_PER_SECOND) {
-            throw new MarshalException("the bytes are damaged: " + nanos + " nanoseconds in a second");
+            throw new MarshalException("the bytes are corrupt: " + nanos + " is not a valid nano-of-second");
         }
         return (int) nanos;
     }
@@ -207,9 +207,9 @@ public record BuiltIn<T>(
         ZoneOffset offset = readOffset(in);
         byte[] id = in.readRest();
         if (id.length == 0) {
-            throw new MarshalException("the bytes are damaged: a date without its time zone");
+            throw new MarshalException("the bytes are corrupt: a ZonedDateTime has no zone id");
         }
-        // Keeps the instant even where this JVM knows other rules for the zone than the writer did.
+        // Preserves the instant even if this JVM's zone rules differ from the writer's.
         return ZonedDateTime.ofInstant(dateTime, offset, ZoneId.of(StringCodec.decode(id, 0, id.length)));
     }
 

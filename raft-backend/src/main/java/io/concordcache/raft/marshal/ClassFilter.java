@@ -19,41 +19,34 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Which classes may appear in keys and values. Bytes come from other processes, and a class that runs foreign code when it is
- * read is a way in. The same filter is asked when an object is written, so what no member could read is refused before it is
- * stored.
+ * Decides which classes may appear in keys and values. Serialized bytes come from other processes, and a class that
+ * runs arbitrary code during deserialization is an attack vector. The filter also applies when an object is written, so
+ * an object that no member could read is rejected before it is stored.
  *
- * <p>{@link FilterMode#STRICT} admits
- *
+ * <p>{@link FilterMode#STRICT} allows
  * <ul>
- *   <li>harmless classes of the JDK: strings, numbers, {@code java.time}, enums, the collections, common
- *       exceptions, and values such as files, addresses and patterns;
- *   <li>the declared key and value types, with their superclasses, the types of their fields and the type
- *       arguments of those, in turn; for a sealed type its permitted subclasses; and any subtype of a
- *       declared type that is the application's own;
- *   <li>what the patterns name: {@code com.acme.Order} is exactly this class, {@code com.acme.*} are the
- *       classes of a package, {@code com.acme.**} those of a package and of all below it, {@code **} is
- *       every class and switches the protection off. Within one object, the types of their fields are admitted too.
- * </ul>
- *
- * {@link FilterMode#DEFAULT} admits also
- *
+ * <li>harmless JDK classes: strings, numbers, {@code java.time}, enums, collections, common exceptions, and values such
+ *     as files, addresses and patterns;
+ * <li>the declared key and value types, their superclasses and, transitively, their field types and the type arguments
+ *     of those; the permitted subclasses of a sealed type; and any subtype of a declared non-JDK type;
+ * <li>classes that match a pattern: {@code com.acme.Order} matches that class, {@code com.acme.*} a package,
+ *     {@code com.acme.**} a package and its subpackages, and {@code **} every class, which disables the protection.
+ *     Within the same object graph, the field types of a matching class are allowed too.
+ * </ul> {@link FilterMode#DEFAULT} also allows
  * <ul>
- *   <li>{@linkplain DeserializationAnalyzer plain data}: classes whose code shows that reading them computes and does nothing else;
- *   <li>{@linkplain LibraryClasses collections and dates} of libraries in wide use;
- *   <li>subtypes of the types of fields, unless their own methods use reflection and the like.
- * </ul>
+ * <li>plain data: classes whose bytecode shows that deserializing them only computes values;
+ * <li>the collections and date types of widely used libraries;
+ * <li>subtypes of field types, unless their own methods use reflection or similar features.
+ * </ul> {@link FilterMode#OFF} and {@link FilterMode#WARN} allow every class. An array is treated as its element type.
+ * Dynamic proxies are always rejected. Being the type of a field does not allow a JDK class.
  *
- * {@link FilterMode#OFF} and {@link FilterMode#WARN} admit every class. Arrays count as their elements. Dynamic proxies are always refused. A class of the
- * JDK is not admitted by being the type of a field.
- *
- * <p>Immutable, for any thread.
+ * <p>Immutable and thread-safe. Arguments must not be null.
  */
 public final class ClassFilter {
-    /** The setting whose value, a list of patterns, a refusal refers to. */
+    /** The name of the setting that lists the allowed patterns, as quoted in error messages. */
     public static final String SETTING = "concord.serialization.allow";
 
-    /** Keys of annotated methods, in caches of whatever type. */
+    /** The key class of annotated methods, which is allowed in caches of any type. */
     private static final String METHOD_KEY = "io.concordcache.annotations.MethodKey";
 
     private static final Logger LOG = Log.of(ClassFilter.class);
@@ -68,7 +61,7 @@ public final class ClassFilter {
     private enum Verdict {
         DENIED,
         ALLOWED,
-        /** It brings the types of its own fields, within one object graph. */
+        /** Also allows its field types, within the same object graph. */
         ALLOWED_WITH_FIELDS
     }
 
@@ -106,29 +99,30 @@ public final class ClassFilter {
     }
 
     /**
-     * Admits the harmless classes of the JDK and what the given types imply, as {@link FilterMode#STRICT}.
+     * Returns a {@link FilterMode#STRICT} filter that allows harmless JDK classes and the classes that the given types
+     * imply.
      *
-     * @param types the declared key and value types; {@code Object} and interfaces of the JDK add nothing
+     * @param types the declared key and value types; {@code Object} and JDK interfaces add nothing
      */
     public static ClassFilter forTypes(Class<?>... types) {
         return of(List.of(), types);
     }
 
     /**
-     * Admits also the classes that the patterns name, as {@link FilterMode#STRICT}.
+     * Returns a {@link FilterMode#STRICT} filter that also allows classes matching the patterns.
      *
-     * @throws IllegalArgumentException if a pattern has none of the three forms; the message names it
+     * @throws IllegalArgumentException if a pattern is malformed; the message names it
      */
     public static ClassFilter of(Collection<String> patterns, Class<?>... types) {
         return of(FilterMode.STRICT, patterns, types);
     }
 
     /**
-     * Admits what the mode says.
+     * Returns a filter with the given mode.
      *
-     * @param patterns classes that are admitted in each mode
-     * @param types the declared key and value types; {@code Object} and interfaces of the JDK add nothing
-     * @throws IllegalArgumentException if a pattern has none of the three forms; the message names it
+     * @param patterns classes to allow in every mode
+     * @param types the declared key and value types; {@code Object} and JDK interfaces add nothing
+     * @throws IllegalArgumentException if a pattern is malformed; the message names it
      */
     public static ClassFilter of(FilterMode mode, Collection<String> patterns, Class<?>... types) {
         Set<Class<?>> declared = new LinkedHashSet<>();
@@ -137,14 +131,18 @@ public final class ClassFilter {
     }
 
     /**
-     * The classes that declarations mention: of {@code Map<String, List<Order>>} those of the map, the string, the list and the
-     * order. For caches whose declared type says less than the application knows.
+     * Returns the classes that generic types mention: for {@code Map<String, List<Order>>} these are {@code Map},
+     * {@code String}, {@code List} and {@code Order}. Useful when the application knows more than a cache's declared
+     * raw types say.
      */
     public static Set<Class<?>> mentionedBy(Type... declarations) {
         return FieldTypes.mentionedBy(declarations);
     }
 
-    /** Whether an object of this class is admitted wherever it appears. Its fields are judged by themselves. */
+    /**
+     * Returns whether instances of this class are allowed anywhere in an object graph. The objects in its fields are
+     * checked separately.
+     */
     public boolean allows(Class<?> type) {
         return verdicts.get(element(type)) != Verdict.DENIED || onlyWarnsOf(element(type));
     }
@@ -157,29 +155,32 @@ public final class ClassFilter {
         return mode == FilterMode.DEFAULT || mode == FilterMode.WARN;
     }
 
-    /** The same with further declared types. */
+    /** Returns a copy of this filter with additional declared types. */
     ClassFilter declaring(Collection<Class<?>> types) {
         Set<Class<?>> all = new LinkedHashSet<>(declared);
         types.forEach(type -> all.add(element(type)));
         return new ClassFilter(mode, Collections.unmodifiableSet(all), patterns);
     }
 
-    /** The declared types, in their order. */
+    /** Returns the declared types in declaration order. */
     Set<Class<?>> declared() {
         return declared;
     }
 
-    /** One walk over one object graph. */
+    /** Starts the check of one object graph. */
     Pass pass() {
         return new Pass();
     }
 
-    /** For one thread. Classes must come in the order of the stream: an object's before those of its fields. */
+    /**
+     * The check of one object graph. Not thread-safe. Classes must be passed in stream order: an object's class before
+     * those of its fields.
+     */
     final class Pass {
-        /** Classes whose fields are admitted, as declared. */
+        /** The classes whose declared field types are allowed. */
         private @Nullable Set<Class<?>> owners;
 
-        /** @throws MarshalException if the class is refused */
+        /** @throws MarshalException if the class is rejected */
         void check(Class<?> type) {
             if (admits(type)) {
                 return;
@@ -197,7 +198,7 @@ public final class ClassFilter {
             }
         }
 
-        /** Notes the class among the refused if it is, and goes on as if it had been allowed. */
+        /** Adds the class to {@code refused} if it is rejected, then continues as if it were allowed. */
         void collect(Class<?> type, Set<Class<?>> refused) {
             Class<?> element = element(type);
             if (!admits(type) && !Proxy.isProxyClass(element)) {
@@ -206,11 +207,11 @@ public final class ClassFilter {
             }
         }
 
-        /** Whether it is admitted without a warning. */
+        /** Returns whether the class is allowed without a warning. */
         boolean admits(Class<?> type) {
             Class<?> element = element(type);
             Verdict verdict = verdicts.get(element);
-            // Arrays of URLs hold their stored forms.
+            // A URL[] is written with StoredUrl elements.
             if (verdict == Verdict.ALLOWED || (type.isArray() && element == URL.class)) {
                 return true;
             }
@@ -246,12 +247,12 @@ public final class ClassFilter {
         if (Proxy.isProxyClass(type)) {
             return new MarshalException("dynamic proxies (here " + MarshalException.printable(type.getName()) + " of "
                     + Arrays.toString(type.getInterfaces())
-                    + ") are not allowed in cache keys and values; store the data they stand for");
+                    + ") are not allowed in cache keys and values; store the underlying data instead");
         }
         return refused(List.of(type));
     }
 
-    /** Names the classes, one or more, and what to set. */
+    /** Returns an exception that names the rejected classes and the setting that allows them. */
     static MarshalException refused(List<Class<?>> types) {
         List<String> names = types.stream()
                 .map(type -> MarshalException.printable(type.getName()))
@@ -288,7 +289,10 @@ public final class ClassFilter {
         return data ? Verdict.ALLOWED : Verdict.DENIED;
     }
 
-    /** Whether it is of one of the types that fields are declared as, and does not run by itself what the data chooses. */
+    /**
+     * Returns whether the class is a subtype of one of the field types, and does not itself run code that the data
+     * selects.
+     */
     private boolean isOrdinarySubtype(Class<?> type, Set<Class<?>> types) {
         return admitsData()
                 && !JdkClasses.isJdk(type)

@@ -5,10 +5,10 @@ import java.util.HashSet;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** Names of classes as a user writes them in the setting; see {@link ClassFilter} for the three forms. */
+/** Matches classes against the patterns of the allow setting; see {@link ClassFilter} for the syntax. */
 final class ClassPatterns {
     private static final String HELP = "; write a class (com.acme.Order, or com.acme.Order$Line for a nested one),"
-            + " the classes of a package (com.acme.*), or a package and all below it (com.acme.**)";
+            + " the classes of a package (com.acme.*), or a package and its subpackages (com.acme.**)";
 
     private final Set<String> classes = new HashSet<>();
     private final Set<String> packages = new HashSet<>();
@@ -31,7 +31,7 @@ final class ClassPatterns {
         everything = all;
     }
 
-    /** Whether one of them stands for every class. */
+    /** Returns whether the patterns include {@code **}. */
     boolean matchEverything() {
         return everything;
     }

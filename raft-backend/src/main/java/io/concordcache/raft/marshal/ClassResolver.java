@@ -12,13 +12,13 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds classes by name, without initializing them.
+ * Resolves class names without initializing the classes.
  *
- * <p>Declared types stand for their names: a class is another one in each loader, and what comes back must be of the one that the
- * application named. The others are looked for where the declared types come from, in the loader that was given, in the context
- * loader of the thread that made this if it is a child of that, and where the JDK keeps its own, since a loader may hide those.
- * Children are asked before their parents: they may have a class anew, as the restart loader of Spring Boot's
- * devtools does.
+ * <p>The name of a declared type always resolves to that type, since deserialized objects must be instances of the
+ * application's class and not of another loader's. Other names are looked up in the loaders of the declared types, the
+ * given loader, the creating thread's context loader if it is a descendant of the given one, and finally the platform
+ * loader, since a loader may hide JDK classes. Child loaders are tried before their parents because they may redefine a
+ * class, as the restart loader of Spring Boot devtools does.
  */
 final class ClassResolver {
     private static final Map<String, Class<?>> PRIMITIVES = Stream.<Class<?>>of(
@@ -34,15 +34,15 @@ final class ClassResolver {
             .collect(Collectors.toUnmodifiableMap(Class::getName, Function.identity()));
 
     /** The JVM's limit for arrays. */
-    private static final int MOST_DIMENSIONS = 255;
+    private static final int MAX_DIMENSIONS = 255;
 
     private final ClassLoader given;
     private final List<ClassLoader> loaders;
     private final Map<String, Class<?>> known = new ConcurrentHashMap<>();
 
     /**
-     * @param loader that of the application, as far as it is known
-     * @param declared types that the application named; of two with one name the first counts
+     * @param loader the application's class loader, as far as it is known
+     * @param declared the types that the application declared; if two have the same name, the first wins
      */
     ClassResolver(ClassLoader loader, Collection<Class<?>> declared) {
         this(loader, declared, applicationLoaders(loader));
@@ -69,7 +69,10 @@ final class ClassResolver {
         return isAbove(loader, context) ? List.of(context, loader) : List.of(loader);
     }
 
-    /** One for these declared types that also asks the loaders of this one, whichever thread calls. */
+    /**
+     * Returns a resolver for these declared types that also uses this resolver's loaders, regardless of the calling
+     * thread.
+     */
     ClassResolver declaring(Collection<Class<?>> declared) {
         return new ClassResolver(given, declared, loaders);
     }
@@ -84,7 +87,7 @@ final class ClassResolver {
         }
     }
 
-    /** Whether the one is a parent of the other, however far. */
+    /** Returns whether {@code parent} is an ancestor of {@code child}. */
     private static boolean isAbove(ClassLoader parent, @Nullable ClassLoader child) {
         for (ClassLoader each = child == null ? null : child.getParent(); each != null; each = each.getParent()) {
             if (each.equals(parent)) {
@@ -94,7 +97,11 @@ final class ClassResolver {
         return false;
     }
 
-    /** @throws MarshalException if there is no class of the name, which is as {@code Class.getName} writes it */
+    /**
+     * Resolves a name in the format of {@code Class.getName}.
+     *
+     * @throws MarshalException if the class is not found
+     */
     Class<?> resolve(String name) {
         Class<?> primitive = PRIMITIVES.get(name);
         if (primitive != null) {
@@ -107,16 +114,16 @@ final class ClassResolver {
         Class<?> type = known.get(name);
         if (type == null) {
             type = load(name);
-            // Arrays have no end of names, and are not kept; classes are only as many as the class path has.
+            // Array names are unbounded and are not cached; other classes are bounded by the class path.
             known.putIfAbsent(name, type);
         }
         return type;
     }
 
-    /** By its elements, so that they are of the same class as they are by themselves. */
+    /** Resolves an array through its element type, so that the element class is the same as outside an array. */
     private Class<?> array(String name) {
         int dimensions = name.lastIndexOf('[') + 1;
-        if (dimensions > MOST_DIMENSIONS || !name.startsWith("L", dimensions) || !name.endsWith(";")) {
+        if (dimensions > MAX_DIMENSIONS || !name.startsWith("L", dimensions) || !name.endsWith(";")) {
             return load(name);
         }
         Class<?> type = single(name.substring(dimensions + 1, name.length() - 1));
@@ -138,7 +145,7 @@ final class ClassResolver {
         try {
             return Class.forName(name, false, ClassLoader.getPlatformClassLoader());
         } catch (ClassNotFoundException | LinkageError e) {
-            // The first says more.
+            // The first failure is more informative.
         }
         throw new MarshalException(
                 "class " + MarshalException.printable(name) + " of a cache key or value was not found by " + given

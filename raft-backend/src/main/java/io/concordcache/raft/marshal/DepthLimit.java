@@ -1,12 +1,12 @@
 package io.concordcache.raft.marshal;
 
 /**
- * How deeply the objects of one key or value may be nested.
+ * The maximum nesting depth of a key or value.
  *
- * @param written the levels that a writer accepts
+ * @param written the depth that a writer accepts
  */
 public record DepthLimit(int written) {
-    /** Of a marshaller that is given none, and of release 0.2.0. */
+    /** The limit of release 0.2.0, and of a marshaller created without one. */
     public static final DepthLimit CLASSIC = new DepthLimit(90);
 
     static final String STACK_OVERFLOW = "the object graph has more levels of nesting than fit on the stack of this"
@@ -20,12 +20,15 @@ public record DepthLimit(int written) {
         }
     }
 
-    /** The levels that a reader accepts: it also counts class hierarchies, and a writer checks only every {@link #stride} objects. */
+    /**
+     * Returns the depth that a reader accepts. It is higher because a reader also counts class hierarchies, and a
+     * writer checks only every {@link #stride} objects.
+     */
     public int read() {
         return (int) Math.min(Integer.MAX_VALUE, (long) written + Math.max(MIN_MARGIN, written / 9));
     }
 
-    /** The fewest objects between two checks of a writer, each of which walks the stack. */
+    /** Returns the minimum number of objects between a writer's depth checks, each of which walks the stack. */
     int stride() {
         return Math.max(1, written / 50);
     }

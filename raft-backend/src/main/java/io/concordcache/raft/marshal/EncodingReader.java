@@ -5,8 +5,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
- * Reads a range of foreign bytes. Whatever they say, it neither leaves the range nor allocates more than it: each method throws
- * a {@link MarshalException} if they are damaged.
+ * Reads a range of untrusted bytes. Never reads outside the range or allocates more than its size: every method throws
+ * {@link MarshalException} if the bytes are corrupt.
  */
 public final class EncodingReader implements Varint.Input {
     private final byte[] bytes;
@@ -23,7 +23,7 @@ public final class EncodingReader implements Varint.Input {
         this.end = end;
     }
 
-    /** A second reader of the same range, from here on. */
+    /** Returns an independent reader for the rest of the range. */
     EncodingReader copy() {
         return new EncodingReader(bytes, position, end);
     }
@@ -66,7 +66,7 @@ public final class EncodingReader implements Varint.Input {
         try {
             return Varint.read(this);
         } catch (ArithmeticException e) {
-            throw new MarshalException("the bytes are damaged: " + e.getMessage(), e);
+            throw new MarshalException("the bytes are corrupt: " + e.getMessage(), e);
         }
     }
 
@@ -79,7 +79,7 @@ public final class EncodingReader implements Varint.Input {
         return Math.toIntExact(readZigzag());
     }
 
-    /** The length of a nested encoding that is really there; 0 stands for null. */
+    /** Reads the length of a nested encoding and checks that this many bytes remain; 0 means null. */
     public int readNestedLength() {
         long length = readVarint();
         if (length < 0 || length > remaining()) {
@@ -88,7 +88,7 @@ public final class EncodingReader implements Varint.Input {
         return (int) length;
     }
 
-    /** Steps over so many bytes and says where they began. */
+    /** Skips {@code length} bytes and returns the offset of the first. */
     public int skip(int length) {
         require(length);
         int from = position;
@@ -96,18 +96,18 @@ public final class EncodingReader implements Varint.Input {
         return from;
     }
 
-    /** The next byte, which stays the next. */
+    /** Returns the next byte without consuming it. */
     public byte peek() {
         require(1);
         return bytes[position];
     }
 
-    /** So many bytes, one a character. */
+    /** Reads {@code length} bytes as a Latin-1 string. */
     public String readLatin1(int length) {
         return new String(bytes, skip(length), length, StandardCharsets.ISO_8859_1);
     }
 
-    /** A copy of so many bytes. */
+    /** Reads {@code length} bytes into a new array. */
     public byte[] readBytes(int length) {
         int from = skip(length);
         return Arrays.copyOfRange(bytes, from, from + length);
@@ -121,7 +121,7 @@ public final class EncodingReader implements Varint.Input {
     public void finish() {
         if (position != end) {
             throw new MarshalException(
-                    "the bytes are damaged: " + remaining() + " more than what belongs to the object");
+                    "the bytes are corrupt: " + remaining() + " trailing bytes after the object");
         }
     }
 
@@ -132,6 +132,6 @@ public final class EncodingReader implements Varint.Input {
     }
 
     private static MarshalException truncated() {
-        return new MarshalException("the bytes are damaged: they end before the object does");
+        return new MarshalException("the bytes are corrupt: the object is truncated");
     }
 }

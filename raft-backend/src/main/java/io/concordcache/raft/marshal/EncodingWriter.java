@@ -4,7 +4,7 @@ import io.concordcache.raft.bytes.Varint;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** Bytes of one encoding in the making, big-endian. {@link EncodingReader} reads them. */
+/** A growable big-endian buffer for one encoding, which {@link EncodingReader} reads. */
 public final class EncodingWriter {
     private byte[] bytes;
     private int size;
@@ -13,7 +13,7 @@ public final class EncodingWriter {
         bytes = new byte[expectedSize];
     }
 
-    /** An encoding that begins with a tag; the size is that of the rest. */
+    /** Starts an encoding with a tag; {@code expectedSize} excludes the tag. */
     public EncodingWriter(byte tag, int expectedSize) {
         this(expectedSize + 1);
         bytes[size++] = tag;
@@ -37,14 +37,14 @@ public final class EncodingWriter {
         return writeInt((int) (value >> 32)).writeInt((int) value);
     }
 
-    /** As a {@link Varint}. */
+    /** Writes a {@link Varint}. */
     public EncodingWriter writeVarint(long value) {
         reserve(Varint.MAX_BYTES);
         size = Varint.write(value, bytes, size);
         return this;
     }
 
-    /** As a varint, with numbers near zero short on both sides. */
+    /** Writes a zigzag varint, which is short for small negative numbers too. */
     EncodingWriter writeZigzag(long value) {
         return writeVarint((value << 1) ^ (value >> 63));
     }
@@ -56,12 +56,12 @@ public final class EncodingWriter {
         return this;
     }
 
-    /** A whole encoding inside this one, or null. */
+    /** Writes a length-prefixed nested encoding, or length 0 for null. */
     public EncodingWriter writeNested(byte @Nullable [] encoding) {
         return encoding == null ? writeVarint(0) : writeVarint(encoding.length).writeBytes(encoding);
     }
 
-    /** What was written; to be called last. */
+    /** Returns the bytes written. The writer must not be used afterwards. */
     public byte[] toBytes() {
         return size == bytes.length ? bytes : Arrays.copyOf(bytes, size);
     }

@@ -1,19 +1,22 @@
 package io.concordcache.raft.marshal;
 
-/** How much a {@link ClassFilter} asks to be told. */
+/** The strictness of a {@link ClassFilter}. */
 public enum FilterMode {
-    /** Harmless classes of the JDK, the declared types with what their fields are declared as, and what patterns name. */
+    /** Allows harmless JDK classes, the declared types and their field types, and classes that match a pattern. */
     STRICT,
 
     /**
-     * Also what runs no foreign code while it is read: plain data of the application and of libraries, collections that are in
-     * wide use, and subclasses of what the fields of declared types are declared as.
+     * Also allows classes that run no arbitrary code during deserialization: plain data classes of the application and
+     * its libraries, widely used collections, and subclasses of the field types of declared types.
      */
     DEFAULT,
 
-    /** Every class; for stores whose bytes nobody else can write. */
+    /** Allows every class. Use it only if no untrusted party can write to the store. */
     OFF,
 
-    /** Every class, with one warning for each class that {@link #DEFAULT} refuses. It protects no more than {@link #OFF}. */
+    /**
+     * Allows every class, but logs one warning for each class that {@link #DEFAULT} would reject. Gives no more
+     * protection than {@link #OFF}.
+     */
     WARN
 }

@@ -8,13 +8,12 @@ import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Measures the collections of one object graph as if nothing in it were shared.
+ * Limits the expanded size of an object graph's collections, counting a shared object each time it is referenced.
  *
- * <p>Sets that hold two references to the next set, fifty levels deep, are a few hundred bytes, but hashing
- * the outermost visits 2<sup>50</sup> elements, and reading a set hashes its elements. No limit on depth or
- * on references stops that; a limit on the unfolded size does, since hashing costs no more than that size.
- * It covers the JDK's collections, maps, entries, optional values and arrays of objects. A class of the application that
- * hashes a structure of its own is that application's affair.
+ * <p>Fifty nested sets that each hold two references to the next take a few hundred bytes, but hashing the outermost
+ * visits 2<sup>50</sup> elements, and deserializing a set hashes its elements. Limits on depth or references do not
+ * prevent this; a limit on the expanded size does, because that size bounds the cost of hashing. It covers JDK
+ * collections, maps, entries, optionals and object arrays, but not application classes that hash their own structures.
  */
 final class GraphExpansionLimit {
     private final IdentityHashMap<Object, Integer> sizes = new IdentityHashMap<>();
@@ -27,9 +26,9 @@ final class GraphExpansionLimit {
     }
 
     /**
-     * Measures an object just read, before anything that holds it is complete.
+     * Measures an object that has just been read, before its containers are complete.
      *
-     * @throws MarshalException if it unfolds to more than {@link GraphLimits#REFERENCES}
+     * @throws MarshalException if its expanded size exceeds {@link GraphLimits#REFERENCES}
      */
     void completed(Object object) {
         if (isContainer(object)) {
@@ -38,15 +37,15 @@ final class GraphExpansionLimit {
     }
 
     /**
-     * Measures an object about to be written, and what it contains.
+     * Measures an object that is about to be written, including its contents.
      *
-     * @throws MarshalException if it unfolds to more than {@link GraphLimits#REFERENCES}
+     * @throws MarshalException if its expanded size exceeds {@link GraphLimits#REFERENCES}
      */
     void beforeWriting(Object object) {
         measure(object);
     }
 
-    /** The references it holds itself, if it is a container of the JDK. */
+    /** Returns the number of direct references in a JDK container, or 0 for any other object. */
     static int elementsIn(Object object) {
         if (!isContainer(object)) {
             return 0;
@@ -60,7 +59,7 @@ final class GraphExpansionLimit {
         return object instanceof Optional ? 1 : 2;
     }
 
-    /** Nothing is known of what is no container, or of a container around this one, still being read. */
+    /** Returns the recorded size; 0 for a non-container, or for an enclosing container that is still being read. */
     private int known(@Nullable Object element) {
         return element != null && isContainer(element) ? sizes.getOrDefault(element, 0) : 0;
     }
@@ -107,12 +106,12 @@ final class GraphExpansionLimit {
 
     private int plus(int size, int element) {
         if (++measured > GraphLimits.MEASURED) {
-            throw GraphLimits.exceeded("more views of the elements of its collections", GraphLimits.MEASURED);
+            throw GraphLimits.exceeded("more elements in collection views", GraphLimits.MEASURED);
         }
         int sum = size + 1 + element;
         if (sum > GraphLimits.REFERENCES) {
             throw GraphLimits.exceeded(
-                    "more references, shared ones counted each time they are met,", GraphLimits.REFERENCES);
+                    "more references (counting shared ones at each occurrence)", GraphLimits.REFERENCES);
         }
         return sum;
     }

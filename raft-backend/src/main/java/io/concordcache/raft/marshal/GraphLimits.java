@@ -2,30 +2,34 @@ package io.concordcache.raft.marshal;
 
 import java.util.concurrent.TimeUnit;
 
-/** What one key or value may cost, checked when it is written and again when it is read; see also {@link DepthLimit}. */
+/** Resource limits for one key or value, checked on write and again on read; see also {@link DepthLimit}. */
 public final class GraphLimits {
-    /** References in one graph, and references met when its collections are unfolded to a tree. */
+    /** The maximum number of references in a graph, also after its collections are expanded to a tree. */
     public static final int REFERENCES = 1_000_000;
 
     /**
-     * Elements looked at while the collections of one graph are measured when it is read. The writer counts what a
-     * collection shows as references; only a stream that it did not make has many views of one large collection.
+     * The maximum number of elements visited while measuring a graph's collections on read. The writer counts the
+     * elements of a view as references, so only a stream from another source can have many views of one large
+     * collection.
      */
     static final int MEASURED = 4 * REFERENCES;
 
     /**
-     * Processor time that reading one object may take. A collection that is the key of many others is hashed each time,
-     * which no other limit stops.
+     * The maximum CPU time for reading one object. A collection used as a key in many others is hashed each time, which
+     * no other limit prevents.
      */
     public static final long READING_NANOS = TimeUnit.SECONDS.toNanos(3);
 
-    /** Elements of one array. */
+    /** The maximum length of an array. */
     static final int ARRAY_LENGTH = 16 * 1024 * 1024;
 
-    /** Every element takes a byte or more; the rest is what the JDK's collections reserve when empty. */
+    /**
+     * The allowance for the initial capacity of empty JDK collections. Every other element takes at least one byte of
+     * the stream.
+     */
     static final int SPARE_ELEMENTS = 64;
 
-    /** A hash table is larger than what it holds: by a factor of up to eight at the smallest load factor. */
+    /** The maximum ratio of a hash table's capacity to its size, reached at the smallest load factor. */
     static final int TABLE_FACTOR = 8;
 
     static MarshalException exceeded(String what, long limit) {

@@ -11,10 +11,13 @@ import java.util.Arrays;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
-/** Java deserialization of foreign bytes: only admitted classes, found in the right loader, within limits. */
+/**
+ * Deserializes untrusted bytes, enforcing the class filter and the resource limits, and resolving classes in the
+ * application's loaders.
+ */
 final class GraphReader extends ObjectInputStream {
     private static final ThreadMXBean THREADS = ManagementFactory.getThreadMXBean();
-    private static final int REFERENCES_BETWEEN_LOOKS = 64;
+    private static final int REFERENCES_PER_TIME_CHECK = 64;
 
     /** The magic number and the version, which the constructor reads. */
     private static final int HEADER_BYTES = 4;
@@ -23,18 +26,18 @@ final class GraphReader extends ObjectInputStream {
     private final ClassFilter.Pass pass;
     private final long length;
     private final DepthLimit depthLimit;
-    private final GraphExpansionLimit unfolding;
-    /** Bytes of the stream that no array has claimed for its elements yet: each byte belongs to one array at most. */
+    private final GraphExpansionLimit expansionLimit;
+    /** The stream bytes not yet claimed by an array for its elements. Each byte belongs to at most one array. */
     private long unclaimed;
 
     private long references;
-    private long firstLookNanos;
+    private long firstCheckNanos;
 
     GraphReader(ByteArrayInputStream bytes, ClassResolver resolver, ClassFilter.Pass pass, DepthLimit depthLimit)
             throws IOException {
         super(bytes);
         this.depthLimit = depthLimit;
-        this.unfolding = new GraphExpansionLimit(depthLimit);
+        this.expansionLimit = new GraphExpansionLimit(depthLimit);
         this.resolver = resolver;
         this.pass = pass;
         this.length = (long) HEADER_BYTES + bytes.available();
@@ -54,18 +57,18 @@ final class GraphReader extends ObjectInputStream {
     protected Class<?> resolveProxyClass(String[] interfaces) {
         throw new MarshalException("dynamic proxies (here of "
                 + MarshalException.printable(Arrays.toString(interfaces))
-                + ") are not allowed in cache keys and values; store the data they stand for");
+                + ") are not allowed in cache keys and values; store the underlying data instead");
     }
 
     @Override
     protected Object resolveObject(Object object) {
-        unfolding.completed(object);
+        expansionLimit.completed(object);
         return object;
     }
 
     private ObjectInputFilter.Status check(ObjectInputFilter.FilterInfo info) {
-        ObjectInputFilter ofProcess = ObjectInputFilter.Config.getSerialFilter();
-        if (ofProcess != null && ofProcess.checkInput(info) == ObjectInputFilter.Status.REJECTED) {
+        ObjectInputFilter jvmFilter = ObjectInputFilter.Config.getSerialFilter();
+        if (jvmFilter != null && jvmFilter.checkInput(info) == ObjectInputFilter.Status.REJECTED) {
             throw new MarshalException("a cache key or value was refused by the serial filter of this JVM"
                     + " (the system property jdk.serialFilter): " + info.serialClass());
         }
@@ -76,8 +79,8 @@ final class GraphReader extends ObjectInputStream {
             throw GraphLimits.exceeded("more references", GraphLimits.REFERENCES);
         }
         checkTime();
-        // Classes are checked where they are resolved: here come also those that an admitted class puts in its
-        // place (readResolve), of which the writer saw nothing.
+        // Classes are checked in resolveClass. This filter also sees the replacements that an allowed class returns
+        // from readResolve, which the writer never saw.
         Class<?> type = info.serialClass();
         if (type != null && info.arrayLength() >= 0) {
             checkArray(type, info.arrayLength(), length - info.streamBytes());
@@ -86,13 +89,13 @@ final class GraphReader extends ObjectInputStream {
     }
 
     private void checkTime() {
-        if (++references % REFERENCES_BETWEEN_LOOKS != 0) {
+        if (++references % REFERENCES_PER_TIME_CHECK != 0) {
             return;
         }
         long now = THREADS.isCurrentThreadCpuTimeSupported() ? THREADS.getCurrentThreadCpuTime() : System.nanoTime();
-        if (references == REFERENCES_BETWEEN_LOOKS) {
-            firstLookNanos = now;
-        } else if (now - firstLookNanos > GraphLimits.READING_NANOS) {
+        if (references == REFERENCES_PER_TIME_CHECK) {
+            firstCheckNanos = now;
+        } else if (now - firstCheckNanos > GraphLimits.READING_NANOS) {
             throw new MarshalException("the object graph takes more than "
                     + TimeUnit.NANOSECONDS.toSeconds(GraphLimits.READING_NANOS)
                     + " s to read; a large collection may be the key of many others");
@@ -100,8 +103,8 @@ final class GraphReader extends ObjectInputStream {
     }
 
     /**
-     * Asked before the array is allocated. Arrays in arrays could each claim the rest of the stream, so what one claims is
-     * not there for the others.
+     * Checks an array before it is allocated. Nested arrays could each claim the rest of the stream, so bytes claimed
+     * by one are unavailable to the others.
      */
     private void checkArray(Class<?> type, long elements, long remainingBytes) {
         if (elements > GraphLimits.ARRAY_LENGTH) {
@@ -112,7 +115,7 @@ final class GraphReader extends ObjectInputStream {
             bytes /= GraphLimits.TABLE_FACTOR;
         }
         if (bytes > Math.min(remainingBytes, unclaimed)) {
-            throw new MarshalException("the bytes are damaged: an array of " + elements + " elements where only "
+            throw new MarshalException("the bytes are corrupt: an array of " + elements + " elements where only "
                     + Math.min(remainingBytes, unclaimed) + " bytes are left");
         }
         unclaimed -= bytes;

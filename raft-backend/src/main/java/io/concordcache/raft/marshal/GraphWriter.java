@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Java serialization that refuses on the way out whatever {@link GraphReader} would refuse on the way in. */
+/** Serializes an object graph, rejecting anything that {@link GraphReader} would reject. */
 final class GraphWriter extends ObjectOutputStream {
     private static final ClassValue<Integer> REFERENCE_FIELDS = new ClassValue<>() {
         @Override
@@ -23,35 +23,35 @@ final class GraphWriter extends ObjectOutputStream {
 
     private final ClassFilter.Pass pass;
     private final DepthLimit depthLimit;
-    private final GraphExpansionLimit unfolding;
+    private final GraphExpansionLimit expansionLimit;
     private final Consumer<Object> parts;
     private @Nullable Map<Object, Object> unified;
     private long references;
     private int objectsBeforeDepthCheck;
     private @Nullable MarshalException refusal;
 
-    /** @param parts is given each object that is written */
+    /** @param parts receives each object that is written */
     GraphWriter(OutputStream out, ClassFilter.Pass pass, DepthLimit depthLimit, Consumer<Object> parts)
             throws IOException {
         super(out);
         this.pass = pass;
         this.depthLimit = depthLimit;
-        this.unfolding = new GraphExpansionLimit(depthLimit);
+        this.expansionLimit = new GraphExpansionLimit(depthLimit);
         this.parts = parts;
         this.objectsBeforeDepthCheck = depthLimit.written();
         enableReplaceObject(true);
     }
 
     /**
-     * In a class that can be a key, equal strings and numbers are written as one object. Otherwise the back references of two equal keys
-     * would differ in whether two of their fields are one instance or two.
+     * Writes the graph. For a stable key class, equal strings and numbers are written as one object; otherwise two
+     * equal keys could get different back references, depending on whether two fields share an instance.
      */
     void writeGraph(Object root) throws IOException {
         unified = KeyTypes.equalKeysGiveEqualBytes(root.getClass()) ? new HashMap<>() : null;
         writeObject(root);
         flush();
         if (refusal != null) {
-            // Some writeObject method on the way has swallowed it.
+            // A writeObject method swallowed the exception.
             throw refusal;
         }
     }
@@ -92,7 +92,7 @@ final class GraphWriter extends ObjectOutputStream {
         if (type.isArray() && Array.getLength(object) > GraphLimits.ARRAY_LENGTH) {
             throw GraphLimits.exceeded("more array elements", GraphLimits.ARRAY_LENGTH);
         }
-        unfolding.beforeWriting(object);
+        expansionLimit.beforeWriting(object);
         references += REFERENCE_FIELDS.get(type) + GraphExpansionLimit.elementsIn(object);
         if (references > GraphLimits.REFERENCES) {
             throw GraphLimits.exceeded("more references", GraphLimits.REFERENCES);
@@ -102,14 +102,14 @@ final class GraphWriter extends ObjectOutputStream {
             if (depth > depthLimit.written()) {
                 throw depthLimit.exceeded();
             }
-            // Each object adds a level at most, so the limit cannot be passed any sooner.
+            // Each object adds at most one level, so the limit cannot be exceeded sooner.
             objectsBeforeDepthCheck = Math.max(depthLimit.stride(), depthLimit.written() - depth + 1);
         }
     }
 
     /**
-     * The stream knows how deep it is but does not tell. Should a JDK name its method otherwise, this counts
-     * none and the limit holds when reading only.
+     * Counts stack frames, because ObjectOutputStream does not expose its depth. If a JDK renames the method, this
+     * returns 0 and the limit is enforced only on read.
      */
     private static int depth() {
         return StackWalker.getInstance()

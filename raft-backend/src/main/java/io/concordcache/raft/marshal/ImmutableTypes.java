@@ -21,7 +21,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.regex.Pattern;
 
-/** Classes of which one decoded instance may be shared by many readers. */
+/** Identifies classes whose decoded instances may be shared between readers. */
 public final class ImmutableTypes {
     private static final Set<Class<?>> FURTHER = Set.of(
             String.class,
@@ -52,14 +52,14 @@ public final class ImmutableTypes {
     };
 
     /**
-     * Whether instances of exactly this class never change: strings, boxed types, numbers, {@code java.time},
-     * enums, and records of nothing else.
+     * Returns whether instances of exactly this class are immutable: strings, boxed types, numbers, {@code java.time},
+     * enums, and records of only these.
      */
     static boolean contains(Class<?> type) {
         return KNOWN.get(type);
     }
 
-    /** Whether the object is an enum constant, or a value of the JDK that never changes and holds no object of the application. */
+    /** Returns whether the object is an enum constant, or an immutable JDK value that holds no application object. */
     public static boolean isLeaf(Object object) {
         if (object instanceof String || object instanceof Enum) {
             return true;

@@ -19,14 +19,13 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells which classes can serve as keys: those of which {@link StandardMarshaller} gives equal bytes for
- * equal instances.
+ * Identifies stable key classes, for which {@link StandardMarshaller} encodes equal instances as equal bytes.
  *
- * <p>Equality is taken to compare the fields, as it does for records; nobody can see what an {@code equals}
- * method that was written by hand does. For any thread; judged once per class.
+ * <p>Assumes that equality compares the fields, as it does for records; custom {@code equals} methods are not analyzed.
+ * Thread-safe; results are cached per class.
  */
 public final class KeyTypes {
-    /** What may be written as a back reference without the bytes telling who was the same instance as whom. */
+    /** Classes whose equal instances are merged on write, so that back references do not depend on object identity. */
     private static final Set<Class<?>> UNIFIABLE = Set.of(
             String.class,
             Boolean.class,
@@ -49,10 +48,10 @@ public final class KeyTypes {
     };
 
     /**
-     * Whether any two equal instances of exactly this class have the same bytes. Strings, boxed types,
-     * numbers, {@code java.time}, enums: yes. Records of these, and classes with plain default serialization
-     * of such fields: yes. Hash collections, whose order is anything, and other collections, where a list
-     * equals one of another class: no. Arrays, equal only to themselves: no.
+     * Returns whether all equal instances of exactly this class have the same bytes. True for strings, boxed types,
+     * numbers, {@code java.time}, enums, records of these, and classes with default serialization of such fields. False
+     * for hash collections (arbitrary order), other collections (a list equals one of another class) and arrays
+     * (identity equality).
      */
     public static boolean equalKeysGiveEqualBytes(Class<?> type) {
         return STABLE.get(type);
@@ -70,9 +69,9 @@ public final class KeyTypes {
     };
 
     /**
-     * Whether instances of exactly this class never change and are {@code equals} if and only if {@link
-     * StandardMarshaller} gives them equal bytes, so that an instance may stand for its bytes. Not of records, whose
-     * {@code equals} may be written by hand.
+     * Returns whether instances of exactly this class are immutable, and are equal if and only if
+     * {@link StandardMarshaller} gives them equal bytes, so that an instance can substitute for its bytes. False for
+     * records, which may override {@code equals}.
      */
     public static boolean equalsAsStored(Class<?> type) {
         return EQUAL_AS_STORED.get(type);
@@ -86,8 +85,8 @@ public final class KeyTypes {
     };
 
     /**
-     * Whether all that Java serialization writes of equal instances is equal. Not if there is a constant among the fields:
-     * a text beside it that is the very instance of its name is written as a reference to it.
+     * Returns whether equal instances always serialize to identical bytes. False if a field holds an enum constant: a
+     * string that is the same instance as the constant's name is written as a back reference.
      */
     public static boolean hasOneForm(Class<?> type) {
         return ONE_FORM.get(type);
@@ -135,15 +134,15 @@ public final class KeyTypes {
                 || (builtIn != null && !builtIn.isArray());
     }
 
-    /** Written by Java serialization as a single object with no other in it. */
+    /** Returns whether Java serialization writes the type as a single object without nested objects. */
     private static boolean isSimplySerialized(Class<?> type) {
         return type.getPackageName().equals("java.time") || type == Currency.class;
     }
 
     /**
-     * Default serialization of fields whose types leave no choice. It writes an object that it met before as
-     * a back reference: harmless where equal objects are unified, and elsewhere only if the graph has no two
-     * fields of one type.
+     * Returns whether the class uses default serialization and its field types are exact and stable. A repeated object
+     * is written as a back reference, which is harmless for types whose equal instances are merged; any other type may
+     * occur only once in the graph.
      */
     private static boolean isStablySerialized(Class<?> type, Set<Class<?>> once) {
         if (JdkClasses.isJdk(type) || !once.add(type)) {

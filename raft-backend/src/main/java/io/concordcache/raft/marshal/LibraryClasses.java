@@ -5,14 +5,14 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
- * Data of libraries that are in wide use and whose code is more than {@link io.concordcache.raft.marshal.inspect.DeserializationAnalyzer} follows: collections, dates, pages,
- * and who has logged in.
- * Such packages are there to hold data: what is read of them makes collections, numbers and dates, and calls {@code equals},
- * {@code hashCode} and {@code compareTo} of what it holds, as the collections of the JDK do.
+ * Lists data classes of widely used libraries whose code is too complex for
+ * {@link io.concordcache.raft.marshal.inspect.DeserializationAnalyzer}: collections, dates, pages and authentication
+ * tokens. Deserializing them creates collections, numbers and dates, and calls {@code equals}, {@code hashCode} and
+ * {@code compareTo} on their elements, as JDK collections do.
  */
 public final class LibraryClasses {
     private static final ClassPatterns PATTERNS = new ClassPatterns(List.of(
-            "com.fasterxml.jackson.databind.node.NodeSerialization", // what all nodes are written as: their text
+            "com.fasterxml.jackson.databind.node.NodeSerialization", // the serialized form of every node: its JSON text
             "com.google.protobuf.GeneratedMessageLite$SerializedForm", // a message's class and its bytes
             "io.vavr.collection.*",
             "io.vavr.control.*",
@@ -42,7 +42,7 @@ public final class LibraryClasses {
             "org.springframework.security.oauth2.jwt.Jwt",
             "tools.jackson.databind.node.NodeSerialization"));
 
-    /** Those of packages that also have classes which hold functions, and call them. */
+    /** Individual classes from packages that also contain classes that hold and call functions. */
     private static final Pattern NAMES = Pattern.compile("io\\.vavr\\.Tuple\\d?|com\\.google\\.common\\."
             + "(base\\.(Absent|Optional|Present)"
             + "|collect\\.(\\w*Immutable\\w*"
@@ -52,13 +52,13 @@ public final class LibraryClasses {
             + "|Ordering|NaturalOrdering|ReverseNaturalOrdering|ReverseOrdering|NullsFirstOrdering|NullsLastOrdering)"
             + "(\\$\\w+)?)");
 
-    /** The generated messages of protobuf, which a stream names in their serialized form. */
+    /** The base classes of generated protobuf messages, whose names appear in the serialized form. */
     private static final Set<String> MESSAGES = Set.of(
             "com.google.protobuf.GeneratedMessage",
             "com.google.protobuf.GeneratedMessageLite",
             "com.google.protobuf.GeneratedMessageV3");
 
-    /** Guava's; only its own package can extend them. */
+    /** Guava's base classes, which only their own package can extend. */
     private static final Set<String> IMMUTABLE_COLLECTIONS =
             Set.of("com.google.common.collect.ImmutableCollection", "com.google.common.collect.ImmutableMap");
 
@@ -66,7 +66,7 @@ public final class LibraryClasses {
         return PATTERNS.matches(type) || NAMES.matcher(type.getName()).matches() || extendsAny(type, MESSAGES);
     }
 
-    /** Whether it is a collection or map that never changes, although it has fields that are not final. */
+    /** Returns whether the class is an immutable collection or map despite its non-final fields. */
     public static boolean isImmutableCollection(Class<?> type) {
         return extendsAny(type, IMMUTABLE_COLLECTIONS);
     }

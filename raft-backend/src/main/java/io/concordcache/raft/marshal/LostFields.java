@@ -10,8 +10,9 @@ import java.lang.reflect.Modifier;
 import org.slf4j.Logger;
 
 /**
- * What Java serialization leaves out without a word: the fields of a superclass that is not {@link Serializable}. Not those
- * that are final, which are made by its constructor as a rule (loggers, locks), and not where a class writes for itself.
+ * Warns about fields that Java serialization silently omits: those of a superclass that is not {@link Serializable}.
+ * Ignores final fields, which the constructor usually initializes (loggers, locks), and classes with their own
+ * {@code writeObject}.
  */
 final class LostFields {
     private static final Logger LOG = Log.of(LostFields.class);
@@ -29,7 +30,7 @@ final class LostFields {
 
     private LostFields() {}
 
-    /** Warns, once for each class, if objects of it are read without some of their fields. JSR-107 has them stored all the same. */
+    /** Logs one warning per class whose instances lose fields. JSR-107 requires them to be stored anyway. */
     static void warnOf(Class<?> type) {
         var unused = WARNED.get(type);
     }
@@ -51,9 +52,9 @@ final class LostFields {
         for (Class<?> each = parent; each != null && !JdkClasses.isJdk(each); each = each.getSuperclass()) {
             for (Field field : each.getDeclaredFields()) {
                 if ((field.getModifiers() & (Modifier.STATIC | Modifier.TRANSIENT | Modifier.FINAL)) == 0) {
-                    return "objects of class " + type.getName() + " come out of a cache without their field "
-                            + field.getName() + ", for their superclass " + each.getName()
-                            + " does not implement java.io.Serializable; let it, or make the field transient";
+                    return "objects of class " + type.getName() + " are read from a cache without their field "
+                            + field.getName() + ", because their superclass " + each.getName()
+                            + " does not implement java.io.Serializable; implement it, or make the field transient";
                 }
             }
         }

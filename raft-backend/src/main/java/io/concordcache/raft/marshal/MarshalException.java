@@ -3,16 +3,16 @@ package io.concordcache.raft.marshal;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A key or value could not become bytes, or bytes could not become an object. Nothing was stored or
- * changed; trying again without changing the class, the bytes or a setting fails again.
+ * Thrown when a key or value cannot be serialized or deserialized. Nothing was stored or changed; a retry fails again
+ * unless the class, the bytes or a setting changes.
  */
 public final class MarshalException extends RuntimeException {
     private static final long serialVersionUID = 1L;
-    private static final int LONGEST_NAME = 200;
+    private static final int MAX_NAME_LENGTH = 200;
 
     private enum Kind {
         OTHER,
-        /** A class is not admitted. */
+        /** The class filter rejected a class. */
         REFUSAL,
         OF_OTHER_VERSION
     }
@@ -32,33 +32,38 @@ public final class MarshalException extends RuntimeException {
         this.kind = kind;
     }
 
-    /** A class is not admitted. */
+    /** Returns an exception for a class that the filter rejects. */
     static MarshalException refusal(String message) {
         return new MarshalException(message, null, Kind.REFUSAL);
     }
 
-    /** Whether it is for a class that is not admitted. */
+    /** Returns whether the class filter caused this exception. */
     boolean isRefusal() {
         return kind == Kind.REFUSAL;
     }
 
-    /** Bytes that another version of the class wrote, for all that is known; caches take such a value for absent. */
+    /**
+     * Returns an exception for bytes that were probably written by another version of the class. Caches treat such a
+     * value as absent.
+     *
+     * @param cause may be null
+     */
     public static MarshalException ofOtherVersion(String message, @Nullable Throwable cause) {
         return new MarshalException(message, cause, Kind.OF_OTHER_VERSION);
     }
 
-    /** Whether it was made by {@link #ofOtherVersion(String, Throwable)}. */
+    /** Returns whether this exception was created by {@link #ofOtherVersion(String, Throwable)}. */
     public boolean isOfOtherVersion() {
         return kind == Kind.OF_OTHER_VERSION;
     }
 
-    /** A name out of foreign bytes, fit for a message: short, and without control characters. */
+    /** Makes a name from untrusted bytes safe for a message by truncating it and replacing control characters. */
     static String printable(String name) {
         StringBuilder shown = new StringBuilder();
-        for (int i = 0; i < Math.min(name.length(), LONGEST_NAME); i++) {
+        for (int i = 0; i < Math.min(name.length(), MAX_NAME_LENGTH); i++) {
             char c = name.charAt(i);
             shown.append(Character.isISOControl(c) || Character.isSurrogate(c) ? '?' : c);
         }
-        return name.length() > LONGEST_NAME ? shown + "..." : shown.toString();
+        return name.length() > MAX_NAME_LENGTH ? shown + "..." : shown.toString();
     }
 }

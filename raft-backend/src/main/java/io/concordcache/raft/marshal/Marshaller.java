@@ -1,40 +1,39 @@
 package io.concordcache.raft.marshal;
 
 /**
- * Turns keys and values into bytes and back; the extension point for formats of the user's own.
+ * Converts keys and values to and from bytes. Implement it to use a custom format.
  *
- * <p>Called by many threads at once, on the thread of whoever uses the cache. Implementations keep no
- * state per call, never block on the network, and hold no reference to what they were given.
+ * <p>Implementations must be thread-safe: they are called concurrently, on the threads that use the cache. They must
+ * not keep per-call state, block on the network, or retain their arguments.
  *
- * <p><b>Equal keys give equal bytes.</b> The store compares keys by their bytes. Two keys that are
- * {@code equals} but differ in their bytes are two entries, and one will never be found by the other.
- * Values are free of this rule.
+ * <p><b>Equal keys must produce equal bytes.</b> The store compares keys by their bytes, so two keys that are
+ * {@code equals} but encode differently are separate entries, and neither finds the other. This rule does not apply to
+ * values.
  */
 public interface Marshaller {
 
     /**
-     * Encodes one key or value.
+     * Encodes a key or value.
      *
      * @param value never null
-     * @return bytes that nobody else holds
+     * @return a new array that the caller owns
      * @throws MarshalException if the object cannot be written, or could not be read back
      */
     byte[] marshal(Object value);
 
     /**
-     * Decodes what {@link #marshal} wrote, here or in another process, perhaps of another version.
+     * Decodes bytes written by {@link #marshal}, possibly in another process or by another version.
      *
-     * @param bytes never null; not changed and not kept
-     * @return an instance that nobody else holds, unless its class is {@linkplain #isImmutable immutable};
-     *     never null
-     * @throws MarshalException if the bytes are damaged, of an unknown format or of a class that is
-     *     refused or missing; no other exception, whatever the bytes
+     * @param bytes never null; must not be modified or retained
+     * @return a new instance, or possibly a shared one if its class is {@linkplain #isImmutable immutable}; never null
+     * @throws MarshalException if the bytes are corrupt, have an unknown format, or name a rejected or missing class;
+     *     no input may cause any other exception
      */
     Object unmarshal(byte[] bytes);
 
     /**
-     * Tells whether one decoded instance of exactly this class may be handed to many readers. When in
-     * doubt the answer is no: it costs one decoding per read, a wrong yes breaks store-by-value.
+     * Returns whether a decoded instance of exactly this class may be shared between readers. Return false if in doubt:
+     * that costs one decoding per read, whereas a wrong true breaks store-by-value.
      */
     default boolean isImmutable(Class<?> type) {
         return false;

@@ -18,11 +18,11 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The components of one record class, how to read them and how to make a record of them.
+ * Reads the components of one record class and creates its instances.
  *
- * <p>Records of plain data are written by this rather than by Java serialization: it is shorter, and equal
- * records give equal bytes. The names of the components are stored, so that versions of a class that added or
- * removed a component read each other; what is missing becomes null, zero or false, as in serialization.
+ * <p>Plain data records are encoded with this class instead of Java serialization: the result is shorter, and equal
+ * records produce equal bytes. Component names are stored, so versions of a class that add or remove a component remain
+ * compatible; a missing component becomes null, zero or false, as in Java serialization.
  */
 public final class RecordShape {
     private static final ClassValue<Optional<RecordShape>> SHAPES = new ClassValue<>() {
@@ -45,7 +45,7 @@ public final class RecordShape {
     private final byte[] header;
     private final int[] inOrder;
     private final Class<?>[] types;
-    /** One instance, so that a stream has it once. */
+    /** A single instance, so that a stream contains it only once. */
     private final String[] writtenNames;
 
     private RecordShape(Class<?> type) throws ReflectiveOperationException {
@@ -61,7 +61,7 @@ public final class RecordShape {
         for (int i = 0; i < components.length; i++) {
             Class<?> component = components[i].getType();
             defaults[i] = component.isPrimitive() ? Array.get(Array.newInstance(component, 1), 0) : null;
-            // The field and not the accessor, which may be overridden to return something else.
+            // Read the field, since the accessor may be overridden.
             Field field = type.getDeclaredField(names.get(i));
             field.setAccessible(true);
             getters[i] = lookup.unreflectGetter(field).asType(MethodType.methodType(Object.class, Object.class));
@@ -74,12 +74,12 @@ public final class RecordShape {
         this.inOrder = IntStream.range(0, components.length).toArray();
     }
 
-    /** The shape of a record class, or null if reflection may not reach into it. */
+    /** Returns the shape of a record class, or null if the class is not accessible by reflection. */
     public static @Nullable RecordShape of(Class<?> type) {
         return SHAPES.get(type).orElse(null);
     }
 
-    /** Whether all components are of types that have an encoding of their own. */
+    /** Returns whether all component types have a compact encoding. */
     boolean isPlainData() {
         return plainData;
     }
@@ -88,17 +88,17 @@ public final class RecordShape {
         return names.size();
     }
 
-    /** 0, 1, 2 and so on: each component in its own place. */
+    /** Returns the identity mapping 0, 1, 2, ... of component positions. */
     int[] inOrder() {
         return inOrder;
     }
 
-    /** Class name, number of components and their names: what the encoding begins with, after the tag. */
+    /** Returns the header that follows the tag: the class name, the component count and the component names. */
     byte[] headerBytes() {
         return header;
     }
 
-    /** The position of the component of this name, or -1. */
+    /** Returns the position of the named component, or -1. */
     int indexOf(String name) {
         return names.indexOf(name);
     }
@@ -114,7 +114,7 @@ public final class RecordShape {
         }
     }
 
-    /** Components that were not stored, to be overwritten by those that were. */
+    /** Returns a new array of default component values, to be overwritten with the stored ones. */
     public @Nullable Object[] defaults() {
         return defaults.clone();
     }
@@ -131,13 +131,13 @@ public final class RecordShape {
             throw e;
         } catch (Throwable e) {
             throw MarshalException.ofOtherVersion(
-                    "record " + type.getName() + " could not be made of its stored components " + names
+                    "record " + type.getName() + " could not be created from its stored components " + names
                             + "; was it written by another version of the class?",
                     e);
         }
     }
 
-    /** A record as its class, the names of its components, and their values: what {@link StoredForm} has serialized. */
+    /** Returns the record's class, component names and component values, which {@link StoredForm} serializes. */
     Object[] parts(Object instance) {
         @Nullable Object[] values = new Object[size()];
         for (int i = 0; i < values.length; i++) {
@@ -147,7 +147,7 @@ public final class RecordShape {
         return new Object[] {type, writtenNames, values};
     }
 
-    /** The record of which these are the {@link #parts}, perhaps of another version of its class. */
+    /** Recreates a record from its {@link #parts}, which another version of the class may have written. */
     static Object ofParts(@Nullable Object parts) {
         if (!(parts instanceof Object[] all
                 && all.length == 3
@@ -155,11 +155,11 @@ public final class RecordShape {
                 && all[1] instanceof String[] names
                 && all[2] instanceof Object[] values
                 && names.length == values.length)) {
-            throw new MarshalException("the bytes are damaged: parts of a record are missing");
+            throw new MarshalException("the bytes are corrupt: a stored record is incomplete");
         }
         RecordShape shape = type.isRecord() ? of(type) : null;
         if (shape == null) {
-            throw MarshalException.ofOtherVersion("a record was stored, but here " + type + " is none", null);
+            throw MarshalException.ofOtherVersion("a record was stored, but " + type + " is not a record in this JVM", null);
         }
         @Nullable Object[] components = shape.defaults();
         for (int i = 0; i < names.length; i++) {

@@ -14,17 +14,20 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
- * Finds all classes that a key or value is refused for. The filter stops at the first; who allows one at a time starts his
- * application as often as there are classes.
+ * Collects all classes in a key or value that the filter rejects. The filter stops at the first, which would force the
+ * user to restart the application once per class.
  */
 final class RejectedClassCollector {
-    /** Objects, or bytes of classes' names, that are looked at; what is found by then is told. */
-    private static final int MOST_OBJECTS = 100_000;
+    /** The maximum number of objects to visit; the classes found until then are reported. */
+    private static final int MAX_OBJECTS = 100_000;
 
-    private static final int MOST_NAMES = 100;
+    private static final int MAX_NAMES = 100;
     private static final Pattern PRIMITIVES = Pattern.compile("\\[+[BCDFIJSZ]");
 
-    /** The same failure, or, if it is for a class that is not admitted, one that names all of them. */
+    /**
+     * Returns an exception that names all rejected classes if {@code first} is a filter rejection, otherwise
+     * {@code first}.
+     */
     static MarshalException complete(MarshalException first, Object value, ClassFilter filter) {
         if (!first.isRefusal()) {
             return first;
@@ -33,12 +36,12 @@ final class RejectedClassCollector {
         try (ObjectOutputStream out = writer.stream()) {
             out.writeObject(value);
         } catch (IOException | RuntimeException | StackOverflowError e) {
-            // What was found before counts.
+            // Report the classes found so far.
         }
         return of(writer.refused, first);
     }
 
-    /** The same of a value's bytes; makes no object of any class that they name. */
+    /** Does the same for serialized bytes, without instantiating any class that they name. */
     static MarshalException complete(MarshalException first, byte[] bytes, ClassFilter filter, ClassResolver resolver) {
         if (!first.isRefusal() || bytes[0] != Tag.SERIALIZED) {
             return first;
@@ -47,7 +50,7 @@ final class RejectedClassCollector {
         try (Names in = new Names(bytes, names)) {
             var unused = in.readObject();
         } catch (IOException | ClassNotFoundException | RuntimeException | StackOverflowError e) {
-            // No class is resolved, so there is always one missing.
+            // Expected, since no class is resolved.
         }
         Set<Class<?>> refused = new LinkedHashSet<>();
         ClassFilter.Pass pass = filter.pass();
@@ -55,7 +58,7 @@ final class RejectedClassCollector {
             try {
                 pass.collect(resolver.resolve(name), refused);
             } catch (MarshalException e) {
-                // There is no such class here: that is told when the others are allowed.
+                // A missing class is reported once the others are allowed.
             }
         }
         return of(refused, first);
@@ -64,10 +67,10 @@ final class RejectedClassCollector {
     private static MarshalException of(Collection<Class<?>> refused, MarshalException first) {
         return refused.size() < 2
                 ? first
-                : ClassFilter.refused(refused.stream().limit(MOST_NAMES).toList());
+                : ClassFilter.refused(refused.stream().limit(MAX_NAMES).toList());
     }
 
-    /** What is written goes nowhere. */
+    /** Collects rejected classes by serializing to a null stream. */
     private static final class Writer {
         private final Set<Class<?>> refused = new LinkedHashSet<>();
         private final ClassFilter.Pass pass;
@@ -90,8 +93,8 @@ final class RejectedClassCollector {
 
                 @Override
                 protected Object replaceObject(Object object) throws IOException {
-                    if (++objects > MOST_OBJECTS) {
-                        throw new IOException("enough");
+                    if (++objects > MAX_OBJECTS) {
+                        throw new IOException("object limit reached");
                     }
                     Object stored = StoredForm.of(object, pass);
                     if (!(stored instanceof Serializable)) {
@@ -104,7 +107,7 @@ final class RejectedClassCollector {
         }
     }
 
-    /** A stream of which nothing becomes an object but strings and arrays of numbers. */
+    /** Collects the class names in a stream, instantiating only strings and primitive arrays. */
     private static final class Names extends ObjectInputStream {
         private final Set<String> names;
 
@@ -112,7 +115,7 @@ final class RejectedClassCollector {
             super(new ByteArrayInputStream(bytes, 1, bytes.length - 1));
             this.names = names;
             setObjectInputFilter(info -> info.depth() > DepthLimit.CLASSIC.read()
-                            || info.references() > MOST_OBJECTS
+                            || info.references() > MAX_OBJECTS
                             || info.arrayLength() > bytes.length
                     ? ObjectInputFilter.Status.REJECTED
                     : ObjectInputFilter.Status.ALLOWED);

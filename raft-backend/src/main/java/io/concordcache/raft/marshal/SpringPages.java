@@ -6,8 +6,8 @@ import java.lang.reflect.InvocationTargetException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@code Pageable.unpaged()} of Spring Data, which is part of each {@code new PageImpl<>(list)} and has no serialized form.
- * By reflection, since applications without Spring have no such class.
+ * Supports Spring Data's {@code Pageable.unpaged()}, which every {@code new PageImpl<>(list)} contains but which is not
+ * serializable. Uses reflection, since Spring is optional.
  */
 final class SpringPages {
     private static final String PACKAGE = "org.springframework.data.domain.";
@@ -16,7 +16,7 @@ final class SpringPages {
         return object.getClass().getName().equals(PACKAGE + "Unpaged");
     }
 
-    /** By what all there is was sorted. */
+    /** Returns the {@code Sort} of an unpaged instance. */
     static Object sortOf(Object unpaged) {
         ClassLoader loader = unpaged.getClass().getClassLoader();
         try {
@@ -26,7 +26,7 @@ final class SpringPages {
         }
     }
 
-    /** The one of the application whose class the sort is of. */
+    /** Returns an unpaged instance with this sort, using the sort's class loader. */
     static Object unpaged(Object sort) {
         ClassLoader loader = sort.getClass().getClassLoader();
         try {
@@ -34,7 +34,7 @@ final class SpringPages {
                     .getMethod("unpaged", type("Sort", loader))
                     .invoke(null, sort));
         } catch (InvocationTargetException | IllegalArgumentException e) {
-            throw new MarshalException("the bytes are damaged: a page without a sort", e);
+            throw new MarshalException("the bytes are corrupt: a page without a sort", e);
         } catch (ReflectiveOperationException e) {
             throw MarshalException.ofOtherVersion("a page was stored by another version of Spring Data: " + e, e);
         }

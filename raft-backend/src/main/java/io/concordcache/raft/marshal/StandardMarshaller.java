@@ -12,16 +12,15 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The marshaller that is used unless another is configured.
+ * The default marshaller.
  *
- * <p>Strings, boxed types, common numbers, {@code java.time}, arrays of bytes, ints, longs and strings,
- * enums, and records made of these have short encodings of their own; a record need not be
- * {@code Serializable} for that. Everything else is written by Java serialization. Equal keys of such
- * classes may have different bytes, of which {@link io.concordcache.raft.marshal.key.KeyMarshaller} makes one form.
+ * <p>Strings, boxed types, common numbers, {@code java.time}, arrays of bytes, ints, longs and strings, enums, and
+ * records of these have compact encodings; such a record need not be {@code Serializable}. Everything else uses Java
+ * serialization, which may give equal keys different bytes; caches convert those keys to a canonical form.
  *
- * <p>Optional values, paths and URLs are written in a {@linkplain StoredForm form} of their own, parts and views of collections
- * as collections. Only classes that the {@link ClassFilter} admits are written or read, within limits: a depth,
- * 1,000,000 references, 16 Mi elements of one array. For any thread; does not block.
+ * <p>Optionals, paths and URLs are written in a substitute form, and collection views as ordinary collections. Only
+ * classes that the {@link ClassFilter} allows are written or read, within these limits: a maximum depth, 1,000,000
+ * references, and 16 Mi elements per array. Thread-safe and non-blocking. Arguments must not be null.
  */
 public final class StandardMarshaller implements Marshaller {
     /** The default of the setting {@code serialization.max-depth}; it fits on a thread's default stack. */
@@ -34,20 +33,20 @@ public final class StandardMarshaller implements Marshaller {
     private final DepthLimit depthLimit;
 
     /**
-     * Writes objects that are nested up to 90 deep, which every release reads.
+     * Creates a marshaller that writes objects nested up to 90 levels deep, which every release can read.
      *
      * @param filter the classes that may be written and read
-     * @param loader finds the classes when reading: that of the application whose objects these are
+     * @param loader the application's class loader, used to resolve classes on read
      */
     public StandardMarshaller(ClassFilter filter, ClassLoader loader) {
         this(filter, loader, DepthLimit.CLASSIC.written());
     }
 
     /**
-     * As {@link #StandardMarshaller(ClassFilter, ClassLoader)} with another limit.
+     * Like {@link #StandardMarshaller(ClassFilter, ClassLoader)}, with a custom depth limit.
      *
-     * @param maxDepth how many objects may be nested in each other; readers need at least the same
-     * @throws IllegalArgumentException if it is less than 1
+     * @param maxDepth the maximum nesting depth; readers need at least the same limit
+     * @throws IllegalArgumentException if {@code maxDepth} is less than 1
      */
     public StandardMarshaller(ClassFilter filter, ClassLoader loader, int maxDepth) {
         this(filter, new ClassResolver(loader, filter.declared()), new DepthLimit(maxDepth));
@@ -60,7 +59,7 @@ public final class StandardMarshaller implements Marshaller {
     }
 
     /**
-     * A marshaller like this one whose filter has further declared types.
+     * Returns a copy of this marshaller whose filter has additional declared types.
      *
      * @param types not null
      */
@@ -69,7 +68,10 @@ public final class StandardMarshaller implements Marshaller {
         return new StandardMarshaller(wider, resolver.declaring(wider.declared()), depthLimit);
     }
 
-    /** For a part of a key that this JVM has made, whose class the filter may admit only within the whole. */
+    /**
+     * Returns a copy without a filter, for a component of a locally created key whose class the filter may allow only
+     * within the whole key.
+     */
     StandardMarshaller unfiltered() {
         return new StandardMarshaller(UNFILTERED, resolver, depthLimit);
     }
@@ -80,7 +82,7 @@ public final class StandardMarshaller implements Marshaller {
         return value instanceof String text ? StringCodec.encode(text) : marshal(value, part -> {});
     }
 
-    /** @param parts is given each record and each serialized object */
+    /** @param parts receives each record and each serialized object */
     byte[] marshal(Object value, Consumer<Object> parts) {
         try {
             return encode(value, filter.pass(), parts, 1);
@@ -97,7 +99,7 @@ public final class StandardMarshaller implements Marshaller {
     @Override
     public Object unmarshal(byte[] bytes) {
         if (bytes.length == 0) {
-            throw new MarshalException("the bytes are damaged: there are none");
+            throw new MarshalException("the bytes are corrupt: the input is empty");
         }
         if (StringCodec.isString(bytes[0])) {
             return StringCodec.decode(bytes, 0, bytes.length);
@@ -105,7 +107,7 @@ public final class StandardMarshaller implements Marshaller {
         try {
             return decode(bytes, 0, bytes.length, filter.pass(), 1);
         } catch (MarshalException e) {
-            // A class that was renamed or dropped is another version of the application's.
+            // A renamed or removed class indicates another version of the application.
             throw e.getCause() instanceof ClassNotFoundException
                     ? MarshalException.ofOtherVersion(String.valueOf(e.getMessage()), e.getCause())
                     : RejectedClassCollector.complete(e, bytes, filter, resolver);
@@ -113,7 +115,7 @@ public final class StandardMarshaller implements Marshaller {
             throw MarshalException.ofOtherVersion(DepthLimit.STACK_OVERFLOW, e);
         } catch (RuntimeException | InternalError | LinkageError e) {
             throw MarshalException.ofOtherVersion(
-                    "the bytes are damaged, or of another version of a class: "
+                    "the bytes are corrupt, or from another version of a class: "
                             + MarshalException.printable(e.toString()),
                     e);
         }
@@ -177,7 +179,7 @@ public final class StandardMarshaller implements Marshaller {
             default -> {
                 BuiltIn<?> builtIn = BuiltIn.of(tag);
                 if (builtIn == null) {
-                    throw new MarshalException("the bytes are damaged, or were written by a newer version of Concord or"
+                    throw new MarshalException("the bytes are corrupt, or were written by a newer version of Concord or"
                             + " by another marshaller: unknown tag " + tag);
                 }
                 yield builtIn.decode(body);
@@ -200,12 +202,12 @@ public final class StandardMarshaller implements Marshaller {
         String name = nestedString(bytes, body);
         body.finish();
         if (!type.isEnum()) {
-            throw MarshalException.ofOtherVersion("an enum was stored, but here " + type + " is none", null);
+            throw MarshalException.ofOtherVersion("an enum was stored, but " + type + " is not an enum in this JVM", null);
         }
         return constant(type, name);
     }
 
-    // The name decides the class, and isEnum has been checked; there is no type to be had for it.
+    // The class is known only at run time; the caller has checked isEnum.
     @SuppressWarnings({"unchecked", "rawtypes"})
     private static Object constant(Class<?> type, String name) {
         try {
@@ -260,8 +262,7 @@ public final class StandardMarshaller implements Marshaller {
         RecordShape shape = type.isRecord() ? RecordShape.of(type) : null;
         if (shape == null) {
             throw MarshalException.ofOtherVersion(
-                    "a record was stored, but here " + type
-                            + " is none, or its package is not open to io.concordcache.raft.marshal",
+                    "a record was stored, but " + type + " is not a record in this JVM, or its package is not open to io.concordcache.raft.marshal",
                     null);
         }
         int[] targets = targets(bytes, body, shape, start);
@@ -277,7 +278,7 @@ public final class StandardMarshaller implements Marshaller {
         return shape.create(components);
     }
 
-    /** For each stored component where it belongs in this version of the class, -1 if nowhere. */
+    /** Maps each stored component to its position in this version of the class, or to -1 if it no longer exists. */
     private static int[] targets(byte[] bytes, EncodingReader body, RecordShape shape, int start) {
         byte[] own = shape.headerBytes();
         int ownEnd = start + own.length;
@@ -287,7 +288,7 @@ public final class StandardMarshaller implements Marshaller {
         }
         long count = body.readVarint();
         if (count < 0 || count > body.remaining()) {
-            throw new MarshalException("the bytes are damaged: a record of " + count + " components");
+            throw new MarshalException("the bytes are corrupt: a record of " + count + " components");
         }
         int[] targets = new int[(int) count];
         for (int i = 0; i < targets.length; i++) {
@@ -309,8 +310,7 @@ public final class StandardMarshaller implements Marshaller {
                             ? "class " + owner + " cannot be stored in a cache: it does not implement"
                                     + " java.io.Serializable"
                             : "an object of class " + owner + " cannot be stored in a cache: class " + culprit
-                                    + ", which it refers to, does not implement java.io.Serializable; let it, or make"
-                                    + " the field transient",
+                                    + ", which it refers to, does not implement java.io.Serializable; implement it, or make the field transient",
                     e);
         } catch (IOException e) {
             throw new MarshalException("an object of " + value.getClass() + " could not be written: " + e, e);
@@ -328,7 +328,7 @@ public final class StandardMarshaller implements Marshaller {
                 new GraphReader(new ByteArrayInputStream(bytes, from, end - from), resolver, pass, depthLimit)) {
             Object value = in.readObject();
             if (value == null || in.read() >= 0) {
-                throw new MarshalException("the bytes are damaged: not the stream of one object");
+                throw new MarshalException("the bytes are corrupt: the stream does not contain exactly one object");
             }
             return value;
         } catch (IOException | ClassNotFoundException e) {
@@ -338,7 +338,7 @@ public final class StandardMarshaller implements Marshaller {
                 }
             }
             throw MarshalException.ofOtherVersion(
-                    "the bytes are damaged, or of another version of a class: "
+                    "the bytes are corrupt, or from another version of a class: "
                             + MarshalException.printable(e.toString()),
                     e);
         }
@@ -348,7 +348,7 @@ public final class StandardMarshaller implements Marshaller {
         int length = body.readNestedLength();
         int from = body.skip(length);
         if (length == 0) {
-            throw new MarshalException("the bytes are damaged: a name is missing");
+            throw new MarshalException("the bytes are corrupt: a name is missing");
         }
         return StringCodec.decode(bytes, from, from + length);
     }

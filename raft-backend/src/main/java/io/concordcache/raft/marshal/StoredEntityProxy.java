@@ -10,9 +10,10 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stands in a stream for an uninitialized lazy association of Hibernate: the entity's class and id. It is read as a detached proxy,
- * which knows its id and throws {@code LazyInitializationException} for the rest. Hibernate's own form also lets the bytes choose
- * interfaces, a type with accessors and a session factory to load from. Its name and fields are part of what is stored.
+ * The serialized form of an uninitialized Hibernate lazy association: the entity's class and id. It is read as a
+ * detached proxy, which returns its id and throws {@code LazyInitializationException} for everything else. Hibernate's
+ * own form would also let the bytes choose interfaces, a type with accessors and a session factory to load from. The
+ * name and fields of this class are part of the stored format.
  */
 final class StoredEntityProxy implements Serializable {
     private static final long serialVersionUID = 1;
@@ -26,7 +27,7 @@ final class StoredEntityProxy implements Serializable {
     private final String entityName;
     private final Class<?> entityClass;
 
-    @SuppressWarnings("serial") // as Hibernate has it
+    @SuppressWarnings("serial") // Hibernate declares the id as Object
     private final Object id;
 
     private final @Nullable String idGetter;
@@ -38,12 +39,15 @@ final class StoredEntityProxy implements Serializable {
         this.idGetter = idGetter;
     }
 
-    /** Whether this is what a proxy of Hibernate replaces itself with. */
+    /** Returns whether the object is the serialization replacement of a Hibernate proxy. */
     static boolean isHibernateForm(Object object) {
         return object.getClass().getName().equals(HIBERNATE_FORM);
     }
 
-    /** The stand-in; the argument itself if it is not of an annotated entity, or of an unknown version of Hibernate. */
+    /**
+     * Returns the substitute, or the argument itself if its class is not an annotated entity or the Hibernate version
+     * is unknown.
+     */
     static Object of(Object form) {
         return field(form, "entityName") instanceof String name
                         && field(form, "persistentClass") instanceof Class<?> type
@@ -72,7 +76,7 @@ final class StoredEntityProxy implements Serializable {
     private Object readResolve() {
         if (!isEntity(entityClass)) {
             throw MarshalException.ofOtherVersion(
-                    "a lazy association was stored, but here " + entityClass + " is no entity", null);
+                    "a lazy association was stored, but " + entityClass + " is not an entity in this JVM", null);
         }
         try {
             ClassLoader loader = entityClass.getClassLoader();

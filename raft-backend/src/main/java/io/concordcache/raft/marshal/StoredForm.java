@@ -29,8 +29,9 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stands in a stream for an object that has no serialized form: an optional value, a path of the default file system, a
- * record that is not {@code Serializable}, or what Spring Data has for no page. Its name and fields are part of what is stored.
+ * The serialized substitute for a non-serializable object: an optional, a path of the default file system, a record
+ * that is not {@code Serializable}, or Spring Data's {@code Pageable.unpaged()}. The name and fields of this class are
+ * part of the stored format.
  */
 final class StoredForm implements Serializable {
     private static final long serialVersionUID = 1;
@@ -41,12 +42,18 @@ final class StoredForm implements Serializable {
     private static final byte OPTIONAL_DOUBLE = 4;
     private static final byte PATH = 5;
     private static final byte RECORD = 6;
-    /** One object in an array of its type: what else equals it in a key cannot take its place. */
+    /**
+     * An object wrapped in an array of its type, so that key canonicalization cannot replace it with an equal object of
+     * another class.
+     */
     private static final byte OF_TYPE = 7;
-    /** Its sort: the page of Spring Data that holds all there is. */
+    /** Spring Data's {@code Pageable.unpaged()}; the content is its sort. */
     private static final byte UNPAGED = 8;
 
-    /** What the JDK compares by content, whatever the class, and types that take all of a kind. */
+    /**
+     * The types that the JDK compares by content regardless of class, and the general types that accept any of their
+     * implementations.
+     */
     private static final List<Class<?>> COMPARED = List.of(Collection.class, Map.class, Map.Entry.class, Date.class);
 
     private static final Set<Class<?>> GENERAL =
@@ -61,8 +68,8 @@ final class StoredForm implements Serializable {
     }
 
     /**
-     * What is written for an object: mostly itself. A part or a view of a collection of the JDK, which has no serialized form
-     * and is of a class that no field can name, becomes a collection of what it shows.
+     * Returns the object to serialize, usually the argument itself. A non-serializable view of a JDK collection, whose
+     * class no field can declare, is replaced by a copy of its contents.
      */
     static Object of(Object object, ClassFilter.Pass pass) {
         if (StoredEntityProxy.isHibernateForm(object)) {
@@ -88,7 +95,10 @@ final class StoredForm implements Serializable {
         return isView(object.getClass()) ? shownBy(object) : object;
     }
 
-    /** What is written for a component of a record: itself, unless it has to be of a class that a key does not keep. */
+    /**
+     * Returns the object to serialize for a record component: the value itself, unless the declared type is one that
+     * key canonicalization does not preserve.
+     */
     static Object ofDeclared(Class<?> type, Object value) {
         if (!JdkClasses.isHarmless(type)
                 || GENERAL.contains(type)
@@ -134,7 +144,7 @@ final class StoredForm implements Serializable {
             case UNPAGED -> SpringPages.unpaged(requireNonNull(content));
             default ->
                 throw new MarshalException(
-                        "the bytes are damaged, or were written by a newer version of Concord: unknown" + " form "
+                        "the bytes are corrupt, or were written by a newer version of Concord: unknown" + " form "
                                 + kind);
         };
     }

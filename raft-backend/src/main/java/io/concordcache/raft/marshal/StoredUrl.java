@@ -14,18 +14,18 @@ import java.net.URLStreamHandler;
 import java.nio.ByteBuffer;
 
 /**
- * Stands in a stream for a {@code java.net.URL}, which asks the name server for its host when it is hashed or compared, as a
- * set does that is read. The URL that comes back does not, until all of the object is there; from then on it is like any other.
- * Its name and fields are part of what is stored.
+ * The serialized substitute for a {@code java.net.URL}. Hashing or comparing a URL, as a set does during
+ * deserialization, resolves its host in DNS. The deserialized URL avoids that until the whole object graph has been
+ * read, and then behaves normally. The name and fields of this class are part of the stored format.
  */
 final class StoredUrl implements Serializable {
     private static final long serialVersionUID = 1;
 
-    /** As the JDK has it: not hashed yet. */
+    /** The JDK's marker for a hash that has not been computed. */
     private static final int NO_HASH = -1;
 
     private final String text;
-    /** What the URL was hashed to where it was written, so that a set there is the same set here. */
+    /** The URL's hash at the writer, so that a set has the same elements after deserialization. */
     private final int hash;
 
     private transient Handler handler = new Handler(NO_HASH);
@@ -40,8 +40,8 @@ final class StoredUrl implements Serializable {
     }
 
     /**
-     * To ask the URL would have it look for its host, so this asks its serialized form, whose first values are the hash and the
-     * port (Serialized Form of the JDK), behind the description of the class and its absent parent.
+     * Reads the cached hash from the URL's serialized form, since {@code hashCode} would resolve the host. The hash and
+     * the port are the first values after the class descriptor and its null superclass (see the JDK's Serialized Form).
      */
     private static int knownHash(URL url) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
@@ -67,7 +67,7 @@ final class StoredUrl implements Serializable {
         return new URL(null, text, handler);
     }
 
-    /** Leaves all to a URL of the same text that has the handler of its protocol. */
+    /** Delegates to a URL with the same text and the protocol's standard handler. */
     private static final class Handler extends URLStreamHandler {
         private final int hash;
         private volatile boolean reading = true;
@@ -85,7 +85,7 @@ final class StoredUrl implements Serializable {
             try {
                 return new URL(url.toExternalForm());
             } catch (MalformedURLException e) {
-                throw new IllegalStateException("a URL was read that is none: " + url, e);
+                throw new IllegalStateException("a deserialized URL is malformed: " + url, e);
             }
         }
 
@@ -93,7 +93,7 @@ final class StoredUrl implements Serializable {
         protected void parseURL(URL url, String text, int start, int end) {
             URL parsed;
             try {
-                // One that is relative to such a URL begins as a copy of it.
+                // A URL created relative to a deserialized one starts as a copy of it.
                 parsed = url.getPath() == null ? new URL(text) : new URL(usual(url), text);
             } catch (MalformedURLException e) {
                 throw new IllegalArgumentException(e.getMessage(), e);

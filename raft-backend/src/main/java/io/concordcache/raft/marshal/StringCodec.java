@@ -7,8 +7,8 @@ import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 
 /**
- * Strings in the shortest of three forms, without loss. Which form is decided by the characters alone,
- * so equal strings give equal bytes.
+ * Encodes strings losslessly in the shortest of Latin-1, UTF-8 and UTF-16. The choice depends only on the characters,
+ * so equal strings produce equal bytes.
  */
 public final class StringCodec {
 
@@ -30,14 +30,14 @@ public final class StringCodec {
         return tag == Tag.STRING_LATIN1 || tag == Tag.STRING_UTF8 || tag == Tag.STRING_UTF16;
     }
 
-    /** Decodes the range, its first byte being the tag. */
+    /** Decodes a range whose first byte is the tag. */
     public static String decode(byte[] bytes, int from, int end) {
         int first = from + 1;
         return switch (bytes[from]) {
             case Tag.STRING_LATIN1 -> new String(bytes, first, end - first, ISO_8859_1);
             case Tag.STRING_UTF8 -> decodeUtf8(bytes, first, end);
             case Tag.STRING_UTF16 -> decodeUtf16(bytes, first, end);
-            default -> throw new MarshalException("the bytes are damaged: a string was expected");
+            default -> throw new MarshalException("the bytes are corrupt: a string was expected");
         };
     }
 
@@ -55,7 +55,7 @@ public final class StringCodec {
         return out.toBytes();
     }
 
-    /** The length in UTF-8, or -1 if a surrogate stands alone: UTF-8 cannot tell that. */
+    /** Returns the length in UTF-8, or -1 if there is an unpaired surrogate, which UTF-8 cannot encode. */
     private static long utf8Length(String text) {
         long length = 0;
         for (int i = 0; i < text.length(); i++) {
@@ -81,23 +81,23 @@ public final class StringCodec {
     private static String decodeUtf8(byte[] bytes, int first, int end) {
         String text = new String(bytes, first, end - first, UTF_8);
         if (text.indexOf('\uFFFD') >= 0) {
-            // The decoder of String replaces what is damaged by this character; only then look closely.
+            // String's decoder replaces malformed input with this character, so decode strictly only if it occurs.
             try {
                 return UTF_8.newDecoder()
                         .decode(ByteBuffer.wrap(bytes, first, end - first))
                         .toString();
             } catch (CharacterCodingException e) {
-                throw new MarshalException("the bytes are damaged: not valid UTF-8", e);
+                throw new MarshalException("the bytes are corrupt: not valid UTF-8", e);
             }
         }
         return text;
     }
 
     private static String decodeUtf16(byte[] bytes, int first, int end) {
-        // By hand, since the charset would replace unpaired surrogates.
+        // Decoded manually, since the charset would replace unpaired surrogates.
         int length = end - first;
         if (length % 2 != 0) {
-            throw new MarshalException("the bytes are damaged: half a character");
+            throw new MarshalException("the bytes are corrupt: UTF-16 string has an odd length");
         }
         char[] chars = new char[length / 2];
         for (int i = 0; i < chars.length; i++) {

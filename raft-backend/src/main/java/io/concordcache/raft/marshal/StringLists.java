@@ -6,27 +6,27 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the commonest mutable value, a {@code java.util.ArrayList} of plain strings, out of its serialized form without the
- * machinery of {@link GraphReader}, which takes many times as long. The form is that of the Java Object Serialization
- * Specification, chapter 6; whatever is not exactly this is left to the other.
+ * A fast path for deserializing the most common mutable value, a {@code java.util.ArrayList} of ASCII strings;
+ * {@link GraphReader} is many times slower. Parses the format in chapter 6 of the Java Object Serialization
+ * Specification, and leaves anything else to {@code GraphReader}.
  *
- * <p>Both classes are admitted wherever they appear, so there is nothing to ask the {@link ClassFilter}.
+ * <p>Both classes are always allowed, so the {@link ClassFilter} is not consulted.
  */
 final class StringLists {
-    /** Longer ones are read soon enough as it is, and checked against the limits. */
-    private static final int MOST = 10_000;
+    /** Longer lists go to {@link GraphReader}, which is fast enough for them and enforces the limits. */
+    private static final int MAX_SIZE = 10_000;
 
     private static final byte NULL = 0x70;
     private static final byte REFERENCE = 0x71;
     private static final byte STRING = 0x74;
     private static final byte END_BLOCK_DATA = 0x78;
-    /** Handles are counted from here; the first two are the class and the list itself. */
+    /** The handle of the first string; the two before it belong to the class and the list. */
     private static final int FIRST_STRING = 0x7E0000 + 2;
 
-    /** Up to the number of elements: magic, version, and the class with its one field. */
+    /** The bytes before the element count: magic, version, and the class descriptor with its one field. */
     private static final byte[] HEAD = head();
 
-    /** A block of four bytes, the capacity, which counts for nothing. */
+    /** The header of a four-byte block that holds the capacity, which is ignored. */
     private static final int CAPACITY_BLOCK = 0x7704;
 
     private StringLists() {}
@@ -48,14 +48,14 @@ final class StringLists {
                 .toBytes();
     }
 
-    /** The list, or null if the range, a whole stream, is of another form. */
+    /** Returns the list, or null if the range, a complete stream, has any other form. */
     static @Nullable Object read(byte[] bytes, int from, int end) {
         int at = from + HEAD.length;
         if (end - at < 11 || !startsWithHead(bytes, from)) {
             return null;
         }
         int size = intAt(bytes, at);
-        if (size < 0 || size > Math.min(MOST, end - at) || shortAt(bytes, at + 4) != CAPACITY_BLOCK) {
+        if (size < 0 || size > Math.min(MAX_SIZE, end - at) || shortAt(bytes, at + 4) != CAPACITY_BLOCK) {
             return null;
         }
         at += 10;
@@ -97,7 +97,7 @@ final class StringLists {
         return Arrays.equals(bytes, from, from + HEAD.length, HEAD, 0, HEAD.length);
     }
 
-    /** Whether each byte is one character: ASCII without the zero, which the modified UTF-8 of a stream writes as two. */
+    /** Returns whether all bytes are non-zero ASCII. Modified UTF-8 encodes zero as two bytes. */
     private static boolean isPlain(byte[] bytes, int from, int end) {
         for (int i = from; i < end; i++) {
             if (bytes[i] <= 0) {

@@ -1,8 +1,8 @@
 package io.concordcache.raft.marshal;
 
 /**
- * The first byte of every encoding. A number is never given a second meaning: a changed form gets a new
- * tag and the old one stays readable. 57 is that of {@link io.concordcache.raft.marshal.json.JsonMarshaller}, and from 64 on they are those of {@link io.concordcache.raft.marshal.compress.CompressingMarshaller}.
+ * The first byte of every encoding. Tags are never reused: a changed format gets a new tag and the old one stays
+ * readable. Tags from 64 up belong to {@link io.concordcache.raft.marshal.compress.CompressingMarshaller}.
  */
 public final class Tag {
     public static final byte STRING_LATIN1 = 1;
@@ -43,7 +43,7 @@ public final class Tag {
     public static final byte ENUM = 48;
     public static final byte RECORD = 49;
 
-    /** The rest is a stream of the Java Object Serialization Specification, its header included. */
+    /** Followed by a Java serialization stream, including its header. */
     public static final byte SERIALIZED = 56;
 
     public static final byte JSON = 57;

@@ -1,10 +1,10 @@
 package io.concordcache.raft.marshal;
 
-/** How the values of a cache become bytes, unless the application supplies a {@link Marshaller}. */
+/** The format of a cache's values, unless the application supplies a {@link Marshaller}. */
 public enum ValueFormat {
-    /** By {@link StandardMarshaller}. */
+    /** Uses {@link StandardMarshaller}. */
     JAVA,
 
-    /** By {@link io.concordcache.raft.marshal.json.JsonMarshaller}. */
+    /** Uses {@link io.concordcache.raft.marshal.json.JsonMarshaller}. */
     JSON
 }

@@ -1,16 +1,17 @@
 /**
- * How the keys and values of users become bytes, and come back.
+ * Converts application keys and values to and from bytes. The public API consists of
+ * {@link io.concordcache.raft.marshal.Marshaller}, {@link io.concordcache.raft.marshal.StandardMarshaller},
+ * {@link io.concordcache.raft.marshal.ClassFilter}, {@link io.concordcache.raft.marshal.FilterMode} and
+ * {@link io.concordcache.raft.marshal.MarshalException}; all other types and the subpackages are internal.
  *
- * <p>The store knows bytes only; this is the one place that sees classes of the application. Keys are
- * compared by their bytes, so the common key types have encoders of their own that give equal bytes for
- * equal objects; everything else goes through Java serialization, of which {@link
- * io.concordcache.raft.marshal.key.KeyMarshaller} makes one form for equal keys. Bytes come from other processes, so
- * {@link io.concordcache.raft.marshal.ClassFilter} keeps out classes that run foreign code while they are read, and the same rule
- * holds when writing: what could not be read back is refused before it is stored. What a class runs is found in its byte code.
- * A hit needs no bytes: {@link io.concordcache.raft.marshal.key.KeyFingerprint} recognizes a key, and {@link
- * io.concordcache.raft.marshal.copy.ValueTemplate} shares or copies a value.
+ * <p>The store handles only bytes and compares keys by them, so common key types have compact encodings that give equal
+ * objects equal bytes. Everything else uses Java serialization, which {@code key.KeyMarshaller} canonicalizes for keys.
+ * Since bytes come from other processes, the class filter rejects classes whose bytecode shows that they run arbitrary
+ * code during deserialization. The same rule applies on write, so an unreadable object is never stored. Cache hits
+ * avoid serialization: {@code key.KeyFingerprint} recognizes a key, and {@code copy.ValueTemplate} shares or copies a
+ * value.
  *
- * <p>Uses the JDK, SLF4J for warnings, and Jackson and libraries of compression if the application brings them.
+ * <p>Uses the JDK, SLF4J for warnings, and Jackson and compression libraries if the application provides them.
  */
 @NullMarked
 package io.concordcache.raft.marshal;

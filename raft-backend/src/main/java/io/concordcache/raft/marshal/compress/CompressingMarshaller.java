@@ -9,20 +9,21 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes large values of another marshaller smaller. Reads what was compressed and what was not, whatever is to be written
- * here: nodes may differ, and a setting may change.
+ * Compresses the large values of another marshaller. Reads both compressed and uncompressed values regardless of its
+ * own setting, since nodes may differ and settings may change.
  *
- * <p>Compressed bytes are a tag, the length before, and what the library made of them. Bytes of the other marshaller that
- * begin with one of these tags are marked as plain; those of {@link io.concordcache.raft.marshal.StandardMarshaller} never do. Meant for values: bytes
- * of keys must not depend on a setting.
+ * <p>A compressed value consists of a tag, the uncompressed length and the compressed data. Uncompressed bytes that
+ * start with one of these tags are escaped with a tag of their own; those of
+ * {@link io.concordcache.raft.marshal.StandardMarshaller} never do. For values only: the bytes of a key must not depend
+ * on a setting.
  */
 public final class CompressingMarshaller implements Marshaller, ValueTemplate.Factory {
-    /** The length before compression follows, as a varint, then a block of LZ4, or a frame of Zstandard. */
+    /** Followed by the uncompressed length as a varint, then an LZ4 block or a Zstandard frame. */
     private static final byte COMPRESSED_LZ4 = 64;
 
     private static final byte COMPRESSED_ZSTD = 65;
 
-    /** The rest is what the other marshaller wrote, which begins with one of these tags or is empty. */
+    /** Followed by the delegate's bytes, which are empty or start with one of these tags. */
     private static final byte PLAIN = 66;
 
     private final Marshaller plain;
@@ -31,10 +32,10 @@ public final class CompressingMarshaller implements Marshaller, ValueTemplate.Fa
     private final int maxBytes;
 
     /**
-     * @param compression of what is written
-     * @param threshold bytes from which on it is tried; what does not become smaller stays as it is
-     * @param maxBytes the largest value; a longer one is not compressed, and bytes that say they were longer are refused
-     *     before anything is allocated
+     * @param compression the algorithm for writing
+     * @param threshold the minimum size in bytes to compress; a value that does not shrink is stored uncompressed
+     * @param maxBytes the maximum value size; a larger value is not compressed, and a larger declared length is
+     *     rejected before allocation
      */
     public CompressingMarshaller(Marshaller plain, Compression compression, int threshold, int maxBytes) {
         this.plain = plain;
@@ -85,8 +86,7 @@ public final class CompressingMarshaller implements Marshaller, ValueTemplate.Fa
         EncodingReader in = new EncodingReader(bytes, 1, bytes.length);
         long length = in.readVarint();
         if (length < 0 || length > maxBytes) {
-            throw new MarshalException("the bytes are damaged, or of a value of " + Long.toUnsignedString(length)
-                    + " bytes, which is more than the largest allowed of " + maxBytes + " (setting limits.value)");
+            throw new MarshalException("the bytes are corrupt, or hold a value of " + Long.toUnsignedString(length) + " bytes, which exceeds the maximum of " + maxBytes + " (setting limits.value)");
         }
         return how.decompress(bytes, in.position(), (int) length);
     }

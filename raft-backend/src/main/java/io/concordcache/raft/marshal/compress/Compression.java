@@ -6,18 +6,18 @@ import java.util.Arrays;
 import net.jpountz.lz4.LZ4Factory;
 
 /**
- * How bytes are made smaller: large values, and what members send each other. The library of each is on the class path
- * only if the application brings it.
+ * The compression algorithms for large values and for traffic between members. The application must provide the
+ * library.
  */
 public enum Compression {
     OFF,
     /** Fast. Needs {@code at.yawk.lz4:lz4-java}. */
     LZ4,
-    /** Smaller, and slower to write. Needs {@code com.github.luben:zstd-jni}. */
+    /** Compresses better but more slowly. Needs {@code com.github.luben:zstd-jni}. */
     ZSTD;
 
     /**
-     * Checks that the library is there.
+     * Checks that the library is available.
      *
      * @throws MarshalException if it is not; the message names it
      */
@@ -33,9 +33,9 @@ public enum Compression {
     }
 
     /**
-     * Compresses a part of an array. What is larger than before is of no use, so the result may be longer than the part.
+     * Compresses a range of an array. The result may be longer than the input.
      *
-     * @throws MarshalException if the library is not there; the message names it
+     * @throws MarshalException if the library is unavailable; the message names it
      */
     public byte[] compress(byte[] bytes, int from, int length) {
         try {
@@ -50,10 +50,10 @@ public enum Compression {
     }
 
     /**
-     * Reads what {@link #compress} wrote, from there to the end of the array.
+     * Decompresses the output of {@link #compress}, from offset {@code from} to the end of the array.
      *
-     * @param length of the result; it is allocated, whatever the bytes are, so the caller bounds it
-     * @throws MarshalException if the bytes are damaged, or the library is not there
+     * @param length the uncompressed length, which is allocated up front, so the caller must bound it
+     * @throws MarshalException if the bytes are corrupt or the library is unavailable
      */
     public byte[] decompress(byte[] bytes, int from, int length) {
         try {
@@ -71,20 +71,20 @@ public enum Compression {
         String library = this == LZ4 ? "at.yawk.lz4:lz4-java" : "com.github.luben:zstd-jni";
         return new MarshalException(
                 "compression " + this + " needs the library " + library
-                        + ", which is not on the class path or does not run here; add that artifact to the application",
+                        + ", which is not on the class path or cannot be loaded on this platform; add that artifact to the application",
                 cause);
     }
 
     private static MarshalException damaged(Throwable cause) {
-        return new MarshalException("the bytes are damaged: they cannot be decompressed", cause);
+        return new MarshalException("the bytes are corrupt: they cannot be decompressed", cause);
     }
 
     private static MarshalException damaged(long found, int length) {
         return new MarshalException(
-                "the bytes are damaged: decompressed to " + found + " bytes, but " + length + " were stored");
+                "the bytes are corrupt: decompressed to " + found + " bytes, but " + length + " were stored");
     }
 
-    /** Apart, so that the library is looked for only when it is used. */
+    /** A separate class, so that the library is loaded only when it is used. */
     private static final class Lz4 {
         private static final LZ4Factory FACTORY = LZ4Factory.fastestInstance();
 

@@ -1,4 +1,4 @@
-/** Compression of large values and of the traffic between members. Internal. */
+/** Compresses large values and the traffic between members. Internal: not part of the public API. */
 @NullMarked
 package io.concordcache.raft.marshal.compress;
 

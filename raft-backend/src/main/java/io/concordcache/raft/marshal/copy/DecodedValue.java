@@ -7,8 +7,8 @@ import io.concordcache.raft.store.ReadLevel;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A value as it was decoded from an entry. It may be used again as long as the store has that entry, which takes no look at the
- * entry itself. Subclasses add what their holder finds it by, so that a hit follows no further reference.
+ * A value decoded from an entry, reusable while the store still holds that entry; checking this does not read the
+ * entry. Subclasses add their holder's lookup key, so that a hit follows no further reference.
  */
 public abstract class DecodedValue<V> {
     private final long revision;
@@ -17,9 +17,9 @@ public abstract class DecodedValue<V> {
     private final @Nullable V value;
 
     /**
-     * Keeps the value of an entry.
+     * Creates the decoded value of an entry.
      *
-     * @param revision of the key, from before the entry was read; {@link EntryReader#NO_REVISION} if there is none
+     * @param revision the key's revision from before the entry was read, or {@link EntryReader#NO_REVISION}
      * @param value null if it must not be shared
      */
     protected DecodedValue(long revision, Entry entry, @Nullable V value) {
@@ -29,7 +29,7 @@ public abstract class DecodedValue<V> {
         this.value = value;
     }
 
-    /** Null if it must not be shared. */
+    /** Returns the value, or null if it must not be shared. */
     public final @Nullable V value() {
         return value;
     }
@@ -42,12 +42,12 @@ public abstract class DecodedValue<V> {
         return expiresAtMillis;
     }
 
-    /** Whether this entry is the one that was decoded. */
+    /** Returns whether this value was decoded from the entry. */
     public final boolean isOf(Entry entry) {
         return version == entry.version();
     }
 
-    /** Whether the store still has the entry. Waits as a read of this level does. */
+    /** Returns whether the store still holds the entry. Blocks like a read at this level. */
     public final boolean isCurrent(EntryReader reader, Bytes key, ReadLevel level) {
         return revision != EntryReader.NO_REVISION && reader.isAt(key, revision, expiresAtMillis, level);
     }

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * exports {@code sun.reflect.ReflectionFactory} for serialization libraries. Thread-safe.
  */
 public final class FieldCopier {
-    /** From this release on, setting a final field prints a warning (JEP 500). */
+    /** The first JDK release that warns when a final field is set (JEP 500). */
     private static final int FINAL_MEANS_FINAL = 26;
 
     private static final MethodType OF_TWO = MethodType.methodType(void.class, Object.class, Object.class);
@@ -39,7 +39,10 @@ public final class FieldCopier {
     private final Constructor<?> constructor;
     private final MethodHandle[] setters;
 
-    /** From the second argument to the first. One handle for all fields, which the JIT compiles as one method. */
+    /**
+     * Copies the fields of its second argument to its first. A single handle, so that the JIT compiles it as one
+     * method.
+     */
     private final MethodHandle copyAll;
 
     private FieldCopier(Class<?> type) throws ReflectiveOperationException {
@@ -58,7 +61,10 @@ public final class FieldCopier {
         copyAll = copies.length == 0 ? MethodHandles.empty(OF_TWO) : sequence(copies, 0, copies.length);
     }
 
-    /** Null if instances cannot be created or filled here. The class is as for {@link FieldLayout#of}, and no record. */
+    /**
+     * Returns the copier, or null if this JVM cannot create or populate instances. The class must be valid for
+     * {@link FieldLayout#of} and not a record.
+     */
     static @Nullable FieldCopier of(Class<?> type) {
         return COPIERS.get(type).orElse(null);
     }
@@ -78,7 +84,7 @@ public final class FieldCopier {
                 : MethodHandles.foldArguments(sequence(steps, middle, end), sequence(steps, from, middle));
     }
 
-    /** @param toRun the constructor that runs in place of the class's own; null for the one that deserialization runs */
+    /** @param toRun the constructor to run instead of the class's own; null for the one that deserialization runs */
     private static Constructor<?> serializationConstructor(Class<?> type, @Nullable Constructor<?> toRun)
             throws ReflectiveOperationException {
         Class<?> factoryType = Class.forName("sun.reflect.ReflectionFactory");
@@ -93,7 +99,10 @@ public final class FieldCopier {
         throw new NoSuchMethodException("no constructor for deserialization: " + type.getName());
     }
 
-    /** A new instance with the serialized fields of the source. Only the constructor of the non-serializable superclass runs. */
+    /**
+     * Returns a new instance with the source's serialized fields. Runs only the constructor of the first
+     * non-serializable superclass.
+     */
     Object copy(Object source) {
         try {
             Object copy = constructor.newInstance();
@@ -128,7 +137,7 @@ public final class FieldCopier {
         }
     };
 
-    /** A constructor that runs no code of the class or its superclasses; null if there can be none. */
+    /** Returns a constructor that runs no code of the class or its superclasses, or null if that is impossible. */
     public static @Nullable Constructor<?> blankConstructor(Class<?> type) {
         return type.isRecord() || Modifier.isAbstract(type.getModifiers()) || JdkClasses.isJdk(type)
                 ? null
@@ -143,14 +152,17 @@ public final class FieldCopier {
         }
     }
 
-    /** As {@link #copyWith}, with these fields left at null, zero or false. */
+    /** Like {@link #copyWith}, leaving these fields null, zero or false. */
     public static @Nullable Object copyWithout(Object source, List<Field> omitted) {
         Map<Field, @Nullable Object> cleared = new HashMap<>();
         omitted.forEach(field -> cleared.put(field, null));
         return copyWith(source, cleared);
     }
 
-    /** A shallow copy of all fields but for these, made without any constructor. Null if that is impossible, as for a record. */
+    /**
+     * Returns a shallow copy with these fields replaced, without running a constructor. Returns null if that is
+     * impossible, as for a record.
+     */
     public static @Nullable Object copyWith(Object source, Map<Field, @Nullable Object> replaced) {
         Constructor<?> blank = blankConstructor(source.getClass());
         if (blank == null) {

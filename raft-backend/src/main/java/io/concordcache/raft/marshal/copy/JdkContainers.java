@@ -35,25 +35,25 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/** Takes apart the JDK's common collections and object arrays, and rebuilds them, through their public API. */
+/** Decomposes and rebuilds object arrays and common JDK collections through their public API. */
 // Elements are of any type and may be null, and each class is matched exactly before it is cast.
 @SuppressWarnings({"unchecked", "rawtypes", "NullAway", "ReferenceEquality", "JdkObsolete"})
 public final class JdkContainers {
-    /** Whether a container can change. */
+    /** The mutability of a container. */
     enum Kind {
         MUTABLE,
-        /** Even through an unmodifiable view, as a map in access order. */
+        /** Mutable even through an unmodifiable view, such as an access-ordered map. */
         CHANGED_BY_READS,
         IMMUTABLE,
-        /** Its only part is another container, through which it can change. */
+        /** Wraps another container, through which it can change. */
         UNMODIFIABLE_VIEW
     }
 
     /**
-     * One container, taken apart.
+     * A decomposed container.
      *
-     * @param parts its elements; keys and values in turn
-     * @param comparator null unless it is sorted by one, which the rebuilder then holds
+     * @param parts its elements; for a map, alternating keys and values
+     * @param comparator its comparator, which the rebuilder also holds; null if it has none
      */
     @SuppressWarnings("ArrayRecordComponent") // never compared
     public record Content(
@@ -116,7 +116,7 @@ public final class JdkContainers {
 
     private JdkContainers() {}
 
-    /** Null for any other class. */
+    /** Decomposes a supported container; returns null for any other object. */
     public static @Nullable Content contentOf(Object object) {
         if (object instanceof Object[] array) {
             return array(array);
@@ -146,7 +146,10 @@ public final class JdkContainers {
         return parts.toArray();
     }
 
-    /** Checks the elements, and that a set or map finds its keys, whose hash codes may have depended on unfinished objects. */
+    /**
+     * Verifies the elements, and that a set or map finds its keys, whose hash codes may have depended on incomplete
+     * objects.
+     */
     private interface CheckingRebuilder extends Rebuilder {
         @Override
         default boolean holds(Object copy, Object[] parts) {
@@ -244,7 +247,7 @@ public final class JdkContainers {
         return new Content(Kind.MUTABLE, elements(map), new MapRebuilder(() -> new TreeMap(order)), order);
     }
 
-    /** Only a clone keeps the access order. */
+    /** Detects access order by probing a clone, since the map does not expose it. */
     private static Content linkedHashMap(Object map) {
         Object[] parts = elements(map);
         int capacity = Math.max(DEFAULT_CAPACITY, capacity(parts.length / 2));
@@ -271,7 +274,7 @@ public final class JdkContainers {
         BY_CLASS.put(example.getClass(), container -> new Content(Kind.IMMUTABLE, elements(container), rebuilder));
     }
 
-    /** The lists of {@code Stream.toList} permit null, and are of the same class as those of {@code List.of}. */
+    /** Lists from {@code Stream.toList} have the same class as those from {@code List.of}, but permit null. */
     private static Content immutableList(Object list) {
         Rebuilder rebuilder;
         try {
@@ -296,7 +299,7 @@ public final class JdkContainers {
                 view -> new Content(Kind.UNMODIFIABLE_VIEW, new Object[] {backing(view)}, rebuilder));
     }
 
-    /** What a view shows, which only its serialized form reveals: it is the second object written. */
+    /** Returns a view's backing collection, which only serialization reveals: it is the second object written. */
     private static Object backing(Object view) {
         List<Object> written = new ArrayList<>();
         try (ObjectOutputStream out = new ObjectOutputStream(OutputStream.nullOutputStream()) {
@@ -318,7 +321,7 @@ public final class JdkContainers {
         if (!backing.getClass().getName().equals("java.util.CollSer")) {
             return backing;
         }
-        // The stand-in of an immutable collection, for which any copy will do.
+        // The serialization proxy of an immutable collection, for which any copy will do.
         if (view instanceof Map<?, ?> map) {
             return new LinkedHashMap<>(map);
         }

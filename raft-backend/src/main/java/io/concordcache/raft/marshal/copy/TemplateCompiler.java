@@ -28,9 +28,12 @@ import java.util.SortedSet;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/** Walks a decoded value once, finds its immutable parts, and makes a {@link ValueTemplate}. An instance serves one value. */
+/**
+ * Builds a {@link ValueTemplate} by walking a decoded value once to find its immutable parts. Each instance handles one
+ * value.
+ */
 public final class TemplateCompiler {
-    /** A part is mutable, and only deserialization can copy it. */
+    /** Signals a mutable part that only deserialization can copy. */
     private static final class NotCopyableException extends RuntimeException {
         private static final long serialVersionUID = 1;
 
@@ -39,19 +42,19 @@ public final class TemplateCompiler {
         }
     }
 
-    /** Each object's step, or the object itself if it is deeply immutable. */
+    /** Maps each object to its step, or to itself if it is deeply immutable. */
     private final IdentityHashMap<Object, Object> visited = new IdentityHashMap<>();
 
     private final List<Step> steps = new ArrayList<>();
 
-    /** The collections behind shared views. They are immutable only if nothing else refers to them. */
+    /** The backing collections of shared views. They are immutable only if nothing else refers to them. */
     private final List<Object> behindViews = new ArrayList<>();
 
     private boolean mayCopy = true;
 
     private TemplateCompiler() {}
 
-    /** Null if the value can be neither shared nor copied. */
+    /** Returns the template, or null if the value can be neither shared nor copied. */
     static @Nullable ValueTemplate compile(Object value) {
         TemplateCompiler compiler = new TemplateCompiler();
         try {
@@ -62,11 +65,11 @@ public final class TemplateCompiler {
                     ? null
                     : ValueTemplate.copying(compiler.steps);
         } catch (RuntimeException | StackOverflowError | LinkageError e) {
-            return null; // deserialization has succeeded, and will again
+            return null; // fall back to deserialization, which has already succeeded
         }
     }
 
-    /** Whether all readers may share the value. Runs no constructor. */
+    /** Returns whether all readers may share the value. Runs no constructor. */
     public static boolean isDeeplyImmutable(Object value) {
         TemplateCompiler compiler = new TemplateCompiler();
         compiler.mayCopy = false;
@@ -77,7 +80,7 @@ public final class TemplateCompiler {
         }
     }
 
-    /** The object if it is deeply immutable, else its step. */
+    /** Returns the object if it is deeply immutable, otherwise its step. */
     private @Nullable Object visit(@Nullable Object object) {
         if (object == null || ImmutableTypes.isLeaf(object)) {
             return object;
@@ -97,7 +100,7 @@ public final class TemplateCompiler {
         return isShared ? object : step;
     }
 
-    /** Replaces the mutable parts by their steps; true if there is none. */
+    /** Replaces the mutable parts with their steps, and returns true if there are none. */
     private boolean visitAll(@Nullable Object[] parts) {
         boolean areShared = true;
         for (int i = 0; i < parts.length; i++) {
@@ -147,8 +150,8 @@ public final class TemplateCompiler {
         return true;
     }
 
-    /** For the JDK's mutable values that hold no other object. */
-    @SuppressWarnings("JavaUtilDate") // applications have them
+    /** Returns the copy function for a mutable JDK value that holds no other object. */
+    @SuppressWarnings("JavaUtilDate") // applications use Date
     private static UnaryOperator<Object> cloner(Object object) {
         if (object instanceof Date) {
             return date -> ((Date) date).clone();
@@ -167,7 +170,7 @@ public final class TemplateCompiler {
         throw new NotCopyableException();
     }
 
-    /** As {@link #visitJdk}. */
+    /** Like {@link #visitJdk}, for non-JDK classes. */
     private boolean visitOther(Object object, Step step) {
         if (LibraryClasses.isImmutableCollection(object.getClass())) {
             return requireShared(visitAll(elementsAndComparator(object)));
@@ -198,7 +201,10 @@ public final class TemplateCompiler {
         return false;
     }
 
-    /** Deserialization runs the constructor of a non-serializable superclass for each reader, and it may ask the reader's thread. */
+    /**
+     * Deserialization runs a non-serializable superclass's constructor for each reader, and that constructor may read
+     * thread-local state.
+     */
     private boolean isInheritedStateShared(FieldLayout layout, Object object) {
         if (object instanceof Serializable) {
             return layout.inherited().isEmpty();
@@ -250,7 +256,7 @@ public final class TemplateCompiler {
         define(step, new RecordRebuilder(shape), components);
     }
 
-    /** The canonical constructor runs on what it has produced before, so it must not change that again. */
+    /** Rebuilds a record. The canonical constructor runs on its own earlier output, so it must be idempotent. */
     private record RecordRebuilder(RecordShape shape) implements Rebuilder {
         @Override
         public Object complete(@Nullable Object allocated, @Nullable Object[] parts) {
@@ -268,7 +274,7 @@ public final class TemplateCompiler {
         }
     }
 
-    /** @param parts by {@link FieldLayout#serialized} */
+    /** @param parts in the order of {@link FieldLayout#serialized} */
     private void defineBean(Step step, Object original, @Nullable Object[] parts) {
         FieldCopier copier = FieldCopier.of(original.getClass());
         if (copier == null) {
@@ -290,7 +296,7 @@ public final class TemplateCompiler {
     private static final class BeanRebuilder implements Rebuilder {
         private final FieldCopier copier;
 
-        /** Has the primitive and immutable fields. */
+        /** Holds the primitive and immutable fields. */
         private final Object prototype;
 
         private final int[] linkedFields;
@@ -316,7 +322,7 @@ public final class TemplateCompiler {
         }
 
         @Override
-        @SuppressWarnings("ReferenceEquality") // the very objects
+        @SuppressWarnings("ReferenceEquality") // identity is intended
         public boolean holds(Object copy, @Nullable Object[] parts) {
             List<Field> fields = FieldLayout.of(copy.getClass()).serialized();
             for (int i = 0, link = 0; i < fields.size(); i++) {

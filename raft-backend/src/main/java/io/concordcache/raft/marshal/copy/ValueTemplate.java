@@ -9,15 +9,15 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives each reader of a stored value what deserialization would, without deserializing. A deeply immutable value is shared. Of any
- * other the template holds the immutable parts, and the steps that rebuild the rest, with its cycles and shared references. It refers
- * to nothing that a reader can change. Internal. Thread-safe.
+ * Gives each reader of a stored value the result of deserialization, without deserializing. A deeply immutable value is
+ * shared. For any other value the template holds the immutable parts and the steps that rebuild the rest, including
+ * cycles and shared references. It refers to nothing that a reader can modify. Thread-safe.
  */
 public final class ValueTemplate {
-    /** A step with its rebuilder and arrays, apart from their elements. */
+    /** The estimated size of a step with its rebuilder and arrays, excluding their elements. */
     private static final int STEP_BYTES = 96;
 
-    /** One mutable object. Not changed once its template exists. */
+    /** Rebuilds one mutable object. Not modified once its template exists. */
     static final class Step {
         private static final Step[] NO_LINKS = {};
         private static final int[] NO_POSITIONS = {};
@@ -35,7 +35,10 @@ public final class ValueTemplate {
         private int[] positions = NO_POSITIONS;
         private Step[] links = NO_LINKS;
 
-        /** @param partsAndSteps immutable parts, and the steps of the others; taken over */
+        /**
+         * @param partsAndSteps the immutable parts and the steps of the mutable ones; this step takes ownership of the
+         *     array
+         */
         void define(int index, Rebuilder rebuilder, @Nullable Object[] partsAndSteps) {
             this.index = index;
             this.rebuilder = rebuilder;
@@ -75,7 +78,7 @@ public final class ValueTemplate {
 
     private final @Nullable Object shared;
 
-    /** Parts before what holds them, except in cycles; the root is last. */
+    /** Parts precede their containers, except in cycles; the root is last. */
     private final Step[] steps;
 
     private ValueTemplate(@Nullable Object shared, Step[] steps) {
@@ -85,14 +88,14 @@ public final class ValueTemplate {
 
     /** A marshaller that knows how its values can be shared or copied. */
     public interface Factory {
-        /** As {@link ValueTemplate#of}. */
+        /** See {@link ValueTemplate#of}. */
         @Nullable
         ValueTemplate template(Object decoded);
     }
 
     /**
-     * The template of a value that the marshaller has just decoded, and that nobody else has seen. Afterwards the caller may hand out the
-     * value.
+     * Returns the template of a value that the marshaller has just decoded and that has not been published. The caller
+     * may hand out the value afterwards.
      *
      * @return null if each reader must decode the value
      */
@@ -100,13 +103,16 @@ public final class ValueTemplate {
         if (marshaller.isImmutable(decoded.getClass())) {
             return sharing(decoded);
         } else if (marshaller instanceof StandardMarshaller) {
-            // A short form is decoded as fast as it is copied.
+            // Decoding a compact encoding is as fast as copying it.
             return BuiltIn.of(decoded.getClass()) == null ? TemplateCompiler.compile(decoded) : null;
         }
         return marshaller instanceof Factory factory ? factory.template(decoded) : null;
     }
 
-    /** Whether these bytes of the standard marshaller need Java deserialization. The others are decoded as fast as they are looked up. */
+    /**
+     * Returns whether these bytes from the standard marshaller need Java deserialization. Other encodings decode as
+     * fast as a template lookup.
+     */
     public static boolean isWorthKeeping(byte[] bytes) {
         return bytes.length > 0 && bytes[0] == Tag.SERIALIZED;
     }
@@ -115,7 +121,7 @@ public final class ValueTemplate {
         return new ValueTemplate(immutable, Step.NO_LINKS);
     }
 
-    /** Null if a trial copy fails or differs from the original. */
+    /** Returns a copying template, or null if a trial copy fails or differs from the original. */
     static @Nullable ValueTemplate copying(List<Step> steps) {
         ValueTemplate template = new ValueTemplate(null, steps.toArray(Step[]::new));
         @Nullable Object[] copies = template.copyAll();
@@ -128,12 +134,15 @@ public final class ValueTemplate {
         return template;
     }
 
-    /** The value, if all readers may have the same instance; else null. */
+    /** Returns the value if all readers may share one instance, otherwise null. */
     public @Nullable Object shared() {
         return shared;
     }
 
-    /** The value for one reader; null if a constructor or {@code hashCode} of the application throws, so that it must be decoded. */
+    /**
+     * Returns the value for one reader, or null if an application constructor or {@code hashCode} throws; the caller
+     * must then decode it.
+     */
     public @Nullable Object instance() {
         if (shared != null) {
             return shared;
@@ -159,7 +168,7 @@ public final class ValueTemplate {
         return copies;
     }
 
-    /** An estimate of the heap bytes that it takes beyond one instance of the value. */
+    /** Estimates the template's heap usage in bytes, beyond one instance of the value. */
     public long overheadBytes() {
         long bytes = 0;
         for (Step step : steps) {

@@ -14,8 +14,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The methods of one class as its file has them, and what their code calls: chapters 4 and 6 of the Java Virtual Machine
- * Specification. Knows no more of a class file than {@link DeserializationAnalyzer} asks for.
+ * A minimal class file parser (JVM Specification, chapters 4 and 6). Extracts only what {@link DeserializationAnalyzer}
+ * needs: the methods and the calls in their code.
  */
 final class ClassFile {
     static final int STATIC_FLAG = 0x0008;
@@ -42,7 +42,7 @@ final class ClassFile {
     /**
      * A method.
      *
-     * @param code null for one that is abstract or native
+     * @param code null if the method is abstract or native
      */
     record Method(
             String name,
@@ -53,7 +53,10 @@ final class ClassFile {
             return (flags & flag) != 0;
         }
 
-        /** Name and number of parameters: what a method has in common with those that it overrides, whatever the generics. */
+        /**
+         * Returns the name and parameter count, which an override shares with the overridden method regardless of
+         * generics.
+         */
         String signature() {
             return signature(name, parameters(descriptor));
         }
@@ -64,23 +67,23 @@ final class ClassFile {
     }
 
     /**
-     * A call.
+     * A method invocation.
      *
-     * @param exact whether the method that runs is known: that of the owner, or of its parents
-     * @param owner the internal name of a class, as {@code java/lang/String}, or an array type
+     * @param exact whether the target is statically bound to the owner or one of its superclasses
+     * @param owner an internal class name, such as {@code java/lang/String}, or an array type
      */
     record Call(boolean exact, String owner, String name, String descriptor) {
-        /** As that of a {@link Method}. */
+        /** Returns the signature in the format of {@link Method#signature}. */
         String signature() {
             return Method.signature(name, parameters(descriptor));
         }
     }
 
     /**
-     * What the code of a method does besides arithmetic and with fields of objects.
+     * The effects of a method's code, other than arithmetic and instance field access.
      *
-     * @param statics the descriptors of static fields that are read, but for the constants of the JDK
-     * @param writesStatics owners of static fields that are written
+     * @param statics the descriptors of the static fields it reads, except JDK constants
+     * @param writesStatics the owners of the static fields it writes
      */
     record Body(List<Call> calls, List<String> statics, List<String> writesStatics, boolean storesIntoArrays) {}
 
@@ -91,13 +94,13 @@ final class ClassFile {
 
     private ClassFile(DataInputStream in) throws IOException {
         if (in.readInt() != MAGIC) {
-            throw new IOException("no class file");
+            throw new IOException("not a class file");
         }
         in.readInt(); // version
         readConstants(in);
         in.readUnsignedShort(); // flags
         in.readUnsignedShort(); // this class
-        in.readUnsignedShort(); // its parent
+        in.readUnsignedShort(); // superclass
         skip(in, 2L * in.readUnsignedShort()); // interfaces
         for (int fields = in.readUnsignedShort(); fields > 0; fields--) {
             skip(in, 6);
@@ -112,14 +115,17 @@ final class ClassFile {
         readAttributes(in);
     }
 
-    /** The class file of a class that is no array; null if its loader has none (generated at run time). */
+    /**
+     * Parses the class file of a non-array class. Returns null if it cannot be parsed or the loader has none, as for a
+     * generated class.
+     */
     static @Nullable ClassFile of(Class<?> type) {
         ClassLoader loader = type.getClassLoader();
         String path = type.getName().replace('.', '/') + ".class";
         try (InputStream in = loader == null ? null : loader.getResourceAsStream(path)) {
             return in == null ? null : new ClassFile(new DataInputStream(new BufferedInputStream(in)));
         } catch (IOException | RuntimeException e) {
-            return null; // damaged, or of a form that is not known yet
+            return null; // corrupt, or in an unknown format
         }
     }
 
@@ -127,7 +133,7 @@ final class ClassFile {
         return methods.values();
     }
 
-    /** One that has code, or null. */
+    /** Returns the method, or null if it does not exist or has no code. */
     @Nullable
     Method method(String name, String descriptor) {
         Method method = methods.get(name + descriptor);
@@ -148,7 +154,7 @@ final class ClassFile {
         return count;
     }
 
-    /** Null if the code cannot be followed. */
+    /** Returns the method's effects, or null if its code cannot be analyzed. */
     @Nullable
     Body body(Method method) {
         ByteBuffer code = method.code();
@@ -161,7 +167,7 @@ final class ClassFile {
             switch (operation) {
                 case GET_STATIC -> {
                     Call field = member(operand(code, at));
-                    if (!field.owner().startsWith("java/")) { // those are constants
+                    if (!field.owner().startsWith("java/")) { // JDK statics are treated as constants
                         body.statics().add(field.descriptor());
                     }
                 }
@@ -186,7 +192,7 @@ final class ClassFile {
         return false;
     }
 
-    /** The method that makes the call site, and for a lambda its code. */
+    /** Adds the call site's bootstrap method and, for a lambda, its implementation method. */
     private void addDynamic(int index, List<Call> calls) {
         int[] site = references(index);
         int[] bootstrap = bootstraps.get(site[0]);
@@ -200,7 +206,7 @@ final class ClassFile {
     private Call handle(int index) {
         int[] handle = references(index);
         Call call = member(handle[1]);
-        // Kinds 5 and 9 choose by the object.
+        // Kinds 5 (invokeVirtual) and 9 (invokeInterface) dispatch on the receiver.
         return handle[0] == 5 || handle[0] == 9 ? call : exact(call);
     }
 
@@ -218,14 +224,14 @@ final class ClassFile {
         if (constants[index] instanceof int[] references) {
             return references;
         }
-        throw new IllegalArgumentException("constant " + index);
+        throw new IllegalArgumentException("unexpected constant pool entry " + index);
     }
 
     private String text(int index) {
         if (constants[index] instanceof String text) {
             return text;
         }
-        throw new IllegalArgumentException("constant " + index);
+        throw new IllegalArgumentException("unexpected constant pool entry " + index);
     }
 
     private void readConstants(DataInputStream in) throws IOException {
@@ -245,14 +251,14 @@ final class ClassFile {
                 case 9, 10, 11, 12, 17, 18 ->
                     constants[index] = new int[] {in.readUnsignedShort(), in.readUnsignedShort()};
                 case 15 -> constants[index] = new int[] {in.readUnsignedByte(), in.readUnsignedShort()};
-                default -> throw new IOException("constant of kind " + tag);
+                default -> throw new IOException("unknown constant pool tag " + tag);
             }
             dynamicConstants |= tag == 17;
             index += slots;
         }
     }
 
-    /** The code among the attributes of a method; null where there is none. */
+    /** Reads an attribute table and returns its Code attribute, or null if it has none. */
     private @Nullable ByteBuffer readAttributes(DataInputStream in) throws IOException {
         ByteBuffer code = null;
         for (int count = in.readUnsignedShort(); count > 0; count--) {
@@ -299,7 +305,7 @@ final class ClassFile {
         };
     }
 
-    /** Lengths of the instructions that have a fixed one. */
+    /** Returns the lengths of the fixed-length instructions, by opcode. */
     private static byte[] lengths() {
         byte[] lengths = new byte[256];
         Arrays.fill(lengths, (byte) 1);

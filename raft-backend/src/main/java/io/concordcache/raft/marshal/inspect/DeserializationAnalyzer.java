@@ -20,30 +20,32 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What runs when an object is read, as the byte code of its class tells.
+ * Analyzes a class's bytecode to find out which code runs when an instance is deserialized.
  *
- * <p>Serialization calls {@code readObject}, {@code readResolve} and their like, constructors of parents and records, and
- * class initializers. Collections that are read call methods of their elements: {@code hashCode}, {@code equals}, {@code
- * compareTo}, {@code toString} for a message, and what an element has from an interface that they know. A chain of such calls
- * that ends in reflection, a script or a program is how foreign bytes take over a process. So each method that others can
- * call without knowing the class, because a parent or an interface declares it, is followed through all that it calls.
+ * <p>Deserialization calls hooks such as {@code readObject} and {@code readResolve}, superclass and record
+ * constructors, and class initializers. Deserialized collections call methods of their elements: {@code hashCode},
+ * {@code equals}, {@code compareTo}, {@code toString} for messages, and the methods of interfaces they know. A gadget
+ * chain of such calls that ends in reflection, a script or a process lets untrusted bytes take over the JVM. The
+ * analysis therefore follows, transitively, every method that a superclass or interface declares, since those can be
+ * called without knowing the class.
  *
- * <p>The class is <em>plain</em> if there is nothing but computing: with methods of the JDK that {@link JdkCalls} knows, with
- * its own, and with those of other objects whose code can be found. Those objects are of admitted classes, so the same was found of
- * what their classes have in its place.
+ * <p>A class is <em>plain</em> if that code only computes, using JDK methods that {@link JdkCalls} lists, its own
+ * methods, and methods of other objects whose code is available. Those objects belong to allowed classes, so their
+ * overrides have passed the same check.
  *
- * <p>Class initializers and constructors without arguments get no data from the stream, and applications implement {@code
- * toString} by libraries that no analysis gets through. From these, calls are followed only within the class's own organization, which the first two parts of
- * its package name tell: what it asks of another library, such as a JSON mapper or a logger, is trusted.
+ * <p>Class initializers and no-argument constructors receive no data from the stream, and applications implement
+ * {@code toString} with libraries too complex to analyze. From these methods, calls are followed only within the
+ * class's own organization (the first two segments of its package name); calls to other libraries, such as a JSON
+ * mapper or a logger, are trusted.
  */
 public final class DeserializationAnalyzer {
-    /** More than the classes of data have; whoever calls more is not judged. */
-    private static final int MOST_METHODS = 500;
+    /** More than a data class needs; a class that reaches more methods is not plain. */
+    private static final int MAX_METHODS = 500;
 
-    private static final Set<String> OF_EVERY_OBJECT = Set.of("equals/1", "hashCode/0", "toString/0");
+    private static final Set<String> OBJECT_METHODS = Set.of("equals/1", "hashCode/0", "toString/0");
 
-    /** Parents that are not data themselves, but bring no state and no code that reading runs. */
-    private static final Set<String> PARENTS = Set.of(
+    /** Superclasses that are not data themselves, but add no state and no code that deserialization runs. */
+    private static final Set<String> STATELESS_SUPERCLASSES = Set.of(
             "java.lang.Record",
             "java.util.AbstractCollection",
             "java.util.AbstractList",
@@ -52,7 +54,10 @@ public final class DeserializationAnalyzer {
             "java.util.AbstractSequentialList",
             "java.util.AbstractSet");
 
-    /** Helpers for {@code equals}, {@code hashCode}, {@code toString} and validation; some by reflection, but for properties alone. */
+    /**
+     * Helpers for {@code equals}, {@code hashCode}, {@code toString} and validation. Some use reflection, but only to
+     * read properties.
+     */
     private static final List<String> HELPERS = List.of(
             "com/google/common/base/MoreObjects",
             "com/google/common/base/Preconditions",
@@ -67,11 +72,11 @@ public final class DeserializationAnalyzer {
             + "|org/apache/logging/log4j|org/jboss/logging|org/slf4j)/(Log|Logger|LogFactory|LoggerFactory|Level)"
             + "|org/apache/logging/log4j/LogManager|java/lang/System\\$Logger");
 
-    /** Descriptors of the classes of {@code java.util} that hold state. */
+    /** Matches the descriptors of mutable {@code java.util} classes. */
     private static final Pattern MUTABLE_UTILITY =
             Pattern.compile("Ljava/util/(?!Comparator;|Currency;|Locale;|UUID;|function/|logging/|regex/Pattern;).*");
 
-    private static final List<String> CHANGING = List.of(
+    private static final List<String> MUTATOR_PREFIXES = List.of(
             "accumulate",
             "add",
             "clear",
@@ -102,7 +107,7 @@ public final class DeserializationAnalyzer {
         }
     };
 
-    private static final ClassValue<Boolean> GIVES_CONTROL_AWAY = new ClassValue<>() {
+    private static final ClassValue<Boolean> CAN_RUN_ARBITRARY_CODE = new ClassValue<>() {
         @Override
         protected Boolean computeValue(Class<?> type) {
             return new DeserializationAnalyzer(type).callsWhatGivesControlAway();
@@ -110,9 +115,9 @@ public final class DeserializationAnalyzer {
     };
 
     /**
-     * A method whose code is to be looked at, in the class that has it.
+     * A method to analyze, with its declaring class.
      *
-     * @param organization outside of which its calls are not followed; null to follow all
+     * @param organization calls outside this organization are not followed; null to follow all
      */
     private record Step(
             Class<?> owner,
@@ -132,27 +137,28 @@ public final class DeserializationAnalyzer {
     }
 
     /**
-     * Whether reading an instance, be it alone or in a collection, computes and does nothing else. False if the code of the
-     * class cannot be had. For any thread; judged once per class.
+     * Returns whether deserializing an instance, alone or in a collection, only computes. False if the bytecode is
+     * unavailable. Thread-safe; cached per class.
      *
-     * @param type a class that is not of the JDK, and no array
+     * @param type a non-JDK, non-array class
      */
     public static boolean isPlain(Class<?> type) {
         return PLAIN.get(type);
     }
 
     /**
-     * Whether a method that others can call without knowing the class uses reflection and the like by itself; what the
-     * methods do that it calls is not looked at. True if the code of the class cannot be had. For any thread; judged once per
-     * class.
+     * Returns whether a method that can be called without knowing the class directly uses reflection or similar
+     * features; its callees are not analyzed. True if the bytecode is unavailable. Thread-safe; cached per class.
      *
-     * @param type a class that is not of the JDK, and no array
+     * @param type a non-JDK, non-array class
      */
     public static boolean givesControlAway(Class<?> type) {
-        return GIVES_CONTROL_AWAY.get(type);
+        return CAN_RUN_ARBITRARY_CODE.get(type);
     }
 
-    /** Serializable classes, not of the JDK, whose constructors or static methods a method without arguments calls. */
+    /**
+     * Returns the serializable non-JDK classes whose constructors or static methods the named no-argument method calls.
+     */
     static Class<?>[] madeBy(Class<?> type, String method) {
         Set<Class<?>> made = new LinkedHashSet<>();
         ClassFile file = ClassFile.of(type);
@@ -171,7 +177,7 @@ public final class DeserializationAnalyzer {
         return made.toArray(new Class<?>[0]);
     }
 
-    /** The class, its parents, and the interfaces of all. */
+    /** Returns the class with all its superclasses and interfaces. */
     private static Set<Class<?>> family(Class<?> type) {
         Set<Class<?>> all = new LinkedHashSet<>();
         addFamily(type, all);
@@ -193,28 +199,28 @@ public final class DeserializationAnalyzer {
         }
         try {
             if (type.isEnum() && !isGivenForeignData()) {
-                return true; // there are no instances but those that the class makes
+                return true; // the only instances are the enum's own constants
             }
             if (type.isEnum() && !Modifier.isFinal(type.getModifiers())) {
-                return false; // constants have methods of their own, in classes that are not told
+                return false; // the constants have bodies, whose classes are not analyzed
             }
             if (isFunction() || !isParentHarmless() || !openEntries()) {
                 return false;
             }
             while (!open.isEmpty()) {
-                if (seen.size() > MOST_METHODS || !isComputing(open.remove())) {
+                if (seen.size() > MAX_METHODS || !isComputing(open.remove())) {
                     return false;
                 }
             }
             return true;
         } catch (LinkageError | RuntimeException e) {
-            return false; // something that it mentions is missing, or its file is damaged
+            return false; // a referenced class is missing, or the class file is corrupt
         }
     }
 
     /**
-     * Whether it makes objects of any others, as {@code Function} does: a part for chains, harmless as it may be by
-     * itself. Maps and collections have such methods too.
+     * Returns whether the class maps arbitrary objects to objects, like {@code Function}. That makes it a possible
+     * gadget even if it is harmless alone. Maps and collections are exempt, although they have such methods too.
      */
     private boolean isFunction() {
         return !Map.class.isAssignableFrom(type)
@@ -230,7 +236,7 @@ public final class DeserializationAnalyzer {
                                 && Arrays.stream(method.getParameterTypes()).allMatch(Object.class::equals));
     }
 
-    /** Whether an interface has a method that takes arguments. */
+    /** Returns whether the class implements an interface method that takes arguments. */
     private boolean isGivenForeignData() {
         return family.stream()
                 .filter(each -> each.isInterface() && !each.isAssignableFrom(Enum.class))
@@ -260,10 +266,10 @@ public final class DeserializationAnalyzer {
         while (!JdkClasses.isJdk(parent)) {
             parent = parent.getSuperclass();
         }
-        return PARENTS.contains(parent.getName()) || JdkClasses.isHarmless(parent);
+        return STATELESS_SUPERCLASSES.contains(parent.getName()) || JdkClasses.isHarmless(parent);
     }
 
-    /** What a reader can call first. False if a class has no file. */
+    /** Queues the entry points of deserialization. Returns false if a class file is unavailable. */
     private boolean openEntries() {
         for (Class<?> each : family) {
             if (JdkClasses.isJdk(each)) {
@@ -287,7 +293,7 @@ public final class DeserializationAnalyzer {
                 || method.signature().equals("toString/0");
     }
 
-    /** {@code com.acme} of {@code com.acme.shop.Order}. */
+    /** Returns {@code com.acme} for {@code com.acme.shop.Order}. */
     private static String organization(String className) {
         String[] parts = className.split("[./]", -1);
         return String.join(".", Arrays.copyOf(parts, Math.min(2, parts.length - 1)));
@@ -316,7 +322,10 @@ public final class DeserializationAnalyzer {
         return MethodType.methodType(void.class, components).toMethodDescriptorString();
     }
 
-    /** Whether a parent, or an interface of the class, has the method too, so that it is called by who knows only that. */
+    /**
+     * Returns whether a superclass or interface also declares the method, so that it can be called without knowing the
+     * class.
+     */
     private boolean isDeclaredByOthers(Class<?> owner, ClassFile.Method method) {
         if (method.is(ClassFile.STATIC_FLAG)
                 || method.is(ClassFile.PRIVATE_FLAG)
@@ -376,7 +385,9 @@ public final class DeserializationAnalyzer {
         return true;
     }
 
-    /** A class may set its own static fields when it is initialized; else there are none to change. */
+    /**
+     * Returns whether the method modifies static state. Only a class initializer may, and only its own class's fields.
+     */
     private static boolean changesWhatOthersSee(Step step, ClassFile.Body body) {
         if (step.method().name().equals(INITIALIZER)) {
             String itself = step.owner().getName().replace('.', '/');
@@ -388,7 +399,7 @@ public final class DeserializationAnalyzer {
                 || (body.statics().stream().anyMatch(MUTABLE_UTILITY.asMatchPredicate())
                         && body.calls().stream()
                                 .anyMatch(call -> call.owner().startsWith("java/util/")
-                                        && CHANGING.stream().anyMatch(call.name()::startsWith)));
+                                        && MUTATOR_PREFIXES.stream().anyMatch(call.name()::startsWith)));
     }
 
     private boolean isComputing(ClassFile.Call call, Step from) {
@@ -396,12 +407,12 @@ public final class DeserializationAnalyzer {
         if (name.startsWith("[") || HELPERS.stream().anyMatch(name::startsWith)) {
             return true;
         }
-        if (LOGGING.matcher(name).matches() && CHANGING.stream().noneMatch(call.name()::startsWith)) {
+        if (LOGGING.matcher(name).matches() && MUTATOR_PREFIXES.stream().noneMatch(call.name()::startsWith)) {
             return true;
         }
         Class<?> owner = load(name, from.owner());
         if (!call.exact() && isOfEveryObject(owner, call)) {
-            return true; // of whatever class the object is, this was followed for it
+            return true; // this method is analyzed for the receiver's own class
         }
         if (JdkClasses.isJdk(owner)) {
             return JdkCalls.isDataHandling(owner, call);
@@ -409,21 +420,21 @@ public final class DeserializationAnalyzer {
         if (from.organization() != null && !from.organization().equals(organization(name))) {
             return true;
         }
-        // Code that calls its own class by its name: on this object, or on one of which the same was found.
+        // A virtual call on the method's own class: the receiver is this object, or one that passed the same check.
         boolean itself = !call.exact() && owner.equals(from.owner()) && owner.isAssignableFrom(type);
         return follow(itself ? type : owner, call, from.organization());
     }
 
     private static boolean isOfEveryObject(Class<?> owner, ClassFile.Call call) {
         String signature = call.signature();
-        return OF_EVERY_OBJECT.contains(signature)
+        return OBJECT_METHODS.contains(signature)
                 || (signature.equals("compareTo/1") && Comparable.class.isAssignableFrom(owner));
     }
 
     /**
-     * Finds the code that a call runs, and notes it. Subclasses may have another, which is followed when they are judged.
-     * What a type of the JDK declares is judged by that. Where there is no code at all, the object may be anything that was
-     * made to be called, and must be given nothing.
+     * Finds the target of a call and queues it. Overrides are followed when their subclasses are analyzed. A method
+     * that a JDK type declares is checked as a JDK call. If there is no implementation, the receiver could be any
+     * callback, so the call must have no arguments.
      */
     private boolean follow(Class<?> start, ClassFile.Call call, @Nullable String organization) {
         Set<Class<?>> all = family(start);

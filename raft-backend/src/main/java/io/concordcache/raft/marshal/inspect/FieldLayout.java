@@ -10,7 +10,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The instance fields of an application class, grouped by what Java serialization does with them, and its hooks. Immutable. */
+/**
+ * The serialization hooks and instance fields of an application class, with the fields grouped by how Java
+ * serialization treats them. Immutable.
+ */
 public final class FieldLayout {
     private static final ClassValue<FieldLayout> LAYOUTS = new ClassValue<>() {
         @Override
@@ -37,12 +40,12 @@ public final class FieldLayout {
                 addFields(each, type.isRecord() || Serializable.class.isAssignableFrom(each));
             }
         } catch (LinkageError e) {
-            isOpaque = true; // a class that it mentions is missing
+            isOpaque = true; // a referenced class is missing
         }
         isFinal = all.stream().allMatch(field -> Modifier.isFinal(field.getModifiers()));
     }
 
-    /** @param type no array, and no class of the JDK: a value attached to one would pin this class loader */
+    /** @param type a non-JDK, non-array class; a ClassValue on a JDK class would pin this class loader */
     public static FieldLayout of(Class<?> type) {
         return LAYOUTS.get(type);
     }
@@ -74,17 +77,17 @@ public final class FieldLayout {
         }
     }
 
-    /** The fields that default serialization writes. */
+    /** Returns the fields that default serialization writes. */
     public List<Field> serialized() {
         return serialized;
     }
 
-    /** The transient fields of the serializable classes. */
+    /** Returns the transient fields of the serializable classes in the hierarchy. */
     public List<Field> transients() {
         return transients;
     }
 
-    /** The fields of the classes that are not {@link Serializable}. */
+    /** Returns the fields of the classes in the hierarchy that are not {@link Serializable}. */
     public List<Field> inherited() {
         return inherited;
     }
@@ -93,27 +96,27 @@ public final class FieldLayout {
         return all;
     }
 
-    /** Whether it has further fields, which are inaccessible: those of a JDK superclass or of a closed module. */
+    /** Returns whether the class also has inaccessible fields, from a JDK superclass or a closed module. */
     public boolean isOpaque() {
         return isOpaque;
     }
 
-    /** Whether all accessible fields are final. */
+    /** Returns whether all accessible fields are final. */
     public boolean isFinal() {
         return isFinal;
     }
 
-    /** Whether the class decides itself what is written. */
+    /** Returns whether the class customizes what is written. */
     public boolean hasWriteHook() {
         return hasWriteHook;
     }
 
-    /** Whether deserialization may return another object. */
+    /** Returns whether deserialization may substitute another object. */
     public boolean hasReadResolve() {
         return hasReadResolve;
     }
 
-    /** Whether serialization or deserialization does more than copy {@link #serialized} fields. */
+    /** Returns whether serialization or deserialization does more than copy the {@link #serialized} fields. */
     public boolean hasHooks() {
         return hasWriteHook || hasReadHook || hasReadResolve;
     }
@@ -123,7 +126,7 @@ public final class FieldLayout {
         try {
             return field.get(owner);
         } catch (IllegalAccessException e) {
-            throw new IllegalStateException("was made accessible: " + field, e);
+            throw new IllegalStateException("field is unexpectedly inaccessible: " + field, e);
         }
     }
 }

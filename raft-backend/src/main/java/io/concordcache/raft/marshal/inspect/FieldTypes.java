@@ -15,7 +15,7 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/** The application's classes that an instance of one class can be made of, as its declarations tell. */
+/** Finds the application classes that an instance of a class can contain, according to its declarations. */
 public final class FieldTypes {
     private final Set<Class<?>> found = new HashSet<>();
     private final Set<Type> seen = new HashSet<>();
@@ -29,14 +29,14 @@ public final class FieldTypes {
         classes = this::addClass;
     }
 
-    /** The class itself, its superclasses, and the types of their fields, in turn. JDK classes are left out. */
+    /** Returns the class, its superclasses and, transitively, their field types, excluding JDK classes. */
     public static Set<Class<?>> reachableFrom(Class<?> type) {
         FieldTypes types = new FieldTypes();
         types.add(type);
         return Set.copyOf(types.found);
     }
 
-    /** The classes in the declarations themselves, those of the JDK too. */
+    /** Returns the classes that the declarations themselves mention, including JDK classes. */
     public static Set<Class<?>> mentionedBy(Type... declarations) {
         Set<Class<?>> mentioned = new LinkedHashSet<>();
         new FieldTypes(mentioned).addAll(declarations);
@@ -75,7 +75,7 @@ public final class FieldTypes {
             try {
                 addParts(type);
             } catch (LinkageError | TypeNotPresentException e) {
-                // A class the declarations mention is not on the class path: then no instance of it arrives.
+                // A referenced class is not on the class path, so no instance of it can be read.
             }
         }
     }
@@ -97,8 +97,8 @@ public final class FieldTypes {
             }
         }
         if (declares(type, "writeReplace")) {
-            // The object that stands in for it is, by custom, of a nested class; else the method makes it, or asks its
-            // class to.
+            // The replacement is conventionally a nested class; otherwise writeReplace calls its constructor or static
+            // factory.
             addAll(type.getDeclaredClasses());
             addAll(DeserializationAnalyzer.madeBy(type, "writeReplace"));
         }

@@ -9,7 +9,7 @@ public final class HibernateObjects {
 
     private HibernateObjects() {}
 
-    /** Whether it is a proxy or a collection, whose methods may query the database. */
+    /** Returns whether the object is a Hibernate proxy or collection, whose methods may query the database. */
     public static boolean isLazy(Object object) {
         String name = object.getClass().getName();
         return name.startsWith(COLLECTIONS) || name.contains("$HibernateProxy");
@@ -19,13 +19,13 @@ public final class HibernateObjects {
         return object.getClass().getName().startsWith(COLLECTIONS) && Boolean.TRUE.equals(field(object, "initialized"));
     }
 
-    /** Null unless it is an initialized proxy. */
+    /** Returns the target of an initialized proxy, otherwise null. */
     public static @Nullable Object loadedEntity(Object object) {
         Object initializer = field(object, "$$_hibernate_interceptor");
         return initializer == null ? null : field(initializer, "target");
     }
 
-    /** Null also if there is no such field. */
+    /** Returns the value of the named field, or null if there is no such field. */
     public static @Nullable Object field(Object owner, String name) {
         for (Field field : FieldLayout.of(owner.getClass()).all()) {
             if (field.getName().equals(name)) {

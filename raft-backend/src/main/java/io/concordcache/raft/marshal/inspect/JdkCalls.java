@@ -4,8 +4,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Which methods of the JDK only handle data, and which give control away: by reflection, by loading or generating code, by
- * starting programs, by asking a directory for objects.
+ * Classifies JDK methods into those that only process data and those that can run arbitrary code: reflection, class
+ * loading and generation, starting processes, and directory lookups.
  */
 final class JdkCalls {
     private static final List<String> DATA_PACKAGES = List.of(
@@ -62,7 +62,7 @@ final class JdkCalls {
             "java/util/Spliterators",
             "java/util/StringJoiner");
 
-    private static final Set<String> OF_CLASS = Set.of(
+    private static final Set<String> SAFE_CLASS_METHODS = Set.of(
             "cast",
             "desiredAssertionStatus",
             "equals",
@@ -81,10 +81,10 @@ final class JdkCalls {
             "isPrimitive",
             "toString");
 
-    private static final Set<String> OF_OBJECT =
+    private static final Set<String> SAFE_OBJECT_METHODS =
             Set.of("<init>", "clone", "equals", "finalize", "getClass", "hashCode", "toString");
 
-    private static final Set<String> OF_SYSTEM =
+    private static final Set<String> SAFE_SYSTEM_METHODS =
             Set.of("arraycopy", "currentTimeMillis", "getLogger", "identityHashCode", "lineSeparator", "nanoTime");
 
     private static final List<String> CONTROL_PACKAGES = List.of(
@@ -113,15 +113,15 @@ final class JdkCalls {
             "java/sql/DriverManager",
             "java/util/ServiceLoader");
 
-    /** Whether this method of a class of the JDK does nothing but compute, with methods of the objects that it is given. */
+    /** Returns whether a JDK method only computes, possibly by calling methods of its arguments. */
     static boolean isDataHandling(Class<?> owner, ClassFile.Call call) {
         String name = call.owner();
         return switch (name) {
-            case "java/lang/Class" -> OF_CLASS.contains(call.name());
+            case "java/lang/Class" -> SAFE_CLASS_METHODS.contains(call.name());
             case "java/net/URI" -> !call.name().equals("toURL");
-            case "java/lang/Object" -> OF_OBJECT.contains(call.name());
-            case "java/lang/System" -> OF_SYSTEM.contains(call.name());
-            // The idiom by which a class names itself to a logger.
+            case "java/lang/Object" -> SAFE_OBJECT_METHODS.contains(call.name());
+            case "java/lang/System" -> SAFE_SYSTEM_METHODS.contains(call.name());
+            // The idiom by which a class obtains its own name for a logger.
             case "java/lang/invoke/MethodHandles" -> call.name().equals("lookup");
             case "java/lang/invoke/MethodHandles$Lookup" -> call.name().equals("lookupClass");
             case "java/io/ObjectInputStream" ->
@@ -133,21 +133,21 @@ final class JdkCalls {
         };
     }
 
-    /** Plain data of these packages computes; that of others, as a file or an address, also does what it stands for. */
+    /** Data classes in these packages only compute; those elsewhere, such as files and addresses, also perform I/O. */
     private static boolean isValue(String owner) {
         return owner.startsWith("java/lang/")
                 || owner.startsWith("java/util/")
                 || (owner.startsWith("java/io/") && (owner.endsWith("Exception") || owner.endsWith("Error")));
     }
 
-    /** Whether this method can run code that the data chooses. */
+    /** Returns whether the method can run code that the data selects. */
     static boolean givesControlAway(ClassFile.Call call) {
         String owner = call.owner();
         if (DATA.contains(owner)) {
             return false;
         }
         return switch (owner) {
-            case "java/lang/Class" -> !OF_CLASS.contains(call.name());
+            case "java/lang/Class" -> !SAFE_CLASS_METHODS.contains(call.name());
             case "java/lang/System" -> call.name().startsWith("load");
             case "java/io/ObjectInputStream" -> call.name().equals("<init>");
             default -> CONTROL.contains(owner) || CONTROL_PACKAGES.stream().anyMatch(owner::startsWith);

@@ -3,11 +3,11 @@ package io.concordcache.raft.marshal.inspect;
 import java.util.Set;
 
 /**
- * The classes of the JDK that are admitted without being named: plain data, and collections of it.
+ * Lists the JDK classes that are allowed without configuration: plain data and collections.
  *
- * <p>Left out on purpose is what acts when it is read, hashed or compared ({@code java.net.URL} asks the
- * name server; {@link io.concordcache.raft.marshal.StoredForm} stands for it), what holds code ({@code java.lang.reflect}, {@code
- * java.lang.invoke}) and what is larger in memory than in bytes ({@code Collections.nCopies}).
+ * <p>Deliberately excludes classes with side effects when read, hashed or compared ({@code java.net.URL} queries DNS,
+ * and is stored as a {@code StoredUrl} instead), classes that hold code ({@code java.lang.reflect},
+ * {@code java.lang.invoke}), and classes that are far larger in memory than in bytes ({@code Collections.nCopies}).
  */
 public final class JdkClasses {
     private static final Set<String> HARMLESS = Set.of(
@@ -47,7 +47,7 @@ public final class JdkClasses {
             "java.net.InetSocketAddress",
             "java.net.SocketAddress",
             "java.net.URI",
-            // What has no serialized form is named by arrays and fields alone.
+            // The non-serializable types appear only as array component and field types.
             "java.nio.file.Path",
             "java.util.Optional",
             "java.util.OptionalDouble",
@@ -127,7 +127,7 @@ public final class JdkClasses {
             "java.util.concurrent.atomic.AtomicReferenceArray",
             "java.util.concurrent.atomic.DoubleAdder$SerializationProxy",
             "java.util.concurrent.atomic.LongAdder$SerializationProxy",
-            // What ConcurrentHashMap writes for the sake of readers on Java 7.
+            // ConcurrentHashMap writes these for compatibility with Java 7.
             "java.util.concurrent.locks.AbstractOwnableSynchronizer",
             "java.util.concurrent.locks.AbstractQueuedSynchronizer",
             "java.util.concurrent.locks.ReentrantLock",
@@ -144,8 +144,11 @@ public final class JdkClasses {
     private static final Set<String> PACKAGES =
             Set.of("java.text", "java.time", "java.time.chrono", "java.time.temporal");
 
-    /** Exceptions are data of caches that remember failed calls; javax.management has ones that act when read. */
-    private static final Set<String> PACKAGES_OF_EXCEPTIONS =
+    /**
+     * Caches store the exceptions of failed calls. javax.management is excluded because some of its exceptions have
+     * side effects when read.
+     */
+    private static final Set<String> EXCEPTION_PACKAGES =
             Set.of("java.io", "java.lang", "java.sql", "java.time", "java.util", "java.util.concurrent");
 
     /** The wrappers: unmodifiable, synchronized, checked, singleton, empty, and their comparators. */
@@ -158,7 +161,7 @@ public final class JdkClasses {
         return loader == null || loader.equals(ClassLoader.getPlatformClassLoader());
     }
 
-    /** Tells for a class, not an array, whether the JDK defines it and no one can do harm with it. */
+    /** Returns whether a non-array class belongs to the JDK and is safe to deserialize. */
     public static boolean isHarmless(Class<?> type) {
         if (!isJdk(type)) {
             return false;
@@ -169,7 +172,7 @@ public final class JdkClasses {
                 || HARMLESS.contains(name)
                 || PACKAGES.contains(type.getPackageName())
                 || (name.startsWith(WRAPPERS) && !name.equals(UNBOUNDED_WRAPPER))
-                || (Throwable.class.isAssignableFrom(type) && PACKAGES_OF_EXCEPTIONS.contains(type.getPackageName()));
+                || (Throwable.class.isAssignableFrom(type) && EXCEPTION_PACKAGES.contains(type.getPackageName()));
     }
 
     private JdkClasses() {}

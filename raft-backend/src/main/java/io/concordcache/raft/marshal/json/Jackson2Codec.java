@@ -21,7 +21,7 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** JSON by Jackson 2, with the modules on the class path. Loaded only if that version is present. */
+/** The codec for Jackson 2, using the modules on the class path. Loaded only if that version is present. */
 final class Jackson2Codec implements JsonCodec {
     private final ObjectMapper mapper = JsonMapper.builder()
             .findAndAddModules()

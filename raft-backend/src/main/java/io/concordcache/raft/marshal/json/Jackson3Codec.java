@@ -19,7 +19,7 @@ import tools.jackson.databind.deser.ValueInstantiators;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.module.SimpleModule;
 
-/** JSON by Jackson 3, with the modules on the class path. Loaded only if that version is present. */
+/** The codec for Jackson 3, using the modules on the class path. Loaded only if that version is present. */
 final class Jackson3Codec implements JsonCodec {
     private final ObjectMapper mapper = JsonMapper.builder()
             .findAndAddModules()

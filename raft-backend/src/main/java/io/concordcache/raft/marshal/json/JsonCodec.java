@@ -8,18 +8,19 @@ import java.lang.reflect.Type;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One major version of Jackson. All versions write the same: fields of any visibility and getters, dates in ISO 8601 with their zones.
- * They ignore unknown properties, and keep the order of sets. A class for which Jackson finds no constructor is created without one. Thread-safe.
+ * Adapts one major version of Jackson. All implementations write the same JSON: fields of any visibility, getters, and
+ * ISO 8601 dates with their zones. They ignore unknown properties and preserve the order of sets. A class without a
+ * usable constructor is instantiated without one. Thread-safe.
  */
 interface JsonCodec {
-    /** UTF-8. */
+    /** Returns the value as UTF-8 JSON. */
     byte[] write(Object value, Type type) throws IOException;
 
     /** Reads the bytes from this index to the end. */
     @Nullable
     Object read(byte[] bytes, int from, Type type) throws IOException;
 
-    /** For a class whose fields can all be set; else null. */
+    /** Returns a constructor that runs no code if all fields of the class can be set, otherwise null. */
     static @Nullable Constructor<?> blankConstructor(Class<?> type) {
         Constructor<?> blank = FieldCopier.blankConstructor(type);
         return blank == null || FieldLayout.of(type).isOpaque() ? null : blank;

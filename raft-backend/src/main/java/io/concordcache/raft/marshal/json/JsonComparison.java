@@ -25,19 +25,22 @@ import java.util.SortedSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds a part of a value that a round trip through JSON has changed, such as a subclass read as its base class, an
- * object in a field of type {@code Object} read as a map, or a truncated time. An instance serves one comparison.
+ * Finds a part of a value that a JSON round trip changed, such as a subclass read as its base class, an {@code Object}
+ * field read as a map, or a truncated time. Each instance handles one comparison.
  */
 final class JsonComparison {
-    /** The copies that were compared; an original that occurs twice has two. */
+    /** The copies already compared. An original that occurs twice has two copies. */
     private final Set<Object> visited = Collections.newSetFromMap(new IdentityHashMap<>());
 
-    /** The properties that the field being compared ignores in the objects that it holds. */
+    /** The properties that the current field ignores in the objects it holds. */
     private Set<String> ignoredByHolder = Set.of();
 
     private JsonComparison() {}
 
-    /** Describes the first difference; null if there is none, or only in parts that Jackson's annotations ignore. */
+    /**
+     * Describes the first difference, or returns null if there is none outside the parts that Jackson annotations
+     * ignore.
+     */
     static @Nullable String firstDifference(Object original, @Nullable Object copy) {
         return new JsonComparison().compare(original, copy);
     }
@@ -74,7 +77,7 @@ final class JsonComparison {
         return compareFields(original, copy);
     }
 
-    @SuppressWarnings("JavaUtilDate") // applications have them
+    @SuppressWarnings("JavaUtilDate") // applications use Date
     private static String textOf(Object value) {
         return value instanceof Date date ? Long.toString(date.getTime()) : value.toString();
     }
@@ -143,7 +146,10 @@ final class JsonComparison {
         return null;
     }
 
-    /** Pairs each element with the copy that equals it. Without an {@code equals}, only its class is looked for. */
+    /**
+     * Pairs each element with an equal copy. For an element without its own {@code equals}, only checks that a copy has
+     * the same class.
+     */
     private @Nullable String compareUnordered(Collection<?> elements, Collection<?> copies) {
         Map<@Nullable Object, @Nullable Object> copyOf = new HashMap<>();
         Set<Class<?>> classes = new HashSet<>();

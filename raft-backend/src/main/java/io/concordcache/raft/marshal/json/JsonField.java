@@ -22,10 +22,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * A field that must survive a round trip through JSON: it is not transient, and no annotation of Jackson ignores it.
+ * A field that must survive a JSON round trip: it is neither transient nor ignored by a Jackson annotation.
  *
- * @param names its name in Java and in JSON
- * @param ignoredWithin the properties that it ignores in the objects that it holds
+ * @param names its Java and JSON names
+ * @param ignoredWithin the properties that it ignores in the objects it holds
  */
 record JsonField(Field field, Set<String> names, Set<String> ignoredWithin) {
     private static final ClassValue<List<JsonField>> OF_CLASS = new ClassValue<>() {
@@ -35,7 +35,7 @@ record JsonField(Field field, Set<String> names, Set<String> ignoredWithin) {
         }
     };
 
-    /** @param type no array, and no class of the JDK */
+    /** @param type a non-JDK, non-array class */
     static List<JsonField> of(Class<?> type) {
         return OF_CLASS.get(type);
     }

@@ -25,9 +25,10 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Values of declared types as JSON, by Jackson 3 or 2. The bytes are a tag, the name of the declared type, and the JSON text. That name
- * only selects among the types declared here: no class is loaded by it. Strings, numbers, dates, exceptions and Spring's cached null are
- * left to the standard marshaller, which also reads what it has written before. Internal. Thread-safe.
+ * Encodes values of declared types as JSON, using Jackson 3 or 2. The encoding is a tag, the name of the declared type,
+ * and the JSON text. The name only selects among the declared types and is never used to load a class. Strings,
+ * numbers, dates, exceptions and Spring's {@code NullValue} are delegated to the standard marshaller, which also reads
+ * any values it wrote earlier. Thread-safe.
  */
 public final class JsonMarshaller implements Marshaller, ValueTemplate.Factory {
 
@@ -37,11 +38,11 @@ public final class JsonMarshaller implements Marshaller, ValueTemplate.Factory {
     private final JsonCodec codec;
     private final StandardMarshaller standard;
 
-    /** By name. */
+    /** The declared types by name. */
     private final Map<String, Type> declared = new TreeMap<>();
 
     /**
-     * For values of these types.
+     * Creates a marshaller for values of these types.
      *
      * @throws MarshalException if Jackson is missing
      */
@@ -125,7 +126,7 @@ public final class JsonMarshaller implements Marshaller, ValueTemplate.Factory {
                 ? first
                 : new MarshalException("an object of " + value.getClass() + " cannot be stored as JSON, because its"
                         + " type is not declared. Declare it as the value type of the cache, as the return type of a"
-                        + " cached method, or by ConcordCacheManager.declareValueType");
+                        + " cached method, or with ConcordCacheManager.declareValueType");
     }
 
     private byte[] write(Object value, Type type) {
@@ -141,7 +142,7 @@ public final class JsonMarshaller implements Marshaller, ValueTemplate.Factory {
         if (difference != null) {
             throw new MarshalException(refusal + ": " + difference
                     + ". Declare the exact type with its type arguments, annotate a base type with @JsonTypeInfo,"
-                    + " or exclude the field by transient or @JsonIgnore");
+                    + " or exclude the field with transient or @JsonIgnore");
         }
         return new EncodingWriter(Tag.JSON, json.length + 63)
                 .writeNested(StringCodec.encode(type.getTypeName()))
@@ -172,17 +173,19 @@ public final class JsonMarshaller implements Marshaller, ValueTemplate.Factory {
             value = codec.read(bytes, body.position(), type);
         } catch (IOException | RuntimeException | StackOverflowError e) {
             throw MarshalException.ofOtherVersion(
-                    "the JSON is damaged, or of another version of " + name + ": "
+                    "the JSON is corrupt, or from another version of " + name + ": "
                             + e.getClass().getSimpleName(),
                     e);
         }
         if (value == null) {
-            throw new MarshalException("the bytes are damaged: the JSON of a value is null");
+            throw new MarshalException("the bytes are corrupt: the JSON of a value is null");
         }
         return value;
     }
 
-    /** Only shares: Jackson runs constructors and setters, which a copy would not. */
+    /**
+     * Shares immutable values but never copies, since a copy would skip the constructors and setters that Jackson runs.
+     */
     @Override
     public @Nullable ValueTemplate template(Object decoded) {
         return standard.isImmutable(decoded.getClass()) || TemplateCompiler.isDeeplyImmutable(decoded)

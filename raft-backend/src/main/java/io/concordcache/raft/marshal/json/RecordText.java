@@ -10,15 +10,15 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records, enums and JSON as texts, read from their bytes alone: for people who look at a store without the classes of those who
- * wrote to it. A record is {@code Name(component=value, ...)}; no class of the stored object is loaded.
+ * Renders stored records, enums and JSON as text without loading their classes, for operators who inspect a store. A
+ * record is shown as {@code Name(component=value, ...)}.
  */
 public final class RecordText {
     private static final int DEPTH = 20;
 
     private RecordText() {}
 
-    /** The text, or null if the bytes are damaged, or of another kind. */
+    /** Returns the text, or null if the bytes are corrupt or hold another kind of object. */
     public static @Nullable String of(byte[] bytes) {
         if (bytes.length == 0 || (bytes[0] != Tag.RECORD && bytes[0] != Tag.ENUM && bytes[0] != Tag.JSON)) {
             return null;

@@ -22,8 +22,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds out why a key is not equal to its stored copy: because a part has lost state, or only because a part compares identity, as arrays
- * and classes without an {@code equals} do. Those are compared by their content. An instance serves one key.
+ * Determines why a key is not equal to its stored copy: either a part lost state, or a part merely uses identity
+ * equality, as arrays and classes without {@code equals} do. Such parts are compared by content. Each instance handles
+ * one key.
  */
 public final class KeyComparison {
     private static final int MAX_STEPS = GraphLimits.REFERENCES;
@@ -39,7 +40,7 @@ public final class KeyComparison {
         }
     };
 
-    /** From the best to the worst. */
+    /** Ordered from best to worst. */
     private enum Result {
         EQUAL,
         SAME_CONTENT,
@@ -53,7 +54,7 @@ public final class KeyComparison {
     private final boolean holdsUrl;
     private final Set<Object> path = Collections.newSetFromMap(new IdentityHashMap<>());
 
-    /** The parts that have the same content as a copy, each with that copy. */
+    /** Maps each part to the copy found to have the same content. */
     private final IdentityHashMap<Object, Object> matched = new IdentityHashMap<>();
 
     private int steps;
@@ -66,9 +67,9 @@ public final class KeyComparison {
     }
 
     /**
-     * The part of a key that has lost state; null if none has.
+     * Returns the part of a key that lost state, or null if none did.
      *
-     * @param holdsUrl if so, {@code equals} would query DNS, and all is compared by content
+     * @param holdsUrl if true, everything is compared by content, since {@code equals} would query DNS
      */
     static @Nullable Object findLoss(Object key, Object copy, boolean holdsUrl) {
         KeyComparison comparison = new KeyComparison(holdsUrl);
@@ -77,16 +78,16 @@ public final class KeyComparison {
                     ? Objects.requireNonNullElse(comparison.culprit, key)
                     : null;
         } catch (RuntimeException | StackOverflowError e) {
-            return key; // a collection of the application cannot be iterated
+            return key; // an application collection cannot be iterated
         }
     }
 
-    /** Whether the class has no {@code equals} of its own. Attaches nothing to a class of the JDK. */
+    /** Returns whether the class uses identity equality. Stores no ClassValue on JDK classes. */
     public static boolean comparesIdentity(Class<?> type) {
         return type.isArray() || (!JdkClasses.isJdk(type) && COMPARES_IDENTITY.get(type));
     }
 
-    /** False also if {@code equals} fails for what the other lacks. */
+    /** Calls {@code equals}, and returns false if it throws, as it may for an incomplete copy. */
     static boolean areEqual(Object one, @Nullable Object other) {
         try {
             return other != null && one.equals(other);
@@ -95,7 +96,7 @@ public final class KeyComparison {
         }
     }
 
-    @SuppressWarnings("ReferenceEquality") // the very copy
+    @SuppressWarnings("ReferenceEquality") // identity is intended
     private Result compare(@Nullable Object part, @Nullable Object copy) {
         if (part == null || copy == null || ++steps > MAX_STEPS) {
             return part == null && copy == null ? Result.EQUAL : Result.DIFFERENT;
@@ -125,7 +126,10 @@ public final class KeyComparison {
         return result;
     }
 
-    /** What is not loaded is stored as its id. Hibernate's own fields and {@code equals} say nothing about the rest. */
+    /**
+     * Compares the loaded state of a lazy object; unloaded state is stored as its id. Hibernate's own fields and
+     * {@code equals} are not meaningful here.
+     */
     private Result compareLoaded(Object lazy, Object copy) {
         if (HibernateObjects.isLazy(copy) && !HibernateObjects.isLoadedCollection(copy)) {
             return Result.SAME_CONTENT; // equals may have loaded the original since it was written
@@ -167,7 +171,7 @@ public final class KeyComparison {
         } else if (part.getClass() != copy.getClass()) {
             return Result.DIFFERENT;
         } else if (isOfJdk(part)) {
-            return Result.EQUAL; // the JDK stores all state of its values
+            return Result.EQUAL; // JDK values serialize all their state
         }
         FieldLayout layout = FieldLayout.of(part.getClass());
         Result result = compareFields(part, copy, layout.serialized());
@@ -179,7 +183,7 @@ public final class KeyComparison {
         return ignoresTransients ? result : result.and(compareFields(part, copy, layout.transients()));
     }
 
-    /** Whether {@code equals} holds once the copy has the original's own parts wherever those are not equal. */
+    /** Returns whether {@code equals} holds after the copy's unequal fields are replaced with the original's. */
     private boolean isExplainedByIdentity(Object part, Object copy) {
         FieldLayout layout = FieldLayout.of(part.getClass());
         if (holdsUrl || layout.isOpaque() || COMPARES_IDENTITY.get(part.getClass())) {
@@ -205,7 +209,7 @@ public final class KeyComparison {
         return result;
     }
 
-    /** Null for what is no container. */
+    /** Returns a container's elements, or null for any other object. */
     private static @Nullable List<@Nullable Object> elements(Object part) {
         if (part instanceof Object[] array) {
             return Arrays.asList(array);
@@ -259,7 +263,7 @@ public final class KeyComparison {
         return Result.DIFFERENT;
     }
 
-    /** Of the texts and numbers that an object holds directly. Runs no code of the application. */
+    /** Hashes the strings and numbers that an object holds directly. Runs no application code. */
     private static int shallowHash(@Nullable Object part) {
         Object loaded = part != null && HibernateObjects.isLazy(part) ? HibernateObjects.loadedEntity(part) : part;
         if (loaded == null || isOfJdk(loaded)) {

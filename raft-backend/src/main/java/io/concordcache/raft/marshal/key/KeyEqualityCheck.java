@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Tries once for each class of a key or of its parts whether its {@code equals} compares what is written of it: with a copy, and with copies
- * that differ in one field each. Nothing can be read off the method, so it is called.
+ * Tests once for each class in a key whether its {@code equals} compares exactly the serialized state. It calls
+ * {@code equals} with an identical copy, and with copies that each differ in one field.
  */
 final class KeyEqualityCheck {
     private static final Logger LOG = Log.of(KeyMarshaller.class);
@@ -35,7 +35,7 @@ final class KeyEqualityCheck {
 
     private KeyEqualityCheck() {}
 
-    /** Warns if equal keys of this class may have different bytes, or if it compares identity. */
+    /** Warns if equal keys of this class may have different bytes, or if it uses identity equality. */
     static void once(StandardMarshaller marshaller, Object key) {
         AtomicBoolean done = DONE.get(key.getClass());
         if (done.get() || done.getAndSet(true)) {
@@ -45,12 +45,12 @@ final class KeyEqualityCheck {
         try {
             problem = examine(MarshalInternals.unfiltered(marshaller), key);
         } catch (RuntimeException | LinkageError | StackOverflowError e) {
-            LOG.debug("Whether keys of {} can be found by their bytes was not tried", key.getClass(), e);
+            LOG.debug("Could not check whether equal keys of {} have equal bytes", key.getClass(), e);
             return;
         }
         if (problem != null) {
             LOG.warn(
-                    "Keys of class {} are found by what is serialized of them, but {}",
+                    "Keys of class {} are compared by their serialized form, but {}",
                     key.getClass().getName(),
                     problem);
         }
@@ -70,11 +70,11 @@ final class KeyEqualityCheck {
 
     private static @Nullable String problem(Object key, Object copy) {
         if (!key.equals(copy)) {
-            return "a copy of one is not equal to it: equals compares identity, of the key or of a part. Write equals and"
+            return "a key is not equal to its copy: equals compares identity, for the key or one of its fields. Implement equals and"
                     + " hashCode that compare the fields, or make the class a record.";
         }
         if (copy == key || FieldLayout.of(copy.getClass()).hasReadResolve()) {
-            return null; // the application's own, in which nothing may be changed
+            return null; // readResolve may return an application instance, which must not be modified
         }
         List<String> ignored = new ArrayList<>();
         if (copy instanceof Record) {
@@ -89,7 +89,7 @@ final class KeyEqualityCheck {
         return ignored.isEmpty()
                 ? null
                 : "equals ignores " + String.join(", ", ignored) + ". Equal keys that differ there are different"
-                        + " entries. Make such a field transient; if it holds a hash code, compute it anew after reading.";
+                        + " entries. Make such a field transient; if it holds a hash code, recompute it after deserialization.";
     }
 
     private static void addIgnored(Object key, Object copy, Class<?> type, List<String> ignored) {
@@ -110,7 +110,7 @@ final class KeyEqualityCheck {
                 }
                 field.set(copy, before);
             } catch (IllegalAccessException | InaccessibleObjectException e) {
-                return; // its module does not let us
+                return; // its module is not open
             }
         }
     }
@@ -135,7 +135,7 @@ final class KeyEqualityCheck {
                     ignored.add(copy.getClass().getRecordComponents()[i].getName());
                 }
             } catch (MarshalException e) {
-                LOG.debug("A record that differs in one component is refused by its constructor", e);
+                LOG.debug("The record's constructor rejected a modified component", e);
             }
         }
     }
@@ -144,11 +144,11 @@ final class KeyEqualityCheck {
         try {
             return key.equals(changed);
         } catch (RuntimeException e) {
-            return false; // it looked at the field, and did not like what it saw
+            return false; // equals used the field
         }
     }
 
-    /** A value that no equals takes for the same; null if there is none. */
+    /** Returns a value that is unequal to the given one: null for reference types other than String. */
     private static @Nullable Object other(@Nullable Object value, Class<?> type) {
         if (type == String.class) {
             return value + "'";

@@ -22,22 +22,23 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An immutable snapshot of the classes and all fields of a key, taken without serializing it. Keys with equal fingerprints have the same
- * canonical bytes and the same verdict of {@link KeyMarshaller}, whatever their {@code equals} says. Internal. Thread-safe.
+ * An immutable snapshot of a key's classes and fields, taken without serializing it. Keys with equal fingerprints have
+ * the same canonical bytes and are accepted or rejected alike by {@link KeyMarshaller}, regardless of their
+ * {@code equals}. Thread-safe.
  */
 public final class KeyFingerprint {
     private static final int MAX_TOKENS = 512;
     private static final int MAX_DEPTH = 32;
     private static final int USUAL_TOKENS = 8;
 
-    /** Lists whose class and elements are all their state. */
+    /** List classes whose only state is their elements. */
     private static final List<Class<?>> PLAIN_LISTS = List.of(
             ArrayList.class,
             List.of().getClass(),
             List.of(1).getClass(),
             Arrays.asList().getClass());
 
-    /** A class, then its state; or an immutable value. */
+    /** Each object contributes either its class followed by its state, or itself if it is an immutable value. */
     private final @Nullable Object[] tokens;
 
     private final int size;
@@ -49,13 +50,16 @@ public final class KeyFingerprint {
         this.hash = walk.hash;
     }
 
-    /** Null if the key is large or cyclic, or if its fields do not determine its bytes, as for a class with a {@code writeObject}. */
+    /**
+     * Returns the fingerprint, or null if the key is large or cyclic or its fields do not determine its bytes, as with
+     * a custom {@code writeObject}.
+     */
     public static @Nullable KeyFingerprint of(Object key) {
         Walk walk = new Walk(MAX_TOKENS);
         return walk.visit(key, 0) ? new KeyFingerprint(walk) : null;
     }
 
-    /** Whether the fields of a key determine its bytes; for larger keys than {@link #of}. */
+    /** Returns whether a key's fields determine its bytes. Accepts larger keys than {@link #of}. */
     static boolean isTransparent(Object key) {
         return new Walk(GraphLimits.REFERENCES).visit(key, 0);
     }
@@ -82,7 +86,7 @@ public final class KeyFingerprint {
             this.maxTokens = maxTokens;
         }
 
-        /** False if there are too many. */
+        /** Returns false if the token limit is reached. */
         private boolean add(@Nullable Object token, int tokenHash) {
             if (size == tokens.length) {
                 if (size >= maxTokens) {
@@ -99,7 +103,7 @@ public final class KeyFingerprint {
             return add(token, Objects.hashCode(token));
         }
 
-        /** Separate calls of {@code hashCode} for the most common classes, so that they are inlined. */
+        /** Has separate {@code hashCode} call sites for the most common classes, so that the JIT inlines them. */
         boolean visit(@Nullable Object part, int depth) {
             if (part == null) {
                 return add(null, 0);
@@ -147,7 +151,7 @@ public final class KeyFingerprint {
             return true;
         }
 
-        @SuppressWarnings("JavaUtilDate") // applications have them
+        @SuppressWarnings("JavaUtilDate") // applications use Date
         private boolean visitJdk(Object part, int depth) {
             Class<?> type = part.getClass();
             if (KeyTypes.equalsAsStored(type)
@@ -164,7 +168,7 @@ public final class KeyFingerprint {
             } else if (part instanceof URI) {
                 return add(part.toString());
             } else if (part instanceof Date date) {
-                // Only a Timestamp has nanoseconds, and the other classes of java.sql have no instant.
+                // Only Timestamp has nanoseconds, and the other java.sql classes do not support toInstant.
                 return add(date.getTime()) && (!type.getName().equals("java.sql.Timestamp") || add(date.toInstant()));
             } else if (part instanceof EnumSet<?> constants) {
                 return visitAll(constants.toArray(), depth);

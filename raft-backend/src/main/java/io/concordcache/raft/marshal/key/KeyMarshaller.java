@@ -11,15 +11,15 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keys as bytes that are equal if the keys are, whoever made them, in whichever JVM.
+ * Encodes keys canonically: equal keys get equal bytes, however and in whichever JVM they were created.
  *
- * <p>Like {@link StandardMarshaller}, by which it reads and writes, but for what Java serialization writes: there it says
- * nothing which parts of a key are the same instance, of which class a list, set, map or entry of the JDK is, unless a field
- * asks for it, and in what order a set or map has its elements. Entries that 0.1 has stored may lie under other bytes: see
+ * <p>Delegates to {@link StandardMarshaller}, then normalizes Java serialization streams so that they do not depend on
+ * which parts of a key are the same instance, on the class of a JDK list, set, map or entry (unless a field requires
+ * it), or on the iteration order of sets and maps. Entries stored by release 0.1 may have other bytes; see
  * {@link #names}.
  *
- * <p>Refuses a key that could share its bytes with an unequal one ({@link KeyVerifier}), and warns once of each class whose equal keys
- * may have different bytes. For any thread; does not block.
+ * <p>Rejects a key that could have the same bytes as an unequal one ({@link KeyVerifier}), and warns once for each
+ * class whose equal keys may have different bytes. Thread-safe.
  */
 public final class KeyMarshaller implements Marshaller {
     private final StandardMarshaller standard;
@@ -32,25 +32,27 @@ public final class KeyMarshaller implements Marshaller {
         this.asBefore = asBefore;
     }
 
-    /** @param declared the type of the keys; what is read is of this type again */
+    /** @param declared the declared key type; decoded keys remain instances of it */
     public KeyMarshaller(StandardMarshaller standard, Class<?> declared) {
         this(standard, declared, false);
     }
 
     /**
-     * One that stores new entries under the bytes that {@link StandardMarshaller} gives, as 0.1 does, and knows the others.
-     * For a time in which applications of 0.1 use the same cache.
+     * Returns a marshaller that stores new entries under the {@link StandardMarshaller} encoding, as release 0.1 does,
+     * but also finds the other encodings. For use while applications on 0.1 share the cache.
      */
     public static KeyMarshaller asBefore(StandardMarshaller standard, Class<?> declared) {
         return new KeyMarshaller(standard, declared, true);
     }
 
-    /** Whether new entries get the canonical name, so that it does not matter which parts of a key are the same instance. */
+    /**
+     * Returns whether new entries use the canonical encoding, which does not depend on object identity within a key.
+     */
     public boolean isCanonical() {
         return !asBefore;
     }
 
-    /** The bytes that may stand for one key; nobody changes them. */
+    /** The encodings under which one key may be stored. The arrays must not be modified. */
     public static final class Names {
         private final byte[] stored;
         private final List<byte[]> all;
@@ -62,35 +64,38 @@ public final class KeyMarshaller implements Marshaller {
             this.areMore = areMore;
         }
 
-        /** Those for a new entry. */
+        /** Returns the encoding for a new entry. */
         public byte[] stored() {
             return stored;
         }
 
-        /** The canonical ones first, then those under which 0.1 may have stored an equal key. */
+        /** Returns the canonical encoding, followed by those under which release 0.1 may have stored an equal key. */
         public List<byte[]> all() {
             return all;
         }
 
-        /** Whether 0.1 may have stored an equal key under {@linkplain #isRare rare} names, which cannot be told from this one. */
+        /**
+         * Returns whether release 0.1 may also have stored an equal key under a {@linkplain #isRare rare} encoding,
+         * which cannot be derived from this key.
+         */
         public boolean areMore() {
             return areMore;
         }
 
-        /** Whether there is nothing to look for elsewhere. */
+        /** Returns whether there is only one encoding to look up. */
         public boolean isOne() {
             return all.size() == 1;
         }
     }
 
     /**
-     * All bytes under which an entry of this key may lie.
+     * Returns the encodings under which an entry for this key may be stored.
      *
-     * <p>Those of 0.1 are what it made of this very instance, of one in which no two parts are the same instance, and of one
-     * whose lists were made by {@code List.of}. It had others still, for sets, maps and rarer lists, and where three parts
-     * and more are equal: {@link Names#areMore}.
+     * <p>The legacy encodings are those that release 0.1 produced for this instance, for an equal key without shared
+     * instances, and for an equal key whose lists came from {@code List.of}. It produced others for sets, maps, less
+     * common lists, and keys with three or more equal parts; see {@link Names#areMore}.
      *
-     * @throws io.concordcache.raft.marshal.MarshalException if the key cannot be written, or is refused
+     * @throws io.concordcache.raft.marshal.MarshalException if the key cannot be written or is rejected
      */
     public Names names(Object key) {
         if (KeyTypes.equalsAsStored(key.getClass())) {
@@ -127,7 +132,7 @@ public final class KeyMarshaller implements Marshaller {
         }
     }
 
-    /** Whether these bytes may be missing among the {@link #names} of a key that is equal to the one they stand for. */
+    /** Returns whether this encoding may be missing from the {@link #names} of an equal key. */
     public boolean isRare(byte[] name) {
         KeyStream.Forms forms = KeyStream.read(name, declared);
         return forms != null
@@ -137,7 +142,7 @@ public final class KeyMarshaller implements Marshaller {
                 && !Arrays.equals(name, forms.ofImmutableLists());
     }
 
-    /** The canonical bytes of the key that these stand for, whoever wrote them; the same array if they are that already. */
+    /** Converts any encoding of a key to the canonical one. Returns the same array if it is already canonical. */
     public byte[] canonical(byte[] name) {
         KeyStream.Forms forms = KeyStream.read(name, declared);
         byte[] canonical = forms == null ? name : forms.canonical();

@@ -30,12 +30,12 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A serialized key taken apart, to be written again as every equal key would be: a stream of the Java Object Serialization
- * Specification, chapter 6, and one again afterwards.
+ * Parses a serialized key and rewrites it in canonical form. Both input and output are streams as defined in chapter 6
+ * of the Java Object Serialization Specification.
  *
- * <p>Equal parts become one part that is referred to, be they the same instance or not. Lists, sets, maps and their entries
- * become those of one class, unless a field asks for another; sets and maps are sorted by the bytes of their elements. No
- * class of the application is needed, so that names of entries which others have written can be judged too.
+ * <p>Equal parts are merged into one, whether or not they were the same instance. Lists, sets, maps and entries are
+ * each converted to one standard class, unless a field requires another; sets and maps are sorted by the bytes of their
+ * elements. No application classes are needed, so keys written by other applications can be processed too.
  */
 final class KeyStream {
     private static final int WRITES_ITSELF = 1;
@@ -52,7 +52,7 @@ final class KeyStream {
             "Ljava/lang/Comparable;",
             "Ljava/util/Date;");
 
-    /** By this equal nodes are found. */
+    /** The lookup key for interning equal nodes. */
     private record Shape(int code, @Nullable Description type, List<Object> parts) {}
 
     private final EncodingReader in;
@@ -60,13 +60,13 @@ final class KeyStream {
     private final List<@Nullable Object> handles = new ArrayList<>();
     private final Map<Shape, Node> nodes = new HashMap<>();
     private int depth;
-    /** Whether another form than the one that was read is the canonical one. */
+    /** Whether the canonical form differs from the input. */
     private boolean changed;
-    /** How often a part is met again. */
+    /** The number of repeated occurrences of parts. */
     private int repetitions;
-    /** Whether there is a list that {@code List.of} could have made. */
+    /** Whether the key contains a list that could have come from {@code List.of}. */
     private boolean lists;
-    /** Whether there is a list, set, map or entry of one. */
+    /** Whether the key contains a list, set, map or map entry. */
     private boolean collections;
 
     private KeyStream(byte[] bytes, Map<String, Description> usual) {
@@ -74,7 +74,7 @@ final class KeyStream {
         this.usual = usual;
     }
 
-    /** How the class of an object is written. */
+    /** Returns the class descriptor with which an object is serialized. */
     static Description describe(Object of) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         bytes.write(Tag.SERIALIZED);
@@ -87,12 +87,12 @@ final class KeyStream {
         stream.in.skip(5);
         Description type = stream.readDescription();
         if (type == null) {
-            throw new IllegalStateException("an object without a class: " + of);
+            throw new IllegalStateException("no class descriptor in the serialized form of " + of);
         }
         return type;
     }
 
-    /** The forms of one key. */
+    /** The alternative encodings of one key. */
     static final class Forms {
         private final byte[] read;
         private final KeyStream stream;
@@ -104,7 +104,7 @@ final class KeyStream {
             this.root = root;
         }
 
-        /** The one form; the array that was read if it has it. */
+        /** Returns the canonical encoding; the input array if that is already canonical. */
         byte[] canonical() {
             if (root.type == StreamCollections.DATE) {
                 return date((Block) root.parts.get(0));
@@ -112,14 +112,17 @@ final class KeyStream {
             return stream.changed ? new StreamOutput(false, false).write(root) : read;
         }
 
-        /** One that is not part of another object has an encoding of its own. */
-        @SuppressWarnings("JavaUtilDate") // as above
+        /** Encodes a top-level date, which has a compact encoding. */
+        @SuppressWarnings("JavaUtilDate") // applications use Date
         private static byte[] date(Block written) {
             byte[] millis = written.bytes().getBytes(StandardCharsets.ISO_8859_1);
             return DATES.encode(new Date(new EncodingReader(millis, 0, millis.length).readLong()));
         }
 
-        /** The form in which no two parts are one instance, but for those that every JVM shares; null for none. */
+        /**
+         * Returns the encoding in which only JVM-wide constants are shared instances, or null if there is no such
+         * distinct encoding.
+         */
         byte @Nullable [] unshared() {
             try {
                 return stream.repetitions > 0 ? new StreamOutput(true, false).write(root) : null;
@@ -128,23 +131,23 @@ final class KeyStream {
             }
         }
 
-        /** Whether an equal key may have been written in a form that is none of these, and not what was read. */
+        /** Returns whether an equal key may have an encoding other than these and the input. */
         boolean areMore() {
             return stream.collections || stream.repetitions > 1;
         }
 
-        /** As of a key whose lists were made by {@code List.of}, null if it has none. */
+        /** Returns the encoding as if all lists came from {@code List.of}, or null if the key has no lists. */
         byte @Nullable [] ofImmutableLists() {
             return stream.lists ? new StreamOutput(false, true).write(root) : null;
         }
     }
 
     /**
-     * Takes a key apart.
+     * Parses a key.
      *
-     * @param bytes an encoding, tag included
-     * @param type of what the key is declared as, like that of a field: {@code Ljava/util/List;}
-     * @return null if it holds itself, or what is no form of a key
+     * @param bytes an encoding, including its tag
+     * @param type the descriptor of the declared key type, such as {@code Ljava/util/List;}
+     * @return null if the key is cyclic, or the bytes are not a supported serialization stream
      */
     static @Nullable Forms read(byte[] bytes, String type) {
         if (bytes.length < 6 || bytes[0] != Tag.SERIALIZED) {
@@ -158,11 +161,11 @@ final class KeyStream {
             Object root = stream.fit(stream.readValue(), type);
             return root instanceof Node node && stream.in.remaining() == 0 ? new Forms(bytes, stream, node) : null;
         } catch (UnknownFormException | MarshalException | IndexOutOfBoundsException | ClassCastException e) {
-            return null; // not written by a marshaller of ours, or of a class that nobody foresaw
+            return null; // written by another marshaller, or an unsupported class
         }
     }
 
-    // Reading
+    // Parsing
 
     private Object readValue() {
         int code = in.readByte();
@@ -197,7 +200,7 @@ final class KeyStream {
         return node;
     }
 
-    /** What is not complete yet holds itself. */
+    /** Resolves a back reference. A reference to an incomplete object means a cycle. */
     private Object known(int reference) {
         Object known = handles.get(reference - StreamElements.FIRST_HANDLE);
         if (known == null) {
@@ -221,7 +224,7 @@ final class KeyStream {
         return known;
     }
 
-    /** The name of a constant, or of the type of a field. */
+    /** Reads the name of an enum constant or of a field type. */
     private Node readName() {
         Node name = (Node) readValue();
         name.name = true;
@@ -328,10 +331,10 @@ final class KeyStream {
         }
         for (Field field : type.fields) {
             if (StreamCollections.isOwnLock(type, field) && in.peek() == StreamElements.REFERENCE) {
-                in.skip(5); // to the collection itself, which is not complete yet; nothing is written with it
+                in.skip(5); // refers to the still incomplete collection itself; written as null
                 parts.add(Mark.NULL);
             } else if (field.type() != null) {
-                // Some of the wrappers have one collection in two fields.
+                // Some wrappers hold the same collection in two fields.
                 boolean kept = type.name.startsWith("java.util.Collections$")
                         && !field.type().equals(StreamCollections.OBJECT_TYPE);
                 parts.add(fit(readValue(), kept ? "" : field.type()));
@@ -339,7 +342,10 @@ final class KeyStream {
         }
     }
 
-    /** What a class has written itself, and will cast as it likes when it reads; those of the JDK to nothing special. */
+    /**
+     * Reads custom writeObject data. Its objects keep their classes, since readObject may cast them; java.util classes
+     * do not.
+     */
     private void readBlocks(Description type, List<Object> parts) {
         String fieldType = type.name.startsWith("java.util.") ? StreamCollections.OBJECT_TYPE : "";
         while (true) {
@@ -360,14 +366,14 @@ final class KeyStream {
         }
     }
 
-    // One class for all that are equal
+    // Canonicalization
 
-    /** The value as every equal one is written in a field of this type. */
+    /** Returns the canonical form of a value in a field of this type. */
     private Object fit(Object value, String fieldType) {
         if (value instanceof Node array
                 && array.code == StreamElements.ARRAY
                 && fieldType.equals("[Ljava/lang/Object;")) {
-            // The class of the array may be that of its elements, which no equals asks for.
+            // The array may have a narrower component type, which equals ignores.
             return made(array, StreamCollections.OBJECTS, array.parts);
         }
         Content content = value instanceof Node node && node.code == StreamElements.OBJECT
@@ -375,7 +381,7 @@ final class KeyStream {
                 : null;
         if (StreamCollections.isSynchronized(value)
                 && (content == null || !content.kind().fields.contains(fieldType))) {
-            throw new UnknownFormException(); // it cannot stay what it is without its lock
+            throw new UnknownFormException(); // it cannot keep its class without its mutex
         }
         if (content == null) {
             return value instanceof Node other && other.code == StreamElements.OBJECT
@@ -389,7 +395,7 @@ final class KeyStream {
             lists |= kind == Kind.LIST;
             return made(node, kind.type, StreamCollections.parts(ofAny(node, content)));
         }
-        // Such a set or map stays what it is, but its order says nothing.
+        // The field requires this class, so keep it and normalize only the order.
         return switch (node.typeName()) {
             case "java.util.HashSet", "java.util.LinkedHashSet", "java.util.HashMap" ->
                 made(node, node.type, StreamCollections.parts(content));
@@ -402,7 +408,9 @@ final class KeyStream {
         };
     }
 
-    /** The elements of {@code Arrays.asList} stood in an array that may have a narrower type than the list now has. */
+    /**
+     * Canonicalizes the elements of {@code Arrays.asList} again, since its backing array may have had a narrower type.
+     */
     private Content ofAny(Node node, Content content) {
         if (!node.typeName().equals("java.util.Arrays$ArrayList")) {
             return content;
@@ -412,22 +420,22 @@ final class KeyStream {
         return new Content(content.kind(), elements);
     }
 
-    /** What the JDK takes for equal though it is written otherwise. */
+    /** Normalizes values that can be equal but serialize differently. */
     private Node fitValue(Node value, String fieldType) {
         return switch (value.typeName()) {
             case "java.net.URI" -> fitUri(value);
             case "java.util.BitSet" -> fitBits(value);
             case "java.util.GregorianCalendar" -> fitCalendar(value);
-            // Compares arrays within its array by what they hold, whatever their classes.
+            // SimpleKey compares nested arrays by content, regardless of their classes.
             case "org.springframework.cache.interceptor.SimpleKey" ->
                 made(
                         value,
                         value.type,
                         value.parts.stream().map(this::ofObjects).toList());
-            // Dates of a database equal others, and say the same.
+            // These java.sql dates equal a java.util.Date with the same time, and vice versa.
             case "java.sql.Date", "java.sql.Time" ->
                 TYPES_OF_DATES.contains(fieldType) ? made(value, StreamCollections.DATE, value.parts) : value;
-            // The name by which somebody has looked for it counts for nothing.
+            // The host name is ignored by equals.
             case "java.net.InetAddress", "java.net.Inet6Address" -> {
                 List<Object> parts = new ArrayList<>(value.parts);
                 parts.set(1, Mark.NULL);
@@ -457,7 +465,7 @@ final class KeyStream {
                 : made(uri, uri.type, List.of(node(StreamElements.STRING, null, List.of(canonical)), Mark.END));
     }
 
-    /** How much room it has counts for nothing. */
+    /** Trims the capacity, which equals ignores. */
     private Node fitBits(Node set) {
         Node words = (Node) set.parts.get(0);
         String bytes = (String) words.parts.get(0);
@@ -468,7 +476,7 @@ final class KeyStream {
         return made(set, set.type, List.of(made(words, words.type, List.of(bytes.substring(0, end))), Mark.END));
     }
 
-    /** Year, month and day are computed of the time when somebody asks; whether somebody has counts for nothing. */
+    /** Normalizes the calendar fields, which are computed lazily from the time and ignored by equals. */
     private Node fitCalendar(Node calendar) {
         List<Object> parts = new ArrayList<>(calendar.parts);
         // areFieldsSet, firstDayOfWeek, isTimeSet, lenient, minimalDaysInFirstWeek, nextStamp, serialVersionOnStream,

@@ -29,12 +29,13 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Refuses a key whose {@code equals} depends on state that its bytes lack, because an unequal key could have the same bytes. An accepted
- * key equals an object that its bytes alone determine, so two accepted keys with the same bytes are equal. A class without an {@code
- * equals} of its own is compared by its fields. An instance serves one key, and is given each part as it is written.
+ * Rejects a key whose {@code equals} depends on state that is not serialized, because an unequal key could have the
+ * same bytes. An accepted key equals an object determined only by its bytes, so two accepted keys with the same bytes
+ * are equal. A class without its own {@code equals} is compared by its fields. Each instance handles one key, and
+ * receives each part as it is written.
  */
 final class KeyVerifier implements Consumer<Object> {
-    /** Whether a warning about the class helps: it is no constant, no stand-in, and not of a library. */
+    /** Whether a warning about the class is useful: it is not a constant, a serialization proxy or a library class. */
     private static final ClassValue<Boolean> IS_APPLICATION_DATA = new ClassValue<>() {
         @Override
         protected Boolean computeValue(Class<?> type) {
@@ -48,10 +49,10 @@ final class KeyVerifier implements Consumer<Object> {
 
     private final StandardMarshaller marshaller;
 
-    /** The parts that are not of the JDK. */
+    /** The non-JDK parts. */
     private final List<Object> parts = new ArrayList<>();
 
-    /** Whether the canonical bytes lack the order of a part. */
+    /** Whether canonicalization discards the iteration order of a part. */
     private boolean losesOrder;
 
     private boolean holdsUrl;
@@ -71,7 +72,7 @@ final class KeyVerifier implements Consumer<Object> {
     }
 
     /**
-     * Also has each class of the key examined by {@link KeyEqualityCheck}.
+     * Verifies the key, and runs {@link KeyEqualityCheck} on each of its classes.
      *
      * @param canonical the key's bytes
      * @throws MarshalException if an unequal key could have the same bytes
@@ -94,7 +95,10 @@ final class KeyVerifier implements Consumer<Object> {
         }
     }
 
-    /** Not left to a round trip: the superclass's constructor may take the same value from the calling thread again. */
+    /**
+     * A round trip cannot detect this: the superclass's constructor may read the same value from the calling thread
+     * again.
+     */
     private void verifyInheritedFields(Object part) {
         FieldLayout layout = FieldLayout.of(part.getClass());
         List<Field> inherited = part instanceof Serializable ? fieldsWithValues(layout.inherited(), part) : List.of();
@@ -106,10 +110,10 @@ final class KeyVerifier implements Consumer<Object> {
         }
         throw new MarshalException(refusal(part) + "its field " + names(inherited) + " is not stored, because "
                 + inherited.get(0).getDeclaringClass().getName()
-                + " does not implement java.io.Serializable. Let that class implement it");
+                + " does not implement java.io.Serializable. Make that class implement it");
     }
 
-    /** A hook may derive unwritten fields from written ones, but not take them from the calling thread. */
+    /** A hook may derive unserialized fields from serialized ones, but must not take them from thread-local state. */
     private void verifyRestoredFields(Object part) {
         FieldLayout layout = FieldLayout.of(part.getClass());
         if (!layout.hasHooks() || layout.isOpaque() || !needsTransients(part)) {
@@ -135,7 +139,7 @@ final class KeyVerifier implements Consumer<Object> {
         thread.start();
     }
 
-    /** Null if it fails, or takes longer than reading may. An interrupt does not end the wait. */
+    /** Returns the result, or null if reading fails or exceeds the time limit. The wait is uninterruptible. */
     private static @Nullable Object resultOrNull(Supplier<Object> read, Executor executor) {
         try {
             return CompletableFuture.supplyAsync(read, executor)
@@ -155,8 +159,10 @@ final class KeyVerifier implements Consumer<Object> {
         }
     }
 
-    /** The {@code equals} of another part may read this one's fields, so only the root is judged by its own. */
-    @SuppressWarnings("ReferenceEquality") // the root itself
+    /**
+     * Another part's {@code equals} may read this part's fields, so only the root is checked by its own {@code equals}.
+     */
+    @SuppressWarnings("ReferenceEquality") // identity is intended
     private static boolean mayLoseState(Object part, Object key) {
         FieldLayout layout = FieldLayout.of(part.getClass());
         if (part != key) {
@@ -174,7 +180,7 @@ final class KeyVerifier implements Consumer<Object> {
 
     private void verifyByRoundTrip(Object key, byte[] canonical) {
         Object lossy;
-        // Only equals can tell whether a lost order counts, even if it queries DNS for a URL.
+        // Only equals can tell whether the lost order matters, even if it queries DNS for a URL.
         try {
             lossy = KeyComparison.findLoss(key, marshaller.unmarshal(canonical), holdsUrl && !losesOrder);
         } catch (MarshalException unreadable) {
@@ -216,7 +222,7 @@ final class KeyVerifier implements Consumer<Object> {
                 : fieldsWithValues(FieldLayout.of(type).transients(), part);
         return new MarshalException(refusal(part) + "it is not equal to its stored copy"
                 + (transients.isEmpty() ? "" : " (transient: " + names(transients) + ")")
-                + ". Let equals compare what is serialized and nothing else, and not the order of a set or map;"
+                + ". Make equals compare only serialized state, and not the order of a set or map;"
                 + " or use a record");
     }
 }

@@ -19,16 +19,16 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** The collections of the JDK in a stream: what they hold, and the class that stands for all that are equal. */
+/** Extracts the contents of JDK collections from a serialization stream, and builds their canonical forms. */
 final class StreamCollections {
     static final String OBJECT_TYPE = "Ljava/lang/Object;";
 
     private static final String SYNCHRONIZED = "java.util.Collections$Synchronized";
-    /** As a float: the usual load factor of hash tables. */
+    /** The default load factor of hash tables, 0.75f, as float bits. */
     private static final int THREE_QUARTERS = 0x3F400000;
 
-    /** What {@code equals} compares by content, whatever the class. */
-    @SuppressWarnings("ImmutableEnumChecker") // nobody changes a description that was read
+    /** The kinds of collections that {@code equals} compares by content, regardless of class. */
+    @SuppressWarnings("ImmutableEnumChecker") // a parsed descriptor is never modified
     enum Kind {
         LIST(
                 new ArrayList<>(),
@@ -52,7 +52,7 @@ final class StreamCollections {
         ENTRY(new AbstractMap.SimpleImmutableEntry<>(1, 1), "java/util/Map$Entry");
 
         final Description type;
-        /** Types of fields that can hold it. */
+        /** The field types that can hold the canonical class. */
         final Set<String> fields = new HashSet<>(List.of(OBJECT_TYPE, "Ljava/io/Serializable;"));
 
         Kind(Object usual, String... fields) {
@@ -65,15 +65,15 @@ final class StreamCollections {
 
     record Content(Kind kind, List<Object> elements) {}
 
-    /** What {@code List.of} is written as. */
+    /** The descriptor of the serialization proxy of {@code List.of}. */
     static final Description IMMUTABLE = KeyStream.describe(List.of());
 
     static final Description OBJECTS = KeyStream.describe(new Object[0]);
 
-    @SuppressWarnings("JavaUtilDate") // users have them, whatever is better
+    @SuppressWarnings("JavaUtilDate") // applications use Date
     static final Description DATE = KeyStream.describe(new Date(0));
 
-    /** All of these by name, so that one that is read is the same instance. */
+    /** These descriptors by class name, so that parsed ones can be compared by identity. */
     static final Map<String, Description> USUAL = usual();
 
     private static Map<String, Description> usual() {
@@ -87,7 +87,7 @@ final class StreamCollections {
         return all;
     }
 
-    /** What an object of the usual class consists of. */
+    /** Returns the stream elements of the canonical collection with this content. */
     static List<Object> parts(Content content) {
         List<Object> elements = content.elements;
         int size = elements.size();
@@ -116,7 +116,7 @@ final class StreamCollections {
         return parts;
     }
 
-    /** That of a set or map to which so many were added one by one. */
+    /** Returns the capacity of a hash table after adding {@code size} elements one at a time. */
     private static int tableFor(int size) {
         int table = 16;
         while (size > table / 4 * 3) {
@@ -125,7 +125,7 @@ final class StreamCollections {
         return table;
     }
 
-    /** Numbers as the bytes of fields. */
+    /** Encodes ints as primitive field data. */
     static String ints(int... values) {
         char[] bytes = new char[4 * values.length];
         for (int i = 0; i < bytes.length; i++) {
@@ -134,7 +134,7 @@ final class StreamCollections {
         return new String(bytes);
     }
 
-    /** By the bytes of the first of each so many elements. */
+    /** Sorts groups of {@code step} elements by the bytes of each group's first element. */
     private static List<Object> sorted(List<Object> elements, int step) {
         List<List<Object>> groups = new ArrayList<>();
         for (int i = 0; i < elements.size(); i += step) {
@@ -158,7 +158,7 @@ final class StreamCollections {
         return bytes;
     }
 
-    /** What a collection of the JDK holds, null for anything else. */
+    /** Returns the content of a JDK collection, or null for any other object. */
     static @Nullable Content content(Node node) {
         List<Object> parts = node.parts;
         return switch (node.typeName()) {
@@ -186,7 +186,7 @@ final class StreamCollections {
             case "java.util.concurrent.ConcurrentSkipListSet",
                     "java.util.concurrent.ConcurrentHashMap$KeySetView",
                     "java.util.Collections$SetFromMap" -> keys(parts.get(0));
-            // Behind the entries stands a null, or two.
+            // The entries are terminated by one or two nulls.
             case "java.util.concurrent.ConcurrentHashMap" -> new Content(Kind.MAP, written(parts, 2, 2));
             case "java.util.concurrent.ConcurrentSkipListMap" -> new Content(Kind.MAP, written(parts, 1, 1));
             case "java.util.HashMap",
@@ -209,7 +209,7 @@ final class StreamCollections {
                     "java.util.Collections$SynchronizedNavigableMap" -> within(parts.get(0), Kind.MAP);
             case "java.util.Collections$CheckedMap",
                     "java.util.Collections$CheckedSortedMap",
-                    "java.util.Collections$CheckedNavigableMap" -> within(parts.get(1), Kind.MAP); // behind a type
+                    "java.util.Collections$CheckedNavigableMap" -> within(parts.get(1), Kind.MAP); // preceded by the key type
             case "java.util.Collections$EmptyMap", "java.util.Collections$SingletonMap" -> new Content(Kind.MAP, parts);
             case "java.util.Collections$UnmodifiableMap",
                     "java.util.Collections$UnmodifiableSortedMap",
@@ -237,7 +237,7 @@ final class StreamCollections {
         return parts.subList(from, parts.indexOf(Mark.END) - after);
     }
 
-    /** The keys of a map, as a set. */
+    /** Returns the keys of a map as a set. */
     private static @Nullable Content keys(Object map) {
         Content content = within(map, Kind.MAP);
         if (content == null) {
@@ -250,7 +250,7 @@ final class StreamCollections {
         return new Content(Kind.SET, keys);
     }
 
-    /** A view is equal to what it shows, if that is one of these and not of a class of the application. */
+    /** Returns the content of a view's backing collection, or null if that is not a known JDK collection. */
     private static @Nullable Content within(Object shown, Kind kind) {
         return within(shown, kind, kind);
     }
@@ -266,7 +266,7 @@ final class StreamCollections {
                 && node.typeName().startsWith(SYNCHRONIZED);
     }
 
-    /** Whether a field is that by which a synchronized collection is locked, mostly itself. */
+    /** Returns whether the field is the mutex of a synchronized collection, which is usually the collection itself. */
     static boolean isOwnLock(Description owner, Field field) {
         return owner.name.startsWith(SYNCHRONIZED) && field.name().equals("mutex");
     }

@@ -4,7 +4,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What a stream of the Java Object Serialization Specification, chapter 6, consists of, as {@link KeyStream} reads it. */
+/**
+ * The elements of a Java serialization stream (Java Object Serialization Specification, chapter 6), as parsed by
+ * {@link KeyStream}.
+ */
 final class StreamElements {
     static final int NULL = 0x70;
     static final int REFERENCE = 0x71;
@@ -21,7 +24,7 @@ final class StreamElements {
 
     static final int FIRST_HANDLE = 0x7E0000;
 
-    /** A class as a stream tells of it. */
+    /** A class descriptor. */
     static final class Description {
         final String name;
         final long version;
@@ -41,24 +44,24 @@ final class StreamElements {
     /** @param type null for a primitive */
     record Field(int code, String name, @Nullable String type) {}
 
-    /** What stands between objects; a string is the bytes of fields. */
+    /** Markers between objects. Primitive field data is represented as a string. */
     enum Mark {
         NULL,
         END
     }
 
-    /** What a class has written itself between two objects. */
+    /** Block data from a custom writeObject or writeExternal method. */
     record Block(String bytes) {}
 
-    /** An object without its identity; equal ones are one instance, so {@code equals} need not look into them. */
+    /** An object without its identity. Nodes are interned, so they can be compared by reference. */
     static final class Node {
         final int code;
         final @Nullable Description type;
         final List<Object> parts;
-        /** As the only object of a stream, once somebody asked. */
+        /** The node's encoding as a stream of its own, computed lazily. */
         byte @Nullable [] alone;
 
-        /** Whether it names a constant or the type of a field, and so is no text of the key. */
+        /** Whether the node names an enum constant or a field type, rather than being a string in the key. */
         boolean name;
 
         Node(int code, @Nullable Description type, List<Object> parts) {
@@ -72,7 +75,7 @@ final class StreamElements {
         }
     }
 
-    /** A stream that cannot be taken apart, or not be written as asked. */
+    /** Signals a stream that cannot be parsed, or cannot be written in the requested form. */
     static final class UnknownFormException extends RuntimeException {
         private static final long serialVersionUID = 1;
 
@@ -81,7 +84,7 @@ final class StreamElements {
         }
     }
 
-    /** Size of a primitive field or element, in bytes. */
+    /** Returns the size in bytes of a primitive field or element. */
     static int width(int code) {
         return switch (code) {
             case 'B', 'Z' -> 1;

@@ -15,32 +15,32 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Writes what {@link KeyStream} has read as Java serialization would, for an instance of the shape that is asked for. */
+/** Writes the nodes parsed by {@link KeyStream} as Java serialization would write an equivalent object graph. */
 final class StreamOutput {
-    /** Objects written without references, where shared ones count each time. */
-    private static final int MOST_APART = 10_000;
+    /** The maximum number of objects in an unshared encoding, counting each occurrence. */
+    private static final int MAX_UNSHARED = 10_000;
 
     private final boolean apart;
     private final boolean immutableLists;
     private final EncodingWriter out = new EncodingWriter(Tag.SERIALIZED, 255);
-    /** Nodes and descriptions by identity, the names of types as strings. */
+    /** The handles of nodes and descriptors by identity, and of type names by value. */
     private final Map<Object, Integer> handles = new HashMap<>();
 
     private int next = StreamElements.FIRST_HANDLE;
     private int written;
 
     /**
-     * For one key.
+     * Creates a writer for one key.
      *
-     * @param apart whether no two parts are to be the same instance, but for those that every JVM shares
-     * @param immutableLists whether lists are to be as {@code List.of} makes them
+     * @param apart whether to write equal parts as separate instances, except JVM-wide constants
+     * @param immutableLists whether to write lists as if they came from {@code List.of}
      */
     StreamOutput(boolean apart, boolean immutableLists) {
         this.apart = apart;
         this.immutableLists = immutableLists;
     }
 
-    /** @throws UnknownFormException if it has too many parts to be written apart */
+    /** @throws UnknownFormException if the key has too many parts to be written unshared */
     byte[] write(Node root) {
         out.writeInt(0xACED0005);
         write((Object) root);
@@ -78,7 +78,7 @@ final class StreamOutput {
         if (once && refersTo(node)) {
             return;
         }
-        if (apart && ++written > MOST_APART) {
+        if (apart && ++written > MAX_UNSHARED) {
             throw new UnknownFormException();
         }
         if (node.code == StreamElements.STRING) {
@@ -91,7 +91,7 @@ final class StreamOutput {
         describe(immutable ? StreamCollections.IMMUTABLE : node.type);
         handles.put(node, next++);
         if (node.code == StreamElements.ENUM) {
-            // The name is no string of the key: whether one is the same instance says nothing.
+            // The name is never shared with a string in the key, since their identity is irrelevant.
             next++;
             text((String) ((Node) node.parts.get(0)).parts.get(0));
             return;
@@ -152,7 +152,10 @@ final class StreamOutput {
         describe(type.parent);
     }
 
-    /** Constants, the small numbers that each JVM has once, and the empty text, which hardly anybody makes anew. */
+    /**
+     * Returns whether a JVM normally has only one such instance: enum constants, classes, cached boxed values and the
+     * empty string.
+     */
     static boolean isShared(Node node) {
         if (node.code != StreamElements.OBJECT) {
             return node.code == StreamElements.ENUM

@@ -7,11 +7,11 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** The text that stands for all URIs that are equal: {@link URI#equals} asks for no case in scheme, host and escapes. */
+/** Canonicalizes the text of URIs: {@link URI#equals} ignores case in the scheme, the host and percent escapes. */
 final class UriText {
     private static final Pattern ESCAPES = Pattern.compile("(%[0-9a-fA-F]{2})+");
 
-    /** The text itself if it is no URI. */
+    /** Returns the canonical text, or the argument if it is not a valid URI. */
     static String canonical(String text) {
         URI uri;
         try {
