@@ -35,8 +35,8 @@ class AnnotationSettingsTest {
                 .hasMessageContaining("unknown setting jcache.annotations.create;")
                 .hasMessageContaining("jcache.annotations.create-caches");
         assertThatThrownBy(() -> from(Map.of("jcache.annotations.create-caches", "some")))
-                .hasMessageContaining("'some'; it can be none, generated, all");
+                .hasMessageContaining("'some'; it must be none, generated, all");
         assertThatThrownBy(() -> from(Map.of("jcache.annotations.statistics", "yes")))
-                .hasMessageContaining("'yes'; it can be true or false");
+                .hasMessageContaining("'yes'; it must be true or false");
     }
 }

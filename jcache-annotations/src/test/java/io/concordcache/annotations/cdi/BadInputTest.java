@@ -276,28 +276,28 @@ class BadInputTest {
                 Arguments.of(Two.class, "has @CacheResult and @CacheRemove"),
                 Arguments.of(Private.class, "is private"),
                 Arguments.of(Static.class, "is static"),
-                Arguments.of(ReturnsNothing.class, "returns nothing that @CacheResult could cache"),
+                Arguments.of(ReturnsNothing.class, "returns void, so @CacheResult has nothing to cache"),
                 Arguments.of(ListsWithoutCache.class, "without an exceptionCacheName"),
                 Arguments.of(NoValue.class, "@CachePut needs one parameter marked @CacheValue"),
-                Arguments.of(TwoValues.class, "this has 2"),
-                Arguments.of(ValueOfResult.class, "parameter 2 is marked @CacheValue, which belongs to @CachePut"),
+                Arguments.of(TwoValues.class, "found 2"),
+                Arguments.of(ValueOfResult.class, "parameter 2 is marked @CacheValue, which requires @CachePut"),
                 Arguments.of(KeyAndValue.class, "parameter 1 is marked @CacheKey and @CacheValue"),
                 Arguments.of(KeyOfRemoveAll.class, "@CacheRemoveAll has no key"),
-                Arguments.of(KeyOfNothing.class, "has @CacheKey at a parameter, but no cache annotation"),
+                Arguments.of(KeyOfNothing.class, "has @CacheKey on a parameter, but no cache annotation"),
                 Arguments.of(ListsBefore.class, "@CacheRemove with afterInvocation=false"),
                 Arguments.of(PutListsBefore.class, "@CachePut with afterInvocation=false"),
                 Arguments.of(UnstableKey.class, "objects of java.io.InputStream have no stable form"),
                 Arguments.of(UnstableCustomer.class, "parameter 2 cannot be part of a cache key"),
-                Arguments.of(StrangeFuture.class, "cannot be made of a cached value"),
+                Arguments.of(StrangeFuture.class, "cannot be created from a cached value"),
                 Arguments.of(AsynchronousExceptions.class, "failures of asynchronous results are never cached"),
-                Arguments.of(OnceOfRemove.class, "has @ComputeOnce beside @CacheRemove"),
+                Arguments.of(OnceOfRemove.class, "has @ComputeOnce with @CacheRemove"),
                 Arguments.of(OnceAlone.class, "has @ComputeOnce, but no @CacheResult"),
-                Arguments.of(OnceWithoutGet.class, "has @ComputeOnce beside skipGet"),
-                Arguments.of(OnceWithoutDeadline.class, "must be above 0"),
+                Arguments.of(OnceWithoutGet.class, "has @ComputeOnce with skipGet"),
+                Arguments.of(OnceWithoutDeadline.class, "must be positive"),
                 Arguments.of(OnceOfFuture.class, "cannot wait for a Future"),
                 Arguments.of(OnceOfStageInTheCluster.class, "would block the caller"),
                 Arguments.of(TwoOfClass.class, "the class has @CacheResult and @CacheRemove"),
-                Arguments.of(OfClassForNoMethod.class, "@CachePut of the class is about no method"));
+                Arguments.of(OfClassForNoMethod.class, "@CachePut on the class applies to no method"));
     }
 
     /** The message, and those of its causes: containers wrap it as they like. */
@@ -320,7 +320,7 @@ class BadInputTest {
                     .as("%s", container)
                     .satisfies(thrown -> {
                         assertThat(messages(thrown)).contains(rule).contains(bean.getName());
-                        if (rule.indexOf("of the class") < 0 && rule.indexOf("the class has") < 0) {
+                        if (rule.indexOf("on the class") < 0 && rule.indexOf("the class has") < 0) {
                             assertThat(messages(thrown)).contains(bean.getName() + ".method(");
                         }
                     });
@@ -367,7 +367,7 @@ class BadInputTest {
         assertThat(ReflectedClass.ignored(Implementation.class))
                 .singleElement()
                 .satisfies(warning -> assertThat(warning)
-                        .contains(Api.class.getName() + ".method(java.lang.String): @CacheResult of an interface")
+                        .contains(Api.class.getName() + ".method(java.lang.String): @CacheResult on an interface")
                         .contains(Implementation.class.getName()));
         assertThat(ReflectedClass.ignored(Repeating.class)).isEmpty();
     }

@@ -57,7 +57,7 @@ class LostFieldsTest {
             assertThat(log.all())
                     .singleElement()
                     .asString()
-                    .contains("Order come out of a cache without their field id")
+                    .contains("Order are read from a cache without their field id")
                     .contains("superclass " + Base.class.getName(), "java.io.Serializable");
         }
     }

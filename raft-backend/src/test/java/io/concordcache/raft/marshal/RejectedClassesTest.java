@@ -308,7 +308,7 @@ class RejectedClassesTest {
                 PATIENCE,
                 () -> assertThatThrownBy(() -> marshaller.unmarshal(bytes))
                         .isInstanceOf(MarshalException.class)
-                        .hasMessageContaining("more views"));
+                        .hasMessageContaining("more elements in collection views"));
     }
 
     /** A set whose elements are all the same large list, by back references: each is hashed anew. */

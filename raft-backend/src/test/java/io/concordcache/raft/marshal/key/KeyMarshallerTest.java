@@ -421,7 +421,7 @@ class KeyMarshallerTest {
                 }))
                 .singleElement()
                 .asString()
-                .contains("$Identity", "not equal to it", "record");
+                .contains("$Identity", "not equal to its copy", "record");
         assertThat(warnings(() -> KEYS.marshal(new HoldsIdentity())))
                 .singleElement()
                 .asString()
