@@ -12,15 +12,15 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Keys as applications and frameworks have them. Bytes of them are kept in tests, so their names and fields stay. */
-public final class KeySamples {
+final class KeySamples {
     /** Like a class with {@code equals} that a tool has written. */
-    public static final class Stay implements Serializable {
+    static final class Stay implements Serializable {
         private static final long serialVersionUID = 1;
 
         private final LocalDate from;
         private final LocalDate to;
 
-        public Stay(LocalDate from, LocalDate to) {
+        Stay(LocalDate from, LocalDate to) {
             this.from = from;
             this.to = to;
         }
@@ -37,13 +37,13 @@ public final class KeySamples {
     }
 
     /** As Spring's {@code SimpleKey}. */
-    public static class SimpleKey implements Serializable {
+    static class SimpleKey implements Serializable {
         private static final long serialVersionUID = 1;
 
         private final @Nullable Object[] params;
         private final transient int hashCode;
 
-        public SimpleKey(@Nullable Object... elements) {
+        SimpleKey(@Nullable Object... elements) {
             params = elements.clone();
             hashCode = Arrays.deepHashCode(params);
         }
@@ -59,7 +59,7 @@ public final class KeySamples {
         }
     }
 
-    public enum Direction {
+    enum Direction {
         ASC,
         DESC {
             @Override
@@ -70,15 +70,15 @@ public final class KeySamples {
     }
 
     /** As Spring Data's. */
-    public record Order(Direction direction, String property) implements Serializable {}
+    record Order(Direction direction, String property) implements Serializable {}
 
     /** As Spring Data's {@code Sort}. */
-    public static class Sort implements Serializable {
+    static class Sort implements Serializable {
         private static final long serialVersionUID = 1;
 
         private final List<Order> orders;
 
-        public Sort(List<Order> orders) {
+        Sort(List<Order> orders) {
             this.orders = orders;
         }
 
@@ -94,14 +94,14 @@ public final class KeySamples {
     }
 
     /** As Spring Data's {@code PageRequest}. */
-    public static final class Page implements Serializable {
+    static final class Page implements Serializable {
         private static final long serialVersionUID = 1;
 
         private final int page;
         private final int size;
         private final Sort sort;
 
-        public Page(int page, int size, Sort sort) {
+        Page(int page, int size, Sort sort) {
             this.page = page;
             this.size = size;
             this.sort = sort;
@@ -119,21 +119,20 @@ public final class KeySamples {
     }
 
     /** Fields that take every list, set or map, and fields that do not. */
-    public record Search(Set<String> words, Map<String, List<Integer>> filters, ArrayList<Object> more)
+    record Search(Set<String> words, Map<String, List<Integer>> filters, ArrayList<Object> more)
             implements Serializable {}
 
-    public record Exact(
-            LinkedHashMap<String, Integer> map, java.util.LinkedList<Integer> list, java.util.TreeSet<Integer> set)
+    record Exact(LinkedHashMap<String, Integer> map, java.util.LinkedList<Integer> list, java.util.TreeSet<Integer> set)
             implements Serializable {}
 
     /** An enum constant beside a text that may be the very instance of its name. */
-    public static final class Labelled implements Serializable {
+    static final class Labelled implements Serializable {
         private static final long serialVersionUID = 1;
 
         private final Direction direction;
         private final String label;
 
-        public Labelled(Direction direction, String label) {
+        Labelled(Direction direction, String label) {
             this.direction = direction;
             this.label = label;
         }

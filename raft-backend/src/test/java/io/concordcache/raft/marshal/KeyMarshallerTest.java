@@ -1,11 +1,9 @@
-package io.concordcache.raft.marshal.key;
+package io.concordcache.raft.marshal;
 
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordcache.raft.log.LogLines;
-import io.concordcache.raft.marshal.ClassFilter;
-import io.concordcache.raft.marshal.KeySamples;
 import io.concordcache.raft.marshal.KeySamples.Direction;
 import io.concordcache.raft.marshal.KeySamples.Exact;
 import io.concordcache.raft.marshal.KeySamples.Labelled;
@@ -15,8 +13,7 @@ import io.concordcache.raft.marshal.KeySamples.Search;
 import io.concordcache.raft.marshal.KeySamples.SimpleKey;
 import io.concordcache.raft.marshal.KeySamples.Sort;
 import io.concordcache.raft.marshal.KeySamples.Stay;
-import io.concordcache.raft.marshal.Samples;
-import io.concordcache.raft.marshal.StandardMarshaller;
+import io.concordcache.raft.marshal.key.KeyMarshaller;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.Serializable;
