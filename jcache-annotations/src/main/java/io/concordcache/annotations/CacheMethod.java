@@ -1,5 +1,7 @@
 package io.concordcache.annotations;
 
+import io.concordcache.annotations.reflect.ClassAnnotations;
+import io.concordcache.annotations.reflect.MethodNames;
 import java.lang.annotation.Annotation;
 import java.lang.invoke.MethodType;
 import java.lang.reflect.Method;
@@ -99,7 +101,7 @@ final class CacheMethod<A extends Annotation> implements CacheMethodDetails<A> {
      * @return null if neither the method nor the class has a cache annotation
      */
     static @Nullable CacheMethod<?> of(Method method, Class<?> type) {
-        CacheDefaults defaults = ofClass(type, CacheDefaults.class);
+        CacheDefaults defaults = ClassAnnotations.find(type, CacheDefaults.class);
         for (Kind kind : Kind.values()) {
             Annotation own = method.getAnnotation(kind.annotation());
             if (own != null) {
@@ -107,23 +109,9 @@ final class CacheMethod<A extends Annotation> implements CacheMethodDetails<A> {
             }
         }
         for (Kind kind : Kind.values()) {
-            Annotation inherited = ofClass(type, kind.annotation());
+            Annotation inherited = ClassAnnotations.find(type, kind.annotation());
             if (inherited != null) {
                 return new CacheMethod<>(method, inherited, kind, defaults);
-            }
-        }
-        return null;
-    }
-
-    /**
-     * Returns the annotation from the class or its nearest superclass. These annotations are not {@code @Inherited}, so
-     * a proxy class has none.
-     */
-    private static <T extends Annotation> @Nullable T ofClass(Class<?> type, Class<T> annotation) {
-        for (Class<?> each = type; each != null; each = each.getSuperclass()) {
-            T found = each.getAnnotation(annotation);
-            if (found != null) {
-                return found;
             }
         }
         return null;
@@ -253,10 +241,6 @@ final class CacheMethod<A extends Annotation> implements CacheMethodDetails<A> {
 
     boolean cachesExceptions() {
         return !attributes.exceptionCacheName.isEmpty();
-    }
-
-    String exceptionCacheName() {
-        return attributes.exceptionCacheName;
     }
 
     ExceptionFilter filter() {

@@ -1,5 +1,6 @@
 package io.concordcache.annotations;
 
+import io.concordcache.annotations.reflect.MethodNames;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;

@@ -1,5 +1,6 @@
 package io.concordcache.annotations;
 
+import io.concordcache.annotations.reflect.MethodNames;
 import java.io.Serializable;
 import java.lang.annotation.Annotation;
 import java.util.Arrays;

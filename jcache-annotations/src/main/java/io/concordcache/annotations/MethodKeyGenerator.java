@@ -1,5 +1,6 @@
 package io.concordcache.annotations;
 
+import io.concordcache.annotations.reflect.MethodNames;
 import java.lang.annotation.Annotation;
 import javax.cache.CacheException;
 import javax.cache.annotation.CacheInvocationParameter;

@@ -1,6 +1,7 @@
 package io.concordcache.annotations;
 
 import io.concordcache.annotations.AnnotationSettings.CreateCaches;
+import io.concordcache.annotations.reflect.MethodNames;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Method;
 import java.util.function.Supplier;

@@ -2,6 +2,7 @@ package io.concordcache.annotations.cdi;
 
 import io.concordcache.annotations.ClassModel;
 import io.concordcache.annotations.MethodRules;
+import io.concordcache.annotations.reflect.MethodNames;
 import jakarta.enterprise.event.Observes;
 import jakarta.enterprise.inject.spi.AfterDeploymentValidation;
 import jakarta.enterprise.inject.spi.BeanManager;
@@ -44,7 +45,7 @@ public class CacheAnnotationsExtension implements Extension {
         if (!affected.isEmpty()) {
             event.configureAnnotatedType()
                     .filterMethods(method -> ReflectedClass.isOfClass(method.getJavaMember())
-                            && affected.contains(ReflectedClass.id(method.getJavaMember())))
+                            && affected.contains(MethodNames.of(method.getJavaMember())))
                     .forEach(method -> method.add(CacheIntercepted.Literal.INSTANCE));
         }
     }

@@ -9,6 +9,7 @@ import io.concordcache.annotations.ClassModel.Shape;
 import io.concordcache.annotations.ClassModel.TypeModel;
 import io.concordcache.annotations.ComputeOnce;
 import io.concordcache.annotations.Kind;
+import io.concordcache.annotations.reflect.MethodNames;
 import jakarta.enterprise.lang.model.AnnotationInfo;
 import jakarta.enterprise.lang.model.AnnotationMember;
 import jakarta.enterprise.lang.model.AnnotationTarget;
@@ -64,7 +65,7 @@ final class ModelledClass {
         for (ParameterInfo parameter : method.parameters()) {
             types.add(name(parameter.type()));
         }
-        return method.declaringClass().name() + "." + method.name() + "(" + String.join(",", types) + ")";
+        return MethodNames.of(method.declaringClass().name(), method.name(), String.join(",", types));
     }
 
     private static MethodModel method(MethodInfo method) {

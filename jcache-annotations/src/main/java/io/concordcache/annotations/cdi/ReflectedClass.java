@@ -9,11 +9,12 @@ import io.concordcache.annotations.ClassModel.Shape;
 import io.concordcache.annotations.ClassModel.TypeModel;
 import io.concordcache.annotations.ComputeOnce;
 import io.concordcache.annotations.Kind;
+import io.concordcache.annotations.reflect.ClassAnnotations;
+import io.concordcache.annotations.reflect.MethodNames;
 import jakarta.enterprise.inject.spi.Annotated;
 import jakarta.enterprise.inject.spi.AnnotatedMethod;
 import jakarta.enterprise.inject.spi.AnnotatedParameter;
 import jakarta.enterprise.inject.spi.AnnotatedType;
-import java.lang.annotation.Annotation;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.Type;
@@ -44,7 +45,7 @@ final class ReflectedClass {
                 methods.add(method(method));
             }
         }
-        CacheDefaults defaults = ofClass(type.getJavaClass(), CacheDefaults.class);
+        CacheDefaults defaults = ClassAnnotations.find(type.getJavaClass(), CacheDefaults.class);
         return new ClassModel(
                 type.getJavaClass().getTypeName(),
                 annotationsOfClass(type.getJavaClass()),
@@ -77,7 +78,7 @@ final class ReflectedClass {
         for (Method method : face.getDeclaredMethods()) {
             for (Kind kind : Kind.values()) {
                 if (method.isAnnotationPresent(kind.annotation()) && !isAnnotated(type, method)) {
-                    ignored.add(id(method) + ": " + kind + " on an interface has no effect, since interface annotations" + " are not inherited; put it on the method in " + type.getName());
+                    ignored.add(MethodNames.of(method) + ": " + kind + " on an interface has no effect, since interface annotations" + " are not inherited; put it on the method in " + type.getName());
                 }
             }
         }
@@ -91,7 +92,7 @@ final class ReflectedClass {
             Method method = type.getMethod(ofInterface.getName(), ofInterface.getParameterTypes());
             for (Kind kind : Kind.values()) {
                 if ((!method.getDeclaringClass().isInterface() && method.isAnnotationPresent(kind.annotation()))
-                        || ofClass(type, kind.annotation()) != null) {
+                        || ClassAnnotations.find(type, kind.annotation()) != null) {
                     return true;
                 }
             }
@@ -99,15 +100,6 @@ final class ReflectedClass {
         } catch (NoSuchMethodException e) {
             return true; // static, or private
         }
-    }
-
-    /** Returns the same id as {@link MethodModel#id}. */
-    static String id(Method method) {
-        List<String> types = new ArrayList<>();
-        for (Class<?> type : method.getParameterTypes()) {
-            types.add(type.getTypeName());
-        }
-        return method.getDeclaringClass().getName() + "." + method.getName() + "(" + String.join(",", types) + ")";
     }
 
     private static MethodModel method(AnnotatedMethod<?> method) {
@@ -167,26 +159,12 @@ final class ReflectedClass {
 
     private static List<AnnotationModel> annotationsOfClass(Class<?> type) {
         List<AnnotationModel> annotations = new ArrayList<>();
-        CacheResult result = ofClass(type, CacheResult.class);
-        CachePut put = ofClass(type, CachePut.class);
-        CacheRemove remove = ofClass(type, CacheRemove.class);
-        CacheRemoveAll removeAll = ofClass(type, CacheRemoveAll.class);
+        CacheResult result = ClassAnnotations.find(type, CacheResult.class);
+        CachePut put = ClassAnnotations.find(type, CachePut.class);
+        CacheRemove remove = ClassAnnotations.find(type, CacheRemove.class);
+        CacheRemoveAll removeAll = ClassAnnotations.find(type, CacheRemoveAll.class);
         add(annotations, result, put, remove, removeAll);
         return annotations;
-    }
-
-    /**
-     * Searches the superclasses too: these annotations are not {@code @Inherited}, but apply to the methods of
-     * subclasses.
-     */
-    private static <T extends Annotation> @Nullable T ofClass(Class<?> type, Class<T> annotation) {
-        for (Class<?> each = type; each != null; each = each.getSuperclass()) {
-            T found = each.getAnnotation(annotation);
-            if (found != null) {
-                return found;
-            }
-        }
-        return null;
     }
 
     private static List<AnnotationModel> annotations(Annotated annotated) {

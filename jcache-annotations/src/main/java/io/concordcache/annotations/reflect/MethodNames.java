@@ -1,15 +1,15 @@
-package io.concordcache.annotations;
+package io.concordcache.annotations.reflect;
 
 import java.lang.reflect.Method;
 import java.util.Arrays;
 import java.util.stream.Collectors;
 
 /** Formats method names for messages and default cache names. */
-final class MethodNames {
+public final class MethodNames {
     private MethodNames() {}
 
     /** Returns the name that JSR-107 specifies: {@code package.Class.method(package.Type,package.Type)}. */
-    static String of(Method method) {
+    public static String of(Method method) {
         return of(
                 method.getDeclaringClass().getName(),
                 method.getName(),
@@ -18,7 +18,7 @@ final class MethodNames {
                         .collect(Collectors.joining(",")));
     }
 
-    static String of(String owner, String name, String parameterTypes) {
+    public static String of(String owner, String name, String parameterTypes) {
         return owner + "." + name + "(" + parameterTypes + ")";
     }
 }
