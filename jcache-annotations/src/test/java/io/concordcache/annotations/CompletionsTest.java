@@ -10,7 +10,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** What is to follow an asynchronous result may throw anything; the future of the caller ends. */
+/** The caller's future completes whatever the completion action throws. */
 @Timeout(30)
 class CompletionsTest {
     @Test

@@ -47,7 +47,7 @@ class MethodKeyTest {
 
     record Line(Point from, Object to) {}
 
-    /** Golden: keys live in stores. Texts are added, never edited. */
+    /** Golden texts, since keys are persisted. Cases may be added but never edited. */
     static Stream<Arguments> golden() {
         return Stream.of(
                 Arguments.of(new Object[] {}, ""),
@@ -97,7 +97,7 @@ class MethodKeyTest {
         assertThat(MethodKey.of(Double.NaN)).isEqualTo(MethodKey.of(0.0 / 0.0));
     }
 
-    /** Each differs from each other, as by {@code Arrays.deepEquals}. */
+    /** All are pairwise unequal according to {@code Arrays.deepEquals}. */
     @Test
     void otherParametersGiveOtherKeys() {
         Object[][] all = {
@@ -189,7 +189,7 @@ class MethodKeyTest {
         assertThat(bytes).isEqualTo(marshaller.marshal(MethodKey.of("anna", new TreeSet<>(List.of(1, 2)))));
         assertThat(marshaller.unmarshal(bytes)).isEqualTo(key);
         assertThat(KeyTypes.equalKeysGiveEqualBytes(MethodKey.class)).isTrue();
-        // The text, and 49 bytes that say what it is.
+        // The text, plus 49 bytes of type information.
         assertThat(bytes).hasSize(key.text().length() + 49);
     }
 

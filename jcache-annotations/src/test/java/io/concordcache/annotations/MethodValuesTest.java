@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What annotated methods return is stored by Concord even where it takes nothing but what is declared. */
+/** Concord stores the results of annotated methods even when its filter allows only declared types. */
 class MethodValuesTest {
     private final ConcordCachingProvider provider = new ConcordCachingProvider();
     private final CacheManager manager = provider.getCacheManager(
@@ -36,7 +36,7 @@ class MethodValuesTest {
         final Price price = new Price(5);
     }
 
-    /** Of the application. */
+    /** An application class. */
     public static class Shop {
         int calls;
 

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What the specification says of the annotations, in each container alike. */
+/** The behaviour that JSR-107 specifies for the annotations, tested in every container. */
 abstract class AnnotationsContract {
     private static final Duration SOON = Duration.ofSeconds(20);
 

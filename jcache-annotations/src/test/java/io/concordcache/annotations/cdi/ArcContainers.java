@@ -32,8 +32,8 @@ import org.jboss.jandex.IndexView;
 import org.jboss.jandex.Indexer;
 
 /**
- * ArC, the container of Quarkus, without Quarkus: what its build does is done before each start. There is one container at a
- * time.
+ * Runs ArC, the Quarkus container, standalone by performing its build steps before each start. Only one container runs
+ * at a time.
  */
 final class ArcContainers {
     private static int count;
@@ -55,7 +55,7 @@ final class ArcContainers {
         return container();
     }
 
-    /** Writes what is generated beside the classes of the tests, since it has to be in their packages. */
+    /** Writes the generated classes next to the test classes, since they must share their packages. */
     private static byte[] build(String name, Set<Class<?>> beans)
             throws IOException, InterruptedException, ExecutionException {
         IndexView index = BeanArchives.buildImmutableBeanArchiveIndex(index(beans));
@@ -102,7 +102,7 @@ final class ArcContainers {
         }
     }
 
-    /** Of the classes, what they extend, and the bindings of interceptors that they bear. */
+    /** Indexes the classes, their supertypes and their interceptor bindings. */
     private static Index index(Set<Class<?>> classes) throws IOException {
         Set<Class<?>> all = new HashSet<>();
         for (Class<?> type : classes) {
@@ -125,7 +125,7 @@ final class ArcContainers {
         return indexer.complete();
     }
 
-    /** As much of the interface as the tests use. */
+    /** Implements only the methods that the tests use. */
     private static SeContainer container() {
         return (SeContainer) Proxy.newProxyInstance(
                 ArcContainers.class.getClassLoader(),
@@ -151,7 +151,7 @@ final class ArcContainers {
                 });
     }
 
-    /** Shows one service file beside what the other loader has. */
+    /** Adds one service file to the parent loader's resources. */
     private static final class WithProviders extends ClassLoader {
         private final byte[] providers;
 

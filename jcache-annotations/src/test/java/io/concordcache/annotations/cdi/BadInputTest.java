@@ -35,7 +35,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** What is wrong is refused when the container starts, or at the call, and says so. */
+/** Invalid usage is rejected with a clear message, at deployment or at the call. */
 class BadInputTest {
     private final List<SeContainer> started = new ArrayList<>();
     private CacheManager manager;
@@ -300,7 +300,7 @@ class BadInputTest {
                 Arguments.of(OfClassForNoMethod.class, "@CachePut on the class applies to no method"));
     }
 
-    /** The message, and those of its causes: containers wrap it as they like. */
+    /** Returns the messages of the exception and its causes, since containers wrap it differently. */
     private static String messages(Throwable thrown) {
         StringBuilder messages = new StringBuilder();
         for (Throwable each = thrown; each != null; each = each.getCause()) {
@@ -327,7 +327,7 @@ class BadInputTest {
         }
     }
 
-    /** What is no bean is nobody's business: no container calls it. */
+    /** A class that is not a bean is never intercepted. */
     @ParameterizedTest
     @EnumSource
     void aClassThatIsNoBeanIsNotChecked(Container container) {

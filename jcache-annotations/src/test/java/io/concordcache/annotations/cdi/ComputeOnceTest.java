@@ -42,7 +42,7 @@ class ComputeOnceTest {
     private final List<Thread> threads = new ArrayList<>();
     private CacheManager manager;
 
-    /** Its methods wait until the test lets them go on. */
+    /** Its methods block until the test releases them. */
     @ApplicationScoped
     public static class Slow {
         static AtomicInteger calls;
@@ -132,7 +132,7 @@ class ComputeOnceTest {
         }
     }
 
-    /** Caches whose {@code get} stops, once, after it has asked: what it answers is old by the time it is known. */
+    /** Caches whose {@code get} pauses once after the lookup, so that its result is stale when it returns. */
     public static class Stopping implements CacheResolverFactory {
         static final CountDownLatch[] GATE = new CountDownLatch[1];
         static final AtomicInteger GETS_BEFORE = new AtomicInteger();
@@ -195,7 +195,7 @@ class ComputeOnceTest {
         return container.select(Late.class).get();
     }
 
-    /** The one misses; before it leads, another has computed. */
+    /** Another call computes the result between this call's miss and its becoming the leader. */
     @Test
     void whoeverLeadsLooksAgain() throws Exception {
         Late late = startLate(0);
@@ -207,7 +207,7 @@ class ComputeOnceTest {
         assertThat(Late.calls).hasValue(1);
     }
 
-    /** The one leads in its JVM; before it has the lock, another JVM has computed. */
+    /** Another JVM computes the result before this JVM's leader acquires the lock. */
     @Test
     void whoeverHasTheLockLooksAgain() throws Exception {
         Late here = startLate(1);
@@ -278,7 +278,7 @@ class ComputeOnceTest {
         return tasks;
     }
 
-    /** Until all are at the gate, or wait for the one that is. */
+    /** Waits until every call is at the gate or is waiting for the call that is. */
     private void awaitWaiting() {
         Awaitility.await()
                 .atMost(SOON)

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Over a provider that keeps bytes, and admits no class that is not declared. */
+/** The annotations on Concord, which stores bytes and here allows only declared classes. */
 class ConcordTest {
     private final ConcordCachingProvider provider = new ConcordCachingProvider();
     private CacheManager manager;
@@ -149,7 +149,7 @@ class ConcordTest {
         }
     }
 
-    /** The container answers with its proxy where the manager returns itself. */
+    /** The container substitutes its proxy when the manager returns itself. */
     @Test
     void theStoreOfAManagerIsReachedThroughItsProxy() {
         try (SeContainer other = Container.WELD.start(Proxied.class)) {
@@ -183,7 +183,7 @@ class ConcordTest {
                 .isNotNull();
     }
 
-    /** As where there is one provider on the class path, and no bean. */
+    /** One provider on the class path, and no CacheManager bean. */
     @Test
     void withoutABeanThereIsTheDefaultManager() {
         System.setProperty(Caching.JAVAX_CACHE_CACHING_PROVIDER, ConcordCachingProvider.class.getName());

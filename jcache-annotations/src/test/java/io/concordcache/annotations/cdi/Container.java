@@ -34,10 +34,10 @@ enum Container {
                     .initialize();
         }
     },
-    /** Weld 6, by the build compatible extension, as a container of CDI Lite has no other. */
+    /** Weld 6 with only the build compatible extension, as in a CDI Lite container. */
     WELD_LITE {
         @Override
-        @SuppressWarnings("unchecked") // an array of generic type for a variable number of arguments
+        @SuppressWarnings("unchecked") // generic array creation for varargs
         SeContainer start(Class<?>... beans) {
             Weld weld = new Weld(id()).disableDiscovery().addBeanClasses(beans);
             weld.addBuildCompatibleExtensions(LiteExtension.class);
@@ -55,7 +55,7 @@ enum Container {
                         .addBeanClasses(beans)
                         .initialize();
             } catch (RuntimeException e) {
-                // It stays registered when it could not start.
+                // It stays registered after a failed start.
                 WebBeansFinder.clearInstances(Thread.currentThread().getContextClassLoader());
                 throw e;
             }
@@ -71,14 +71,14 @@ enum Container {
 
     private static int count;
 
-    /** Of beans of these classes and no others. */
+    /** Starts a container with exactly these bean classes. */
     abstract SeContainer start(Class<?>... beans);
 
     private static synchronized String id() {
         return "weld-" + ++count;
     }
 
-    /** Weld leaves alone whatever says that a portable extension takes its place; this does not say it. */
+    /** Weld skips an extension marked {@code @SkipIfPortableExtensionPresent}; this one is not marked. */
     public static final class LiteExtension implements BuildCompatibleExtension {
         private final CacheAnnotationsLiteExtension real = new CacheAnnotationsLiteExtension();
 
@@ -101,7 +101,7 @@ enum Container {
         }
     }
 
-    /** The extensions on the class path, but those of another container. */
+    /** Exposes the extensions on the class path, except those of another container. */
     private static final class WithoutWeld implements LoaderService {
         @Override
         public <T> List<T> load(Class<T> type) {

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** What stands around a call, and how often. */
+/** The order of interceptors around a call, and that each runs once. */
 class InterceptionTest {
     private CacheManager manager;
 
@@ -98,7 +98,7 @@ class InterceptionTest {
         }
     }
 
-    /** Of a scope whose beans are passivated: interceptors must be serializable then. */
+    /** A bean of a passivating scope, whose interceptors must be serializable. */
     @SessionScoped
     public static class OfSession implements Serializable {
         private static final long serialVersionUID = 1;

@@ -28,7 +28,7 @@ public class Managers {
         current = manager;
     }
 
-    /** A manager without caches, of a provider that has nothing to do with Concord. */
+    /** Returns an empty manager of a provider other than Concord. */
     static CacheManager fresh() {
         return PROVIDER.getCacheManager(
                 URI.create("test-" + COUNTER.incrementAndGet()), Managers.class.getClassLoader());

@@ -7,12 +7,12 @@ import java.util.concurrent.CompletableFuture;
 import javax.cache.CacheManager;
 import javax.cache.spi.CachingProvider;
 
-/** What an application is to a cluster of three. */
+/** An application's role in a three-member cluster. */
 enum Role {
     MEMBER,
     CLIENT;
 
-    /** Starts the cluster, which ends with the provider. All nodes get the settings, a URI's query. */
+    /** Starts the cluster, which stops when the provider closes. All nodes get the settings, given as a URI query. */
     CacheManager start(CachingProvider provider, String settings) throws IOException {
         List<String> addresses = OutageTest.freeAddresses();
         String all = String.join(",", addresses);

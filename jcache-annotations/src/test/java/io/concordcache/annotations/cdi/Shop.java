@@ -28,7 +28,7 @@ import javax.cache.annotation.CacheResult;
 import javax.cache.annotation.CacheValue;
 import javax.cache.annotation.GeneratedCacheKey;
 
-/** Beans with about everything that the annotations can say. */
+/** Beans that cover nearly all features of the annotations. */
 final class Shop {
     private Shop() {}
 
@@ -137,7 +137,7 @@ final class Shop {
         }
     }
 
-    /** Without any name. */
+    /** Specifies no cache name. */
     @ApplicationScoped
     public static class Plain {
         final AtomicInteger calls = new AtomicInteger();
@@ -212,7 +212,7 @@ final class Shop {
         }
     }
 
-    /** An annotation for all methods. */
+    /** Has a class-level annotation. */
     @ApplicationScoped
     @CacheResult(cacheName = "shop")
     public static class WholeClass {
@@ -251,7 +251,7 @@ final class Shop {
     @CacheDefaults(cacheName = "other")
     public static class OtherDerived extends Base {}
 
-    // What annotations name by class
+    // Generators and resolver factories
 
     public static class PlainGenerator implements CacheKeyGenerator {
         @Override
@@ -407,7 +407,7 @@ final class Shop {
             return calls.get();
         }
 
-        /** The one returned last. */
+        /** The most recently returned future. */
         public CompletableFuture<String> last() {
             return pending.get(pending.size() - 1);
         }
@@ -450,7 +450,7 @@ final class Shop {
         }
     }
 
-    /** A future that is no stage, as those of executors. */
+    /** A future that is not a CompletionStage, like those of executors. */
     record Hidden<T>(CompletableFuture<T> future) implements Future<T> {
         @Override
         public boolean cancel(boolean mayInterruptIfRunning) {

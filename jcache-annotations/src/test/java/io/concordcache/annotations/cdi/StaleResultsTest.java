@@ -49,7 +49,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Annotated methods beside concurrent changes and inside JTA transactions, on a Concord client. */
+/** Annotated methods with concurrent changes and inside JTA transactions, on a Concord client. */
 @Timeout(60)
 class StaleResultsTest {
     private static final AtomicReference<Runnable> AFTER_READ = new AtomicReference<>();
@@ -165,7 +165,7 @@ class StaleResultsTest {
                         .setTypes(GeneratedCacheKey.class, Integer.class));
     }
 
-    /** Returns the URI of a client of it. */
+    /** Returns a client URI for it. */
     private static URI startServer() throws IOException {
         String address;
         try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {

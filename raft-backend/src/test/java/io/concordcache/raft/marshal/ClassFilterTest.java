@@ -166,7 +166,7 @@ class ClassFilterTest {
         }
     }
 
-    /** Keeps more than data, so that only what is declared speaks for it. */
+    /** Not plain data, so it is allowed only through a declaration. */
     interface Payment extends Serializable {
         String pay(StringBuilder account);
     }

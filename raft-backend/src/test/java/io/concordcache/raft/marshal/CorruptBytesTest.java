@@ -84,7 +84,7 @@ class CorruptBytesTest {
                 "090000", // more bytes than needed
                 "0400",
                 "02ff", // not UTF-8
-                "02efbfbdff", // the same, beside the character that stands for damage
+                "02efbfbdff", // the same, after a replacement character
                 "0300", // half a character
                 "19", // a number without digits
                 "130502", // a string longer than what is left
@@ -170,7 +170,7 @@ class CorruptBytesTest {
         assertThatThrownBy(() -> marshaller.unmarshal(odd)).isInstanceOf(MarshalException.class);
     }
 
-    /** Replaces every int of the one value by the other. */
+    /** Replaces every occurrence of one int with another. */
     private static byte[] withLength(byte[] bytes, int length, int replacement) {
         ByteBuffer buffer = ByteBuffer.wrap(bytes);
         boolean found = false;

@@ -12,7 +12,7 @@ import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Test;
 
 class DepthLimitTest {
-    /** Two levels, and the most stack for them. */
+    /** Adds two levels per node, with the highest stack use. */
     static final class Node implements Serializable {
         final Set<Node> next = new HashSet<>();
     }

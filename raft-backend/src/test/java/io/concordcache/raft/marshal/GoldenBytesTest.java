@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Bytes as they are on disks. Cases are added and never edited. */
+/** Pins the stored encodings. Cases may be added but never edited. */
 class GoldenBytesTest {
     private static final LocalDateTime NOON = LocalDateTime.of(2024, 2, 29, 12, 0);
 

@@ -72,7 +72,7 @@ class KeyMarshallerTest {
         return new String(text.toCharArray());
     }
 
-    /** In each group all are equal, and no one equals one of another group. */
+    /** Keys are equal within a group and unequal across groups. */
     static List<List<Object>> groups() {
         List<Order> orders = List.of(new Order(Direction.DESC, "name"), new Order(Direction.ASC, "id"));
         Set<String> words = Set.of("a", "b", "c", "Aa", "BB");
@@ -186,7 +186,7 @@ class KeyMarshallerTest {
         assertThat(forms).doesNotHaveDuplicates();
     }
 
-    /** Any nested value, made twice with other classes, orders and instances. */
+    /** Random nested values, each built twice with different classes, orders and instances. */
     @Property(tries = 500)
     void whateverIsNested(@ForAll long seed) {
         Object one = any(new Random(seed), new Random(1), 3);
@@ -198,7 +198,7 @@ class KeyMarshallerTest {
                 .isEqualTo(new SimpleKey(one).equals(new SimpleKey(other)));
     }
 
-    /** @param content decides what it equals */
+    /** @param content determines which values it equals */
     private static Object any(Random content, Random shape, int depth) {
         int kind = content.nextInt(depth == 0 ? 3 : 7);
         if (kind < 3) {
@@ -228,9 +228,9 @@ class KeyMarshallerTest {
         };
     }
 
-    // What 0.1 has stored
+    // Keys stored by release 0.1
 
-    /** By the names in the file. */
+    /** The keys by their names in the golden file. */
     private static final Map<String, Supplier<Object>> STORED = Map.ofEntries(
             Map.entry("stay.shared", () -> new Stay(DAY, DAY)),
             Map.entry("stay.apart", () -> new Stay(parsed(), parsed())),
@@ -290,7 +290,7 @@ class KeyMarshallerTest {
                 .isEqualTo(stored.bytes);
     }
 
-    /** By keys that are equal to the one that stored it and were made otherwise. */
+    /** Looks entries up with equal keys that were constructed differently. */
     @Test
     void theUsualFormsAreFoundByEqualKeys() throws IOException {
         for (Stored stored : stored()) {
@@ -311,7 +311,7 @@ class KeyMarshallerTest {
         }
     }
 
-    /** No second look-up for what has always had one form. */
+    /** Keys that always had a single encoding need no second lookup. */
     @Test
     void mostKeysHaveOneNameAsEver() {
         for (Object key : List.of(
@@ -347,7 +347,7 @@ class KeyMarshallerTest {
         assertThat(collections.marshal(List.of(1))).isEqualTo(KEYS.marshal(Arrays.asList(1)));
     }
 
-    // Classes whose equals says something else
+    // Classes whose equals disagrees with their bytes
 
     static class Identity implements Serializable {
         int number = 1;

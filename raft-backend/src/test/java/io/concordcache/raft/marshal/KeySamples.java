@@ -11,9 +11,12 @@ import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Keys as applications and frameworks have them. Bytes of them are kept in tests, so their names and fields stay. */
+/**
+ * Typical application and framework keys. Golden files contain their bytes, so their names, fields and modifiers must
+ * not change; the modifiers determine the serialVersionUID of their arrays.
+ */
 final class KeySamples {
-    /** Like a class with {@code equals} that a tool has written. */
+    /** A class with a generated {@code equals}. */
     static final class Stay implements Serializable {
         private static final long serialVersionUID = 1;
 
@@ -36,7 +39,7 @@ final class KeySamples {
         }
     }
 
-    /** As Spring's {@code SimpleKey}. */
+    /** Mimics Spring's {@code SimpleKey}. */
     static class SimpleKey implements Serializable {
         private static final long serialVersionUID = 1;
 
@@ -69,10 +72,10 @@ final class KeySamples {
         }
     }
 
-    /** As Spring Data's. */
+    /** Mimics Spring Data's {@code Order}. */
     record Order(Direction direction, String property) implements Serializable {}
 
-    /** As Spring Data's {@code Sort}. */
+    /** Mimics Spring Data's {@code Sort}. */
     static class Sort implements Serializable {
         private static final long serialVersionUID = 1;
 
@@ -93,7 +96,7 @@ final class KeySamples {
         }
     }
 
-    /** As Spring Data's {@code PageRequest}. */
+    /** Mimics Spring Data's {@code PageRequest}. */
     static final class Page implements Serializable {
         private static final long serialVersionUID = 1;
 
@@ -118,14 +121,14 @@ final class KeySamples {
         }
     }
 
-    /** Fields that take every list, set or map, and fields that do not. */
+    /** Has fields of both interface and concrete collection types. */
     record Search(Set<String> words, Map<String, List<Integer>> filters, ArrayList<Object> more)
             implements Serializable {}
 
     record Exact(LinkedHashMap<String, Integer> map, java.util.LinkedList<Integer> list, java.util.TreeSet<Integer> set)
             implements Serializable {}
 
-    /** An enum constant beside a text that may be the very instance of its name. */
+    /** Holds an enum constant and a string that may be the same instance as the constant's name. */
     static final class Labelled implements Serializable {
         private static final long serialVersionUID = 1;
 

@@ -11,7 +11,7 @@ import java.io.Serializable;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Java serialization leaves out the fields of a superclass that is not Serializable, and says nothing. */
+/** Java serialization silently omits the fields of a superclass that is not Serializable. */
 class LostFieldsTest {
     static class Base {
         long id;
@@ -21,7 +21,7 @@ class LostFieldsTest {
         String name = "tea";
     }
 
-    /** What it has is made anew by its constructor. */
+    /** Its constructor recreates its state. */
     static class Harmless {
         static int count;
         final Object lock = new Object();

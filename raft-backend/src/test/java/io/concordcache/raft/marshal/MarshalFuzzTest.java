@@ -47,7 +47,7 @@ import java.util.stream.Stream;
 import net.jqwik.api.Example;
 import net.jqwik.api.Tag;
 
-/** Foreign bytes are read or refused, without harm, and no class that the filter refuses is ever read. */
+/** Untrusted bytes are safely read or rejected, and no class that the filter rejects is ever instantiated. */
 @Tag("sampled")
 class MarshalFuzzTest {
     private static final int MAX_BYTES = 1 << 20;
@@ -98,7 +98,7 @@ class MarshalFuzzTest {
                 Set.of(1, 2));
     }
 
-    /** What the writer made, what it would not make, and gadgets in it. */
+    /** The seeds: valid encodings, encodings that the writer would reject, and gadgets. */
     private List<byte[]> valid() {
         List<byte[]> valid = new ArrayList<>();
         GoldenBytesTest.golden().forEach(each -> valid.add(HexFormat.of().parseHex(each.hex())));
@@ -115,7 +115,7 @@ class MarshalFuzzTest {
         try {
             return marshaller.unmarshal(bytes) != null;
         } catch (MarshalException e) {
-            return false; // of a class that is not admitted here
+            return false; // the class is not allowed here
         }
     }
 
@@ -131,7 +131,7 @@ class MarshalFuzzTest {
         try {
             assertThat(by.marshal(value)).isNotEmpty();
         } catch (MarshalException e) {
-            // Reading leaves room above what is written, and what was damaged may have lost a part.
+            // The read limits are higher than the write limits, and corrupt input may have lost a part.
             assertThat(e.getMessage()).isNotBlank();
         }
     }
@@ -147,7 +147,7 @@ class MarshalFuzzTest {
                 .run();
     }
 
-    /** Streams with gadgets in them, which the filter must find whatever else is damaged. */
+    /** Streams that contain gadgets, which the filter must catch despite any other corruption. */
     private static List<byte[]> gadgets() {
         Gadget gadget = new Gadget();
         return Stream.of(
@@ -172,7 +172,7 @@ class MarshalFuzzTest {
         Marshaller reader = new CompressingMarshaller(marshaller, Compression.OFF, 10, MAX_BYTES);
         new Fuzz<>("compressed objects", valid, reader::unmarshal)
                 .refusing(MarshalException.class)
-                .allocating(500, 2_000_000 + 500L * MAX_BYTES) // of what it says that it was before
+                .allocating(500, 2_000_000 + 500L * MAX_BYTES) // the declared uncompressed length
                 .then(value -> encodes(reader, value))
                 .run();
     }

@@ -67,7 +67,7 @@ public final class RandomGraph {
 
     private final Random random;
 
-    /** What a later part may refer to: finished objects, and unfinished beans. */
+    /** The objects that a later part may refer to: finished objects and unfinished beans. */
     private final List<Object> known = new ArrayList<>();
 
     private final List<Bean> beans = new ArrayList<>();

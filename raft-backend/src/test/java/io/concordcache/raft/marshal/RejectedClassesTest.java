@@ -44,7 +44,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 class RejectedClassesTest {
     private static final Duration PATIENCE =
-            Duration.ofMinutes(5); // alone three seconds; without the limits it is hours
+            Duration.ofMinutes(5); // three seconds on an idle machine; hours without the limits
 
     private final StandardMarshaller marshaller = marshaller(Holder.class, Node.class, Animal.class, Chain.class);
 
@@ -73,7 +73,7 @@ class RejectedClassesTest {
                         new IllegalStateException().initCause(new Failure(gadget)),
                         Gadget.class,
                         new Gadget[0])
-                // An array would be taken for the arguments.
+                // Wraps an array, which would otherwise be spread into the arguments.
                 .map(each -> Arguments.of(each));
     }
 
@@ -168,7 +168,7 @@ class RejectedClassesTest {
     void fieldsOfASubtypeAreJudgedAlikeByWriterAndReader() {
         Dog dog = new Dog();
         dog.bone = new Bone();
-        // A reader that has never seen a Dog, and a writer that has, refuse a Bone by itself.
+        // A Bone on its own is rejected both by a reader that has never seen a Dog and by a writer that has.
         byte[] bytes = marshaller.marshal(dog);
         assertThat(marshaller(Animal.class).unmarshal(bytes)).isInstanceOf(Dog.class);
         assertThatThrownBy(() -> marshaller.marshal(new Bone())).isInstanceOf(MarshalException.class);
@@ -195,7 +195,7 @@ class RejectedClassesTest {
                 .isInstanceOf(MarshalException.class)
                 .hasMessageContaining(Holder.class.getName())
                 .hasMessageContaining(empty.toString());
-        // Classes of the JDK are found even so, those outside java.base too.
+        // JDK classes are still found, including those outside java.base.
         assertThat(roundTrip(elsewhere, new java.sql.Timestamp(5))).isEqualTo(new java.sql.Timestamp(5));
     }
 
@@ -256,7 +256,7 @@ class RejectedClassesTest {
         assertThat(roundTrip(marshaller, bomb(8))).hasSameHashCodeAs(bomb(8));
     }
 
-    /** Each level holds two sets of the next; made without hashing by filling from the top. */
+    /** Each level holds two sets of the next. Filled from the top to avoid hashing. */
     private static Set<Object> bomb(int depth) {
         Set<Object> root = new HashSet<>();
         Set<Object> one = root;
@@ -296,7 +296,7 @@ class RejectedClassesTest {
                 .hasMessageContaining("allowed in one cache key or value");
     }
 
-    /** Views are a few bytes each, and each is measured by walking through all that it shows. */
+    /** Each view takes a few bytes, but measuring it walks all its elements. */
     @Test
     @DisplayName("Row 21: many views of one large collection")
     void manyViewsOfOneCollectionTakeNoTimeToRefuse() {
@@ -311,7 +311,7 @@ class RejectedClassesTest {
                         .hasMessageContaining("more elements in collection views"));
     }
 
-    /** A set whose elements are all the same large list, by back references: each is hashed anew. */
+    /** A set whose elements are back references to one large list, which is hashed each time. */
     @Test
     @DisplayName("Row 21: one large list as the element of a set, many times")
     void oneLargeKeyManyTimesTakesNoTimeToRefuse() {
@@ -334,7 +334,7 @@ class RejectedClassesTest {
                         .hasMessageContaining("to read"));
     }
 
-    /** Where a set says how many elements follow: before the first, behind its load factor. */
+    /** Returns the offset of a set's element count: after its load factor and before the first element. */
     private static int sizeOfLastSet(byte[] bytes, int firstElement) {
         int size = firstElement - Integer.BYTES;
         assertThat(ByteBuffer.wrap(bytes).getInt(size)).isEqualTo(1);
@@ -342,7 +342,7 @@ class RejectedClassesTest {
         return size;
     }
 
-    /** Each array says that all the rest belongs to it. */
+    /** Each array claims the rest of the stream. */
     @Test
     @DisplayName("Row 21: arrays that each claim the rest of the stream")
     void arraysInArraysClaimNoByteTwice() {
@@ -353,7 +353,7 @@ class RejectedClassesTest {
         byte[] nested = crafted(inner);
         ByteBuffer bytes = ByteBuffer.allocate(1 << 20).put(nested);
         for (int i = 0; i + 10 < nested.length; i++) {
-            if (nested[i] == 0x75 && nested[i + 1] == 0x71) { // an array of a class that was named before
+            if (nested[i] == 0x75 && nested[i + 1] == 0x71) { // an array with a back reference to its class
                 bytes.putInt(i + 6, 1_000_000);
             }
         }

@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Classes that stand for an application's, and helpers of the tests. */
+/** Sample application classes and test helpers. */
 public final class Samples {
     public enum Colour {
         RED,
@@ -83,7 +83,7 @@ public final class Samples {
         public @Nullable Object next;
     }
 
-    /** Keeps its content from the class filter's view of fields, as an Object. */
+    /** Declares its content as Object, which hides it from the class filter's field analysis. */
     static final class Holder implements Serializable {
         final @Nullable Object content;
 
@@ -142,7 +142,7 @@ public final class Samples {
         }
     }
 
-    /** Not final, and not a record; the key class of many an application. */
+    /** A typical application key class: neither final nor a record. */
     static class Id implements Serializable {
         private final String tenant;
         private final String name;
@@ -175,7 +175,7 @@ public final class Samples {
         return new StandardMarshaller(ClassFilter.forTypes(types), Samples.class.getClassLoader());
     }
 
-    /** What an attacker would send: the tag and a stream that no filter has seen. */
+    /** Returns the tag and an unfiltered stream, as an attacker would send them. */
     static byte[] crafted(Object value) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         bytes.write(Tag.SERIALIZED);

@@ -35,7 +35,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 class StoredFormTest {
-    /** A protocol that tells when hosts are looked for, and connects to nothing. */
+    /** A protocol handler that counts host lookups and never connects. */
     private static final class Counting extends URLStreamHandler {
         static int lookedFor;
 
@@ -141,7 +141,7 @@ class StoredFormTest {
                 .containsExactly("counting", "anna@here", "anna", "here", "/a%20b", "c=d", "e");
         assertThat(read.getDefaultPort()).isEqualTo(7);
         assertThat(read.openStream().readAllBytes()).containsExactly(1, 2);
-        // From here on it is a URL like any other.
+        // After deserialization it behaves like any other URL.
         assertThat(read).isEqualTo(url).hasSameHashCodeAs(url);
         assertThat(url).isEqualTo(read);
         assertThat(new URL(read, "/f#g")).hasToString("counting://anna@here/f#g");
@@ -162,7 +162,7 @@ class StoredFormTest {
         assertThat(read.contains(new URL("counting://here/"))).isTrue();
     }
 
-    /** Written by hand, since no set holds a URL that was never hashed. */
+    /** The stream is built by hand, since a real set has always hashed its URLs. */
     @Test
     void setsThatNobodyHashedLookForNoHostEither() throws Exception {
         byte[] bytes = marshaller.marshal(new HashSet<>(Set.of(new URL("counting://here/"))));
@@ -192,7 +192,7 @@ class StoredFormTest {
                 .hasMessageContaining("java.io.Serializable");
     }
 
-    /** Not {@code Serializable}, and more than data: making one changes something. */
+    /** Not {@code Serializable}, and not plain data: its constructor has a side effect. */
     record Eager(String text) {
         static int made;
 

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-/** Lists of strings are read as {@link GraphReader} would, or left to it. */
+/** Lists of strings are read exactly as {@link GraphReader} reads them, or are left to it. */
 class StringListsTest {
     private final StandardMarshaller marshaller = Samples.marshaller();
 

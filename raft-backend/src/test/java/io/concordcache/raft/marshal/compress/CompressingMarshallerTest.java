@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Large values become smaller and come back, whoever reads them; foreign bytes do no harm. */
+/** Large values shrink and round-trip under any reader setting; untrusted bytes are handled safely. */
 class CompressingMarshallerTest {
     private static final int THRESHOLD = 100;
     private static final int MAX = 1 << 20;
@@ -62,7 +62,7 @@ class CompressingMarshallerTest {
         assertThat(with(Compression.OFF).marshal(TEXT)).isEqualTo(standard.marshal(TEXT));
     }
 
-    /** Bytes as they are on disks: added to, never edited. */
+    /** Pins the stored encodings. Cases may be added but never edited. */
     @Test
     void goldenBytes() {
         String value = "ab".repeat(60);
@@ -123,7 +123,7 @@ class CompressingMarshallerTest {
         }
     }
 
-    /** Takes bytes as they are, so they may begin with anything. */
+    /** Passes bytes through, so they may start with any tag. */
     private static final class Raw implements Marshaller {
         @Override
         public byte[] marshal(Object value) {
@@ -150,7 +150,7 @@ class CompressingMarshallerTest {
         }
     }
 
-    /** As an application sees it that turns compression on without the library. */
+    /** Simulates an application that enables compression without the library. */
     @ParameterizedTest
     @EnumSource(names = {"LZ4", "ZSTD"})
     void aMissingLibraryIsNamed(Compression compression) throws Exception {
@@ -169,7 +169,7 @@ class CompressingMarshallerTest {
                     .isInstanceOf(InvocationTargetException.class)
                     .cause()
                     .hasMessageContaining(compression == Compression.LZ4 ? "at.yawk.lz4:lz4-java" : "zstd-jni");
-            // Without compression nothing looks for the library.
+            // The library is not loaded while compression is off.
             Class<?> marshaller = loader.loadClass(CompressingMarshaller.class.getName());
             Constructor<?> constructor = marshaller.getConstructors()[0];
             Class<?> raw = loader.loadClass(Raw.class.getName());

@@ -39,7 +39,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
-/** A template gives what deserialization gives, and no reader can change what the next one gets. */
+/** A template produces the same value as deserialization, and no reader can affect the next one's value. */
 class ValueTemplateTest {
     private static final int SEEDS = 3_000;
 
@@ -84,7 +84,7 @@ class ValueTemplateTest {
         assertThat(describe(graph)).isNotEqualTo(before);
     }
 
-    /** Classes, values, and which mutable objects are the same instance. */
+    /** Describes classes, values, and which mutable objects are the same instance. */
     private static String describe(Object root) {
         StringBuilder text = new StringBuilder();
         walk(root, new IdentityHashMap<>(), text, each -> {});

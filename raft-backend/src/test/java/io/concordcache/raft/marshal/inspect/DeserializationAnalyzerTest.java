@@ -24,7 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class DeserializationAnalyzerTest {
-    // Data, as applications write it
+    // Typical application data classes
 
     record Money(BigDecimal amount, String currency) implements Comparable<Money>, Serializable {
         static final Money NONE = new Money(BigDecimal.ZERO, "EUR");
@@ -98,7 +98,7 @@ class DeserializationAnalyzerTest {
             return one.compareTo(other);
         }
 
-        /** What is not called by others may do anything. */
+        /** A method that no supertype declares may do anything. */
         void print() throws IOException {
             Runtime.getRuntime().exec(new String[] {"lp", cached.toString()});
         }
@@ -109,7 +109,7 @@ class DeserializationAnalyzerTest {
         }
     }
 
-    /** Calls code that is not of its family, which calls itself. */
+    /** Calls recursive code outside its own hierarchy. */
     static class Tags extends Entity implements Comparable<Tags> {
         final Shirt shirt = new Shirt();
         final List<String> all = new ArrayList<>();
@@ -172,7 +172,7 @@ class DeserializationAnalyzerTest {
         assertThat(DeserializationAnalyzer.givesControlAway(type)).isFalse();
     }
 
-    // What acts while it is read, each by another way in
+    // Classes with side effects during deserialization, each through a different entry point
 
     static int count;
     static final List<String> SEEN = new ArrayList<>();
@@ -305,7 +305,7 @@ class DeserializationAnalyzerTest {
         Object transform(Object input);
     }
 
-    /** Harmless by itself, but a part for others. */
+    /** Harmless alone, but usable in a gadget chain. */
     static class Constant implements Transformer, Serializable {
         @Override
         public Object transform(Object input) {

@@ -71,7 +71,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** A class that is admitted is of use only if all that it writes along is admitted too. */
+/** An allowed class is usable only if every class in its serialized form is allowed too. */
 class JdkClassesTest {
     private static final List<String> FEW = List.of("b", "a", "c");
     private static final Map<String, Integer> MAP = Map.of("b", 2, "a", 1, "c", 3);

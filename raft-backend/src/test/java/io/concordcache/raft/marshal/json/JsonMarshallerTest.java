@@ -292,7 +292,7 @@ class JsonMarshallerTest {
                         value -> assertThatThrownBy(() -> json.marshal(value)).hasMessageContaining("would be read"));
     }
 
-    /** As Lombok's {@code @Value} and Kotlin's data classes are. */
+    /** Mimics Lombok's {@code @Value} and Kotlin's data classes. */
     static final class Immutable {
         private final String name;
         private final List<Label> labels;

@@ -62,7 +62,7 @@ class KeyVerifierTest {
         final String tenant = TENANT.get();
     }
 
-    /** Equals its deserialized copy, whose superclass asks the same thread. */
+    /** Equals its deserialized copy, because the superclass reads the same thread-local. */
     static final class Inherited extends TenantScoped implements Serializable {
         @Override
         Object state() {
@@ -85,7 +85,7 @@ class KeyVerifierTest {
         }
     }
 
-    /** Compares what its part ignores. */
+    /** Compares state that its part's own equals ignores. */
     static final class Outer extends Compared implements Serializable {
         final Sound part = new Sound();
 
@@ -249,7 +249,7 @@ class KeyVerifierTest {
         return make.apply(tenant);
     }
 
-    /** Null if the key is refused. */
+    /** Returns null if the key is rejected. */
     private String bytes(Object key) {
         try {
             return HexFormat.of().formatHex(keys.marshal(key));
