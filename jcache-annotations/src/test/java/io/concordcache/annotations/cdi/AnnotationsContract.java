@@ -475,7 +475,7 @@ abstract class AnnotationsContract {
         Shop.Custom custom = start(Shop.Custom.class);
         assertThatThrownBy(() -> custom.beanGenerator("a", 1))
                 .isInstanceOf(CacheException.class)
-                .hasMessageContaining("BeanGenerator, which an annotation names");
+                .hasMessageContaining("BeanGenerator, which an annotation specifies");
     }
 
     // Asynchronous results
