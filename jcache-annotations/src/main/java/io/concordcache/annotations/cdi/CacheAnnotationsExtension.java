@@ -2,6 +2,7 @@ package io.concordcache.annotations.cdi;
 
 import io.concordcache.annotations.ClassModel;
 import io.concordcache.annotations.MethodRules;
+import io.concordcache.annotations.reflect.MethodNames;
 import jakarta.enterprise.event.Observes;
 import jakarta.enterprise.inject.spi.AfterDeploymentValidation;
 import jakarta.enterprise.inject.spi.BeanManager;
@@ -18,16 +19,19 @@ import javax.cache.annotation.CacheRemove;
 import javax.cache.annotation.CacheRemoveAll;
 import javax.cache.annotation.CacheResult;
 
-/** The annotations in containers of CDI Full. */
+/** The portable extension that enables the cache annotations in CDI Full containers. */
 public class CacheAnnotationsExtension implements Extension {
     private static final System.Logger LOG = System.getLogger(CacheAnnotationsExtension.class.getName());
 
     private final Set<String> problems = new LinkedHashSet<>();
 
-    /** For the container. */
+    /** Called by the container. */
     public CacheAnnotationsExtension() {}
 
-    /** This archive is no bean archive, as it has an extension and no beans.xml: so each class is named once, here. */
+    /**
+     * Registers the bean classes. This JAR has an extension and no beans.xml, so it is not a bean archive and is not
+     * scanned.
+     */
     void addTypes(@Observes BeforeBeanDiscovery event, BeanManager beans) {
         for (Class<?> type : new Class<?>[] {CacheInterceptor.class, CacheMethodsBean.class}) {
             event.addAnnotatedType(beans.createAnnotatedType(type), type.getName());
@@ -41,12 +45,12 @@ public class CacheAnnotationsExtension implements Extension {
         if (!affected.isEmpty()) {
             event.configureAnnotatedType()
                     .filterMethods(method -> ReflectedClass.isOfClass(method.getJavaMember())
-                            && affected.contains(ReflectedClass.id(method.getJavaMember())))
+                            && affected.contains(MethodNames.of(method.getJavaMember())))
                     .forEach(method -> method.add(CacheIntercepted.Literal.INSTANCE));
         }
     }
 
-    /** Only of beans: a class that is none is not called through a container anyway. */
+    /** Validates managed beans only, since the container never intercepts other classes. */
     void check(@Observes ProcessManagedBean<?> event) {
         ClassModel type = ReflectedClass.of(event.getAnnotatedBeanClass());
         problems.addAll(MethodRules.check(type));
@@ -56,7 +60,10 @@ public class CacheAnnotationsExtension implements Extension {
         }
     }
 
-    /** Thrown rather than added to the event: of what is added, not every container says what it is. */
+    /**
+     * Throws instead of adding the problems to the event, because not every container prints the messages of added
+     * problems.
+     */
     void report(@Observes AfterDeploymentValidation event) {
         if (!problems.isEmpty()) {
             throw new DeploymentException(String.join(System.lineSeparator(), problems));

@@ -9,11 +9,12 @@ import io.concordcache.annotations.ClassModel.Shape;
 import io.concordcache.annotations.ClassModel.TypeModel;
 import io.concordcache.annotations.ComputeOnce;
 import io.concordcache.annotations.Kind;
+import io.concordcache.annotations.reflect.ClassAnnotations;
+import io.concordcache.annotations.reflect.MethodNames;
 import jakarta.enterprise.inject.spi.Annotated;
 import jakarta.enterprise.inject.spi.AnnotatedMethod;
 import jakarta.enterprise.inject.spi.AnnotatedParameter;
 import jakarta.enterprise.inject.spi.AnnotatedType;
-import java.lang.annotation.Annotation;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.Type;
@@ -32,7 +33,7 @@ import javax.cache.annotation.CacheResult;
 import javax.cache.annotation.CacheValue;
 import org.jspecify.annotations.Nullable;
 
-/** A {@link ClassModel} of what CDI Full tells at run time. */
+/** Builds a {@link ClassModel} from CDI Full's annotated types at run time. */
 final class ReflectedClass {
     private ReflectedClass() {}
 
@@ -44,7 +45,7 @@ final class ReflectedClass {
                 methods.add(method(method));
             }
         }
-        CacheDefaults defaults = ofClass(type.getJavaClass(), CacheDefaults.class);
+        CacheDefaults defaults = ClassAnnotations.find(type.getJavaClass(), CacheDefaults.class);
         return new ClassModel(
                 type.getJavaClass().getTypeName(),
                 annotationsOfClass(type.getJavaClass()),
@@ -52,13 +53,13 @@ final class ReflectedClass {
                 methods);
     }
 
-    /** Whether a class of the application declares it: annotations of interfaces are not inherited. */
+    /** Returns whether an application class declares the method. Annotations on interfaces are not inherited. */
     static boolean isOfClass(Method method) {
         Class<?> owner = method.getDeclaringClass();
         return !method.isSynthetic() && !owner.isInterface() && owner != Object.class;
     }
 
-    /** Annotations at methods of interfaces, which do nothing for the class that implements them. */
+    /** Returns a warning for each annotation on an interface method that has no effect on the implementing class. */
     static List<String> ignored(Class<?> type) {
         Set<String> supertypes = new HashSet<>();
         List<String> ignored = new ArrayList<>();
@@ -77,8 +78,7 @@ final class ReflectedClass {
         for (Method method : face.getDeclaredMethods()) {
             for (Kind kind : Kind.values()) {
                 if (method.isAnnotationPresent(kind.annotation()) && !isAnnotated(type, method)) {
-                    ignored.add(id(method) + ": " + kind + " of an interface does nothing, since annotations of"
-                            + " interfaces are not inherited; put it at the method of " + type.getName());
+                    ignored.add(MethodNames.of(method) + ": " + kind + " on an interface has no effect, since interface annotations" + " are not inherited; put it on the method in " + type.getName());
                 }
             }
         }
@@ -92,7 +92,7 @@ final class ReflectedClass {
             Method method = type.getMethod(ofInterface.getName(), ofInterface.getParameterTypes());
             for (Kind kind : Kind.values()) {
                 if ((!method.getDeclaringClass().isInterface() && method.isAnnotationPresent(kind.annotation()))
-                        || ofClass(type, kind.annotation()) != null) {
+                        || ClassAnnotations.find(type, kind.annotation()) != null) {
                     return true;
                 }
             }
@@ -100,15 +100,6 @@ final class ReflectedClass {
         } catch (NoSuchMethodException e) {
             return true; // static, or private
         }
-    }
-
-    /** The same as {@link MethodModel#id}. */
-    static String id(Method method) {
-        List<String> types = new ArrayList<>();
-        for (Class<?> type : method.getParameterTypes()) {
-            types.add(type.getTypeName());
-        }
-        return method.getDeclaringClass().getName() + "." + method.getName() + "(" + String.join(",", types) + ")";
     }
 
     private static MethodModel method(AnnotatedMethod<?> method) {
@@ -168,23 +159,12 @@ final class ReflectedClass {
 
     private static List<AnnotationModel> annotationsOfClass(Class<?> type) {
         List<AnnotationModel> annotations = new ArrayList<>();
-        CacheResult result = ofClass(type, CacheResult.class);
-        CachePut put = ofClass(type, CachePut.class);
-        CacheRemove remove = ofClass(type, CacheRemove.class);
-        CacheRemoveAll removeAll = ofClass(type, CacheRemoveAll.class);
+        CacheResult result = ClassAnnotations.find(type, CacheResult.class);
+        CachePut put = ClassAnnotations.find(type, CachePut.class);
+        CacheRemove remove = ClassAnnotations.find(type, CacheRemove.class);
+        CacheRemoveAll removeAll = ClassAnnotations.find(type, CacheRemoveAll.class);
         add(annotations, result, put, remove, removeAll);
         return annotations;
-    }
-
-    /** These annotations are not inherited, but hold for the methods of a subclass too. */
-    private static <T extends Annotation> @Nullable T ofClass(Class<?> type, Class<T> annotation) {
-        for (Class<?> each = type; each != null; each = each.getSuperclass()) {
-            T found = each.getAnnotation(annotation);
-            if (found != null) {
-                return found;
-            }
-        }
-        return null;
     }
 
     private static List<AnnotationModel> annotations(Annotated annotated) {

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What the specification says of the annotations, in each container alike. */
+/** The behaviour that JSR-107 specifies for the annotations, tested in every container. */
 abstract class AnnotationsContract {
     private static final Duration SOON = Duration.ofSeconds(20);
 
@@ -475,7 +475,7 @@ abstract class AnnotationsContract {
         Shop.Custom custom = start(Shop.Custom.class);
         assertThatThrownBy(() -> custom.beanGenerator("a", 1))
                 .isInstanceOf(CacheException.class)
-                .hasMessageContaining("BeanGenerator, which an annotation names");
+                .hasMessageContaining("BeanGenerator, which an annotation specifies");
     }
 
     // Asynchronous results
