@@ -9,10 +9,10 @@ import com.sun.net.httpserver.HttpsParameters;
 import com.sun.net.httpserver.HttpsServer;
 import io.concordcache.admin.write.KeyLockedException;
 import io.concordcache.metrics.ConcordMetrics;
-import io.concordcache.raft.access.Access;
+import io.concordcache.raft.access.AccessFileWatcher;
 import io.concordcache.raft.access.AuditLog;
 import io.concordcache.raft.access.CallerIdentity;
-import io.concordcache.raft.access.Escaped;
+import io.concordcache.raft.access.LogEscaper;
 import io.concordcache.raft.access.RateLimitedLogger;
 import io.concordcache.raft.access.Token;
 import io.concordcache.raft.core.Needs;
@@ -22,8 +22,8 @@ import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.RequestRejectedException;
 import io.concordcache.raft.store.StartException;
 import io.concordcache.raft.store.StoreException;
-import io.concordcache.raft.tls.FileWatch;
-import io.concordcache.raft.tls.Peer;
+import io.concordcache.raft.tls.FileChangeDetector;
+import io.concordcache.raft.tls.PeerCertificate;
 import io.concordcache.raft.tls.Tls;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -85,7 +85,7 @@ public final class AdminServer implements AutoCloseable {
     private final HttpServer server;
     private final ThreadPoolExecutor executor;
     private final @Nullable Tls tls;
-    private final @Nullable Access access;
+    private final @Nullable AccessFileWatcher access;
     private final @Nullable ScheduledExecutorService accessTimer;
     private final RateLimitedLogger refusals =
             new RateLimitedLogger(Log.of(AuditLog.NAME), REFUSALS, Duration.ofSeconds(1));
@@ -101,7 +101,7 @@ public final class AdminServer implements AutoCloseable {
      * @throws StartException if the port is in use, or a TLS or access file is invalid
      */
     public static AdminServer start(CacheStore store, AdminSettings settings) {
-        Access access = settings.accessFile() == null ? null : Access.open(settings.accessFile());
+        AccessFileWatcher access = settings.accessFile() == null ? null : AccessFileWatcher.open(settings.accessFile());
         Tls tls = settings.tls() == null ? null : Tls.open(settings.tls());
         try {
             return new AdminServer(store, settings, access, tls);
@@ -117,19 +117,19 @@ public final class AdminServer implements AutoCloseable {
         }
     }
 
-    private AdminServer(CacheStore store, AdminSettings settings, @Nullable Access access, @Nullable Tls tls)
+    private AdminServer(CacheStore store, AdminSettings settings, @Nullable AccessFileWatcher access, @Nullable Tls tls)
             throws IOException {
         this.tls = tls;
         this.access = access;
         this.maxBody = settings.maxBody();
         this.payloads = new PayloadLimiter(store.memory().bufferLimit(), store.operationTimeout());
-        server = tls == null ? HttpServer.create(settings.address(), 0) : secured(settings.address(), tls);
+        server = tls == null ? HttpServer.create(settings.address(), 0) : createHttpsServer(settings.address(), tls);
         AtomicInteger number = new AtomicInteger();
         executor = new ThreadPoolExecutor(THREADS, THREADS, 1, TimeUnit.MINUTES, new LinkedBlockingQueue<>(), task -> DaemonThreads.newThread("concord-admin-" + number.incrementAndGet(), task));
         executor.allowCoreThreadTimeOut(true);
         server.setExecutor(executor);
         metrics = new MetricsRoutes(new ConcordMetrics(store));
-        routes.addAll(Pages.routes());
+        routes.addAll(StaticRoutes.routes());
         routes.addAll(new ClusterRoutes(store).routes());
         routes.addAll(new CacheRoutes(store).routes());
         routes.addAll(new EntryRoutes(store).routes());
@@ -137,12 +137,12 @@ public final class AdminServer implements AutoCloseable {
         routes.addAll(metrics.routes());
         server.createContext("/", this::handle);
         server.start();
-        accessTimer = access == null ? null : FileWatch.looking("concord-admin-access", access::look);
+        accessTimer = access == null ? null : FileChangeDetector.startPolling("concord-admin-access", access::reloadIfChanged);
     }
 
-    private static HttpsServer secured(InetSocketAddress address, Tls tls) throws IOException {
+    private static HttpsServer createHttpsServer(InetSocketAddress address, Tls tls) throws IOException {
         HttpsServer server = HttpsServer.create(address, 0);
-        server.setHttpsConfigurator(new HttpsConfigurator(new ReloadedContext(tls)) {
+        server.setHttpsConfigurator(new HttpsConfigurator(new ReloadingSslContext(tls)) {
             @Override
             public void configure(HttpsParameters parameters) {
                 SSLParameters all = tls.context().getDefaultSSLParameters();
@@ -165,10 +165,10 @@ public final class AdminServer implements AutoCloseable {
 
     /** Returns the URL of the console. */
     public String url() {
-        return (tls == null ? "http://" : "https://") + inNumbers(address()) + "/";
+        return (tls == null ? "http://" : "https://") + numericAddress(address()) + "/";
     }
 
-    private static String inNumbers(InetSocketAddress address) {
+    private static String numericAddress(InetSocketAddress address) {
         String host = address.getAddress().getHostAddress();
         return (host.contains(":") ? "[" + host + "]" : host) + ":" + address.getPort();
     }
@@ -180,34 +180,34 @@ public final class AdminServer implements AutoCloseable {
     private void handle(HttpExchange exchange) {
         try (exchange;
                 PayloadLimiter.Reservation memory = payloads.open()) {
-            send(exchange, answer(exchange, memory));
+            send(exchange, respond(exchange, memory));
         } catch (IOException e) {
             LOG.debug("a caller disconnected", e);
         }
     }
 
-    private Answer answer(HttpExchange exchange, PayloadLimiter.Reservation memory) {
+    private AdminResponse respond(HttpExchange exchange, PayloadLimiter.Reservation memory) {
         String path = exchange.getRequestURI().getRawPath();
         try {
-            return found(exchange, path, memory);
-        } catch (Problem e) {
-            return e.answer(path);
+            return dispatch(exchange, path, memory);
+        } catch (ProblemException e) {
+            return e.toResponse(path);
         } catch (StoreException e) {
-            return Problem.of(e).answer(path);
+            return ProblemException.of(e).toResponse(path);
         } catch (KeyLockedException e) {
-            return Problem.of(423, "locked", String.valueOf(e.getMessage())).answer(path);
+            return ProblemException.of(423, "locked", String.valueOf(e.getMessage())).toResponse(path);
         } catch (IllegalArgumentException e) {
-            return Problem.bad(String.valueOf(e.getMessage())).answer(path);
+            return ProblemException.badRequest(String.valueOf(e.getMessage())).toResponse(path);
         } catch (IOException e) {
-            return Problem.bad("request body is incomplete").answer(path);
+            return ProblemException.badRequest("request body is incomplete").toResponse(path);
         } catch (RuntimeException | Error e) {
-            LOG.error("{} {} failed", exchange.getRequestMethod(), Escaped.of(path), e);
-            return Problem.of(500, "failed", "internal error; see the server log")
-                    .answer(path);
+            LOG.error("{} {} failed", exchange.getRequestMethod(), LogEscaper.escape(path), e);
+            return ProblemException.of(500, "failed", "internal error; see the server log")
+                    .toResponse(path);
         }
     }
 
-    private Answer found(HttpExchange exchange, String path, PayloadLimiter.Reservation memory) throws IOException {
+    private AdminResponse dispatch(HttpExchange exchange, String path, PayloadLimiter.Reservation memory) throws IOException {
         checkOrigin(exchange);
         List<String> segments = HttpRequest.segments(path);
         String method = exchange.getRequestMethod().equals("HEAD") ? "GET" : exchange.getRequestMethod();
@@ -215,7 +215,7 @@ public final class AdminServer implements AutoCloseable {
         for (Route route : routes) {
             Map<String, String> parts = route.match(segments);
             if (parts != null && route.method().equals(method)) {
-                return called(exchange, route, parts, memory);
+                return invoke(exchange, route, parts, memory);
             }
             if (parts != null) {
                 allowed.add(route.method());
@@ -223,20 +223,20 @@ public final class AdminServer implements AutoCloseable {
         }
         require(exchange, caller(exchange), Needs::anyRole); // only authorized callers may learn which routes exist
         throw allowed.isEmpty()
-                ? Problem.notFound("no such route; see /openapi.json")
-                : Problem.wrongMethod(String.join(", ", allowed));
+                ? ProblemException.notFound("no such route; see /openapi.json")
+                : ProblemException.methodNotAllowed(String.join(", ", allowed));
     }
 
-    private Answer called(
+    private AdminResponse invoke(
             HttpExchange exchange, Route route, Map<String, String> parts, PayloadLimiter.Reservation memory)
             throws IOException {
         HttpCaller caller = caller(exchange);
-        require(exchange, caller, needs -> route.need().tell(needs, parts.get("cache")));
+        require(exchange, caller, needs -> route.permission().addTo(needs, parts.get("cache")));
         HttpRequest request = null;
         String result = "failed";
         try {
             request = new HttpRequest(exchange, maxBody, memory, caller, parts, query(exchange, route));
-            Answer answer = route.handler().answer(request);
+            AdminResponse answer = route.handler().handle(request);
             result = "done";
             return answer;
         } catch (IOException | RuntimeException e) {
@@ -245,7 +245,7 @@ public final class AdminServer implements AutoCloseable {
         } finally {
             if (route.audited()) {
                 String note = request == null ? "" : " " + request.note();
-                AuditLog.tell(caller.name(), from(exchange), (what(exchange) + note).strip(), result);
+                AuditLog.log(caller.name(), remoteAddress(exchange), (requestLine(exchange) + note).strip(), result);
             }
         }
     }
@@ -254,8 +254,8 @@ public final class AdminServer implements AutoCloseable {
         try {
             caller.require(asked);
         } catch (RequestRejectedException e) {
-            tellRefused(exchange, caller.name(), e);
-            throw caller.granted().isEmpty() ? Problem.unauthenticated(String.valueOf(e.getMessage())) : e;
+            auditRefusal(exchange, caller.name(), e);
+            throw caller.granted().isEmpty() ? ProblemException.unauthenticated(String.valueOf(e.getMessage())) : e;
         }
     }
 
@@ -264,7 +264,7 @@ public final class AdminServer implements AutoCloseable {
                 HttpRequest.parameters(exchange.getRequestURI().getRawQuery());
         for (String name : query.keySet()) {
             if (!route.parameters().contains(name)) {
-                throw Problem.bad("unknown parameter '" + name + "'; the parameters are "
+                throw ProblemException.badRequest("unknown parameter '" + name + "'; the parameters are "
                         + route.parameters().stream().sorted().toList());
             }
         }
@@ -272,7 +272,7 @@ public final class AdminServer implements AutoCloseable {
     }
 
     private HttpCaller caller(HttpExchange exchange) {
-        Peer peer = exchange instanceof HttpsExchange secured ? Peer.of(secured.getSSLSession()) : Peer.NOBODY;
+        PeerCertificate peer = exchange instanceof HttpsExchange secured ? PeerCertificate.of(secured.getSSLSession()) : PeerCertificate.NOBODY;
         String header = exchange.getRequestHeaders().getFirst("Authorization");
         String[] parts = header == null ? new String[0] : header.strip().split("\\s+", 2);
         Token token = parts.length == 2 && parts[0].equalsIgnoreCase("Bearer") ? Token.of(parts[1]) : null;
@@ -287,21 +287,21 @@ public final class AdminServer implements AutoCloseable {
     private void checkOrigin(HttpExchange exchange) {
         Headers headers = exchange.getRequestHeaders();
         String host = headers.getFirst("Host");
-        if (access == null && !isOwn(host)) {
+        if (access == null && !isLocalHost(host)) {
             throw refused(
                     exchange,
-                    Problem.of(403, "wrong-host", "without access.file, the Host header must be localhost or the port's own address"));
+                    ProblemException.of(403, "wrong-host", "without access.file, the Host header must be localhost or the port's own address"));
         }
         boolean changes = !Set.of("GET", "HEAD").contains(exchange.getRequestMethod());
         String origin = headers.getFirst("Origin");
         boolean foreign = (origin != null && !origin.equals((tls == null ? "http://" : "https://") + host))
                 || "cross-site".equals(headers.getFirst("Sec-Fetch-Site"));
         if (changes && foreign) {
-            throw refused(exchange, Problem.of(403, "wrong-origin", "cross-origin requests may not change anything"));
+            throw refused(exchange, ProblemException.of(403, "wrong-origin", "cross-origin requests may not change anything"));
         }
     }
 
-    private boolean isOwn(@Nullable String host) {
+    private boolean isLocalHost(@Nullable String host) {
         if (host == null) {
             return true; // not a browser
         }
@@ -319,29 +319,29 @@ public final class AdminServer implements AutoCloseable {
         }
     }
 
-    private Problem refused(HttpExchange exchange, Problem why) {
-        tellRefused(exchange, "anybody", why);
+    private ProblemException refused(HttpExchange exchange, ProblemException why) {
+        auditRefusal(exchange, "anybody", why);
         return why;
     }
 
-    private void tellRefused(HttpExchange exchange, String who, RuntimeException why) {
-        if (refusals.isDue()) {
-            AuditLog.tell(who, from(exchange), what(exchange), "failed: " + why.getMessage() + refusals.others());
+    private void auditRefusal(HttpExchange exchange, String who, RuntimeException why) {
+        if (refusals.tryAcquire()) {
+            AuditLog.log(who, remoteAddress(exchange), requestLine(exchange), "failed: " + why.getMessage() + refusals.suppressedSuffix());
         }
     }
 
     /**
      * Returns the numeric address only. With TLS the JDK also resolves a host name, which the caller's DNS controls.
      */
-    private static String from(HttpExchange exchange) {
-        return "/" + inNumbers(exchange.getRemoteAddress());
+    private static String remoteAddress(HttpExchange exchange) {
+        return "/" + numericAddress(exchange.getRemoteAddress());
     }
 
-    private static String what(HttpExchange exchange) {
+    private static String requestLine(HttpExchange exchange) {
         return exchange.getRequestMethod() + " " + exchange.getRequestURI();
     }
 
-    private void send(HttpExchange exchange, Answer answer) throws IOException {
+    private void send(HttpExchange exchange, AdminResponse answer) throws IOException {
         Headers headers = exchange.getResponseHeaders();
         headers.set("X-Content-Type-Options", "nosniff");
         headers.set("Referrer-Policy", "no-referrer");

@@ -45,18 +45,18 @@ final class BulkRoutes {
     }
 
     private static List<Bytes> keys(JsonObject body, CacheInfo cache) {
-        EntryText.KeyType type = EntryRoutes.keyType(Json.optional(body, KEY_TYPE));
+        EntryText.KeyType type = EntryRoutes.keyType(Json.optionalString(body, KEY_TYPE));
         List<Bytes> keys = new ArrayList<>();
         for (JsonElement each : Json.list(body, KEYS, MAX_KEYS)) {
             if (!each.isJsonPrimitive() || !each.getAsJsonPrimitive().isString()) {
-                throw Problem.bad("a key must be a string");
+                throw ProblemException.badRequest("a key must be a string");
             }
             keys.add(EntryText.key(cache.definition(), type, each.getAsString()));
         }
         return keys;
     }
 
-    private Answer get(HttpRequest request) throws IOException {
+    private AdminResponse get(HttpRequest request) throws IOException {
         JsonObject body = Json.object(request.jsonBody(), Set.of(KEYS, KEY_TYPE));
         ReadLevel level = EntryRoutes.level(request.query("level"));
         CacheInfo cache = CacheRoutes.existing(store, request.path("cache"), level);
@@ -66,56 +66,56 @@ final class BulkRoutes {
                 .mapToLong(entry -> entry == null ? 0 : entry.value().length())
                 .sum();
         if (bytes > MAX_RESPONSE_BYTES && keys.size() > 1) {
-            throw Problem.of(
+            throw ProblemException.of(
                     413,
                     "body-too-large",
                     "these values have " + bytes + " bytes, and this server's heap allows " + MAX_RESPONSE_BYTES
                             + " in one response; request fewer keys at a time");
         }
-        request.willRespondWith(bytes);
+        request.reserveResponseMemory(bytes);
         List<@Nullable Map<String, @Nullable Object>> shown = new ArrayList<>();
         for (int i = 0; i < keys.size(); i++) {
             Entry entry = entries.get(i);
-            shown.add(entry == null ? null : EntryRoutes.shown(store, keys.get(i), entry, Integer.MAX_VALUE));
+            shown.add(entry == null ? null : EntryRoutes.toJson(store, keys.get(i), entry, Integer.MAX_VALUE));
         }
-        return Answer.json(Json.object(ENTRIES, shown));
+        return AdminResponse.json(Json.object(ENTRIES, shown));
     }
 
-    private Answer put(HttpRequest request) throws IOException {
+    private AdminResponse put(HttpRequest request) throws IOException {
         JsonObject body = Json.object(request.jsonBody(), Set.of(ENTRIES, KEY_TYPE));
-        EntryText.KeyType type = EntryRoutes.keyType(Json.optional(body, KEY_TYPE));
+        EntryText.KeyType type = EntryRoutes.keyType(Json.optionalString(body, KEY_TYPE));
         CacheInfo info = CacheRoutes.existing(store, request.path("cache"));
         long cache = info.id();
         List<Command.Write> writes = new ArrayList<>();
         for (JsonElement each : Json.list(body, ENTRIES, MAX_KEYS)) {
             if (!each.isJsonObject()) {
-                throw Problem.bad("an entry must be an object with key and value");
+                throw ProblemException.badRequest("an entry must be an object with key and value");
             }
-            JsonObject entry = Json.known(each.getAsJsonObject(), Set.of("key", "value", "ttl"));
+            JsonObject entry = Json.requireKnownFields(each.getAsJsonObject(), Set.of("key", "value", "ttl"));
             JsonElement value = entry.get("value");
             if (value == null) {
-                throw Problem.bad("the field 'value' is missing");
+                throw ProblemException.badRequest("the field 'value' is missing");
             }
             writes.add(new Command.Write(
                     cache,
                     EntryText.key(info.definition(), type, Json.string(entry, "key")),
                     Condition.ANY,
-                    new Mutation.Put(EntryRoutes.value(value, info), EntryRoutes.expiry(Json.optional(entry, "ttl")))));
+                    new Mutation.Put(EntryRoutes.value(value, info), EntryRoutes.expiry(Json.optionalString(entry, "ttl")))));
         }
         List<String> versions = execute(info, writes).stream()
                 .map(outcome -> String.valueOf(outcome.afterVersion()))
                 .toList();
-        return Answer.json(Json.object("versions", versions));
+        return AdminResponse.json(Json.object("versions", versions));
     }
 
-    private Answer delete(HttpRequest request) throws IOException {
+    private AdminResponse delete(HttpRequest request) throws IOException {
         JsonObject body = Json.object(request.jsonBody(), Set.of(KEYS, KEY_TYPE));
         CacheInfo cache = CacheRoutes.existing(store, request.path("cache"));
         List<Command.Write> writes = keys(body, cache).stream()
                 .map(key -> new Command.Write(cache.id(), key, Condition.PRESENT, Mutation.REMOVE))
                 .toList();
         long removed = execute(cache, writes).stream().filter(Outcome::held).count();
-        return Answer.json(Json.object("removed", removed));
+        return AdminResponse.json(Json.object("removed", removed));
     }
 
     private List<Outcome> execute(CacheInfo cache, List<Command.Write> writes) {
@@ -123,7 +123,7 @@ final class BulkRoutes {
         try {
             batch = new Command.Batch(cache.id(), writes);
         } catch (IllegalArgumentException e) {
-            throw Problem.bad("the list contains a duplicate key");
+            throw ProblemException.badRequest("the list contains a duplicate key");
         }
         return new CacheUpdater(store, cache).writeAll(batch);
     }

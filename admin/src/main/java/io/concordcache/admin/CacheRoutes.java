@@ -56,29 +56,29 @@ final class CacheRoutes {
         return info;
     }
 
-    private static Problem noCache(String name) {
-        return Problem.of(404, "no-such-cache", "there is no cache '" + name + "'");
+    private static ProblemException noCache(String name) {
+        return ProblemException.of(404, "no-such-cache", "there is no cache '" + name + "'");
     }
 
     /** Lists the caches on which the caller has a role. */
-    private Answer list(HttpRequest request) {
-        Map<String, CacheMetrics> counted = counted();
+    private AdminResponse list(HttpRequest request) {
+        Map<String, CacheMetrics> counted = metricsByCache();
         List<Map<String, @Nullable Object>> caches = new ArrayList<>();
         for (CacheInfo info : store.caches()) {
             String name = info.definition().name();
             if (!request.caller().roles(name).isEmpty()) {
-                caches.add(shown(request, info, counted.get(name)));
+                caches.add(toJson(request, info, counted.get(name)));
             }
         }
-        return Answer.json(Json.object("caches", caches));
+        return AdminResponse.json(Json.object("caches", caches));
     }
 
-    private Answer describe(HttpRequest request) {
+    private AdminResponse describe(HttpRequest request) {
         String name = request.path("cache");
-        return Answer.json(shown(request, existing(store, name), counted().get(name)));
+        return AdminResponse.json(toJson(request, existing(store, name), metricsByCache().get(name)));
     }
 
-    private Map<String, CacheMetrics> counted() {
+    private Map<String, CacheMetrics> metricsByCache() {
         return store.metrics().caches().stream().collect(Collectors.toMap(CacheMetrics::name, Function.identity()));
     }
 
@@ -86,7 +86,7 @@ final class CacheRoutes {
         return limit == CacheDefinition.UNBOUNDED ? null : limit;
     }
 
-    private Map<String, @Nullable Object> shown(HttpRequest request, CacheInfo info, @Nullable CacheMetrics counted) {
+    private Map<String, @Nullable Object> toJson(HttpRequest request, CacheInfo info, @Nullable CacheMetrics counted) {
         CacheDefinition definition = info.definition();
         ExpiryRule expiry = definition.expiry();
         Map<String, @Nullable Object> shown = Json.object(
@@ -115,9 +115,9 @@ final class CacheRoutes {
         return shown;
     }
 
-    private Answer create(HttpRequest request) throws IOException {
+    private AdminResponse create(HttpRequest request) throws IOException {
         JsonObject body = Json.object(request.jsonBody(), Set.of("name", "maxEntries", "maxBytes", "ttl"));
-        String ttl = Json.optional(body, "ttl");
+        String ttl = Json.optionalString(body, "ttl");
         CacheDefinition given = CacheText.definition(
                 Json.string(body, "name"),
                 Json.number(body, "maxEntries"),
@@ -128,18 +128,18 @@ final class CacheRoutes {
         CacheDefinition definition = CacheResolver.merge(given, store.serverDefinition(given.name()));
         Outcome created = store.execute(new Command.CreateCache(definition));
         if (!created.held()) {
-            throw Problem.of(409, "cache-exists", "cache '" + definition.name() + "' already exists");
+            throw ProblemException.of(409, "cache-exists", "cache '" + definition.name() + "' already exists");
         }
-        return Answer.json(201, shown(request, new CacheInfo(created.afterVersion(), definition), null));
+        return AdminResponse.json(201, toJson(request, new CacheInfo(created.afterVersion(), definition), null));
     }
 
-    private Answer delete(HttpRequest request) {
+    private AdminResponse delete(HttpRequest request) {
         new CacheUpdater(store, existing(store, request.path("cache"))).destroy();
-        return Answer.nothing();
+        return AdminResponse.noContent();
     }
 
-    private Answer clear(HttpRequest request) {
+    private AdminResponse clear(HttpRequest request) {
         new CacheUpdater(store, existing(store, request.path("cache"))).clear();
-        return Answer.nothing();
+        return AdminResponse.noContent();
     }
 }

@@ -56,16 +56,16 @@ final class ClusterRoutes {
         return fresh;
     }
 
-    private Answer live() {
+    private AdminResponse live() {
         String fatal = store.fatalError();
         return fatal == null
-                ? Answer.json(Json.object("live", true))
-                : Answer.json(503, Json.object("live", false, "problem", fatal));
+                ? AdminResponse.json(Json.object("live", true))
+                : AdminResponse.json(503, Json.object("live", false, "problem", fatal));
     }
 
-    private Answer ready() {
+    private AdminResponse ready() {
         Health health = health();
-        return Answer.json(
+        return AdminResponse.json(
                 health.healthy() ? 200 : 503,
                 Json.object(
                         "healthy",
@@ -86,8 +86,8 @@ final class ClusterRoutes {
                         health.lastError()));
     }
 
-    private static Answer me(HttpRequest request) {
-        return Answer.json(Json.object(
+    private static AdminResponse me(HttpRequest request) {
+        return AdminResponse.json(Json.object(
                 "name",
                 request.caller().name(),
                 "grants",
@@ -101,7 +101,7 @@ final class ClusterRoutes {
         return roles.stream().sorted().map(ClusterRoutes::lower).toList();
     }
 
-    private Answer status() {
+    private AdminResponse status() {
         ClusterStatus status = store.admin().status();
         StoreMetrics.MemberMetrics own = store.metrics().member();
         List<Map<String, @Nullable Object>> members = new ArrayList<>();
@@ -112,9 +112,9 @@ final class ClusterRoutes {
                     "address", member.member().address(),
                     "role", lower(member.role()),
                     "term", member.term(),
-                    "lastIndex", known(member.lastIndex()),
-                    "appliedIndex", known(member.appliedIndex()),
-                    "snapshotIndex", known(member.snapshotIndex()),
+                    "lastIndex", indexOrNull(member.lastIndex()),
+                    "appliedIndex", indexOrNull(member.appliedIndex()),
+                    "snapshotIndex", indexOrNull(member.snapshotIndex()),
                     "caches", member.caches(),
                     "entries", member.entries(),
                     "clients", clients == null ? null : clients.leases(),
@@ -126,7 +126,7 @@ final class ClusterRoutes {
         }
         // Without a leader the member may not have replayed its log yet, so its level is only a lower bound.
         boolean isLevelKnown = status.leader() != null || status.featureLevel() >= FeatureLevel.LATEST;
-        return Answer.json(Json.object(
+        return AdminResponse.json(Json.object(
                 "cluster",
                 status.cluster(),
                 "clusterId",
@@ -162,7 +162,7 @@ final class ClusterRoutes {
                         "refusedWrites", use.refusedWrites());
     }
 
-    private static @Nullable Object known(long index) {
+    private static @Nullable Object indexOrNull(long index) {
         return index < 0 ? null : index;
     }
 
@@ -170,7 +170,7 @@ final class ClusterRoutes {
         return value.name().toLowerCase(Locale.ROOT);
     }
 
-    private Answer members() {
+    private AdminResponse members() {
         ClusterStatus status = store.admin().status();
         List<Map<String, @Nullable Object>> members = new ArrayList<>();
         for (MemberStatus member : status.members()) {
@@ -179,39 +179,39 @@ final class ClusterRoutes {
                     "address", member.member().address(),
                     "leads", member.member().id().equals(status.leader())));
         }
-        return Answer.json(Json.object("members", members));
+        return AdminResponse.json(Json.object("members", members));
     }
 
-    private Answer add(HttpRequest request) throws IOException {
+    private AdminResponse add(HttpRequest request) throws IOException {
         Member member = Member.parse(Json.string(Json.object(request.jsonBody(), Set.of("member")), "member"));
         request.note(member.toString());
         store.admin().addMember(member);
-        return Answer.json(201, Json.object("id", member.id(), "address", member.address()));
+        return AdminResponse.json(201, Json.object("id", member.id(), "address", member.address()));
     }
 
-    private Answer remove(HttpRequest request) {
+    private AdminResponse remove(HttpRequest request) {
         store.admin().removeMember(member(request.path("member")));
-        return Answer.nothing();
+        return AdminResponse.noContent();
     }
 
-    private Answer transfer(HttpRequest request) throws IOException {
+    private AdminResponse transfer(HttpRequest request) throws IOException {
         JsonObject body = Json.object(request.jsonBody(), Set.of("member"));
-        String to = Json.optional(body, "member");
+        String to = Json.optionalString(body, "member");
         request.note(to);
         store.admin().transferLeadership(to == null ? null : member(to));
-        return Answer.json(Json.object("leader", store.admin().status().leaderName()));
+        return AdminResponse.json(Json.object("leader", store.admin().status().leaderName()));
     }
 
-    private Answer recover(HttpRequest request) throws IOException {
+    private AdminResponse recover(HttpRequest request) throws IOException {
         var unused = Json.object(request.jsonBody(), Set.of());
         store.admin().recover();
-        return Answer.json(Json.object("leader", store.admin().status().leaderName()));
+        return AdminResponse.json(Json.object("leader", store.admin().status().leaderName()));
     }
 
-    private Answer finalizeUpgrade(HttpRequest request) throws IOException {
+    private AdminResponse finalizeUpgrade(HttpRequest request) throws IOException {
         var unused = Json.object(request.jsonBody(), Set.of());
         store.admin().finalizeUpgrade();
-        return Answer.json(Json.object("featureLevel", FeatureLevel.LATEST));
+        return AdminResponse.json(Json.object("featureLevel", FeatureLevel.LATEST));
     }
 
     private String member(String id) {
@@ -219,7 +219,7 @@ final class ClusterRoutes {
                 .map(status -> status.member().name())
                 .toList();
         if (!ids.contains(id)) {
-            throw Problem.notFound("there is no member '" + id + "'; the members are " + ids);
+            throw ProblemException.notFound("there is no member '" + id + "'; the members are " + ids);
         }
         return id;
     }

@@ -69,7 +69,7 @@ final class EntryRoutes {
                 return type;
             }
         }
-        throw Problem.bad("the key type must be string, long, int, uuid or hex, not '" + text + "'");
+        throw ProblemException.badRequest("the key type must be string, long, int, uuid or hex, not '" + text + "'");
     }
 
     static ReadLevel level(@Nullable String text) {
@@ -81,7 +81,7 @@ final class EntryRoutes {
                 return level;
             }
         }
-        throw Problem.bad("the read level must be linearizable, session or eventual, not '" + text + "'");
+        throw ProblemException.badRequest("the read level must be linearizable, session or eventual, not '" + text + "'");
     }
 
     /** Parses {@code never} or a duration; null means the cache's expiry rule. */
@@ -98,8 +98,8 @@ final class EntryRoutes {
         return EntryText.key(cache.definition(), keyType(request.query(KEY_TYPE)), request.path("key"));
     }
 
-    private static Problem noEntry(HttpRequest request) {
-        return Problem.of(
+    private static ProblemException noEntry(HttpRequest request) {
+        return ProblemException.of(
                 404,
                 "no-such-entry",
                 "there is no entry for key '" + request.path("key") + "' in cache '" + request.path("cache") + "'");
@@ -112,7 +112,7 @@ final class EntryRoutes {
     }
 
     /** Returns an entry as a JSON object. A value without a JSON counterpart is rendered as text. */
-    static Map<String, @Nullable Object> shown(CacheStore store, Bytes key, Entry entry, int maxChars) {
+    static Map<String, @Nullable Object> toJson(CacheStore store, Bytes key, Entry entry, int maxChars) {
         Object value = EntryText.read(entry.value());
         boolean plain = value instanceof String
                 || value instanceof Boolean
@@ -148,7 +148,7 @@ final class EntryRoutes {
                 millisLeft(store, entry));
     }
 
-    private Answer get(HttpRequest request) {
+    private AdminResponse get(HttpRequest request) {
         ReadLevel level = level(request.query(LEVEL));
         CacheInfo cache = CacheRoutes.existing(store, request.path("cache"), level);
         Bytes key = key(request, cache);
@@ -157,15 +157,15 @@ final class EntryRoutes {
             throw noEntry(request);
         }
         String tag = "\"" + entry.version() + "\"";
-        Answer answer = has(request.headers("If-None-Match"), tag)
-                ? new Answer(304, "", new byte[0], Map.of())
+        AdminResponse answer = matchesIfNoneMatch(request.headers("If-None-Match"), tag)
+                ? new AdminResponse(304, "", new byte[0], Map.of())
                 : body(request, key, entry);
         Object left = millisLeft(store, entry);
-        return (left == null ? answer : answer.with(TTL_HEADER, left + "ms")).with("ETag", tag);
+        return (left == null ? answer : answer.withHeader(TTL_HEADER, left + "ms")).withHeader("ETag", tag);
     }
 
     /** Returns whether an {@code If-None-Match} header matches this tag. */
-    private static boolean has(String known, String tag) {
+    private static boolean matchesIfNoneMatch(String known, String tag) {
         return known.strip().equals("*")
                 || ENTITY_TAG
                         .matcher(known)
@@ -173,28 +173,28 @@ final class EntryRoutes {
                         .anyMatch(each -> each.group(1).equals(tag));
     }
 
-    private Answer body(HttpRequest request, Bytes key, Entry entry) {
+    private AdminResponse body(HttpRequest request, Bytes key, Entry entry) {
         String accept = String.valueOf(request.header("Accept")).toLowerCase(Locale.ROOT);
-        if (accept.startsWith(Answer.BINARY)) {
-            return new Answer(200, Answer.BINARY, entry.value().unwrap(), Map.of());
+        if (accept.startsWith(AdminResponse.BINARY)) {
+            return new AdminResponse(200, AdminResponse.BINARY, entry.value().unwrap(), Map.of());
         }
-        request.willRespondWith(entry.value().length());
+        request.reserveResponseMemory(entry.value().length());
         if (accept.startsWith("text/plain")) {
-            return Answer.text(Answer.TEXT, EntryText.shown(entry.value()));
+            return AdminResponse.text(AdminResponse.TEXT, EntryText.shown(entry.value()));
         }
-        return Answer.json(shown(store, key, entry, Integer.MAX_VALUE));
+        return AdminResponse.json(toJson(store, key, entry, Integer.MAX_VALUE));
     }
 
     private static Bytes value(HttpRequest request, byte[] body, CacheInfo cache) {
         return switch (request.mediaType()) {
-            case Answer.BINARY -> Bytes.wrap(body);
+            case AdminResponse.BINARY -> Bytes.wrap(body);
             case "text/plain" -> {
                 String text = Json.utf8(body);
                 yield EntryText.value(DeclaredValueType.parse(cache.definition(), text, text));
             }
-            case Answer.JSON -> value(Json.parse(body), cache);
+            case AdminResponse.JSON -> value(Json.parse(body), cache);
             default ->
-                throw Problem.of(
+                throw ProblemException.of(
                         415,
                         "wrong-media-type",
                         "the content type must be application/json, text/plain (UTF-8), or application/octet-stream for raw bytes");
@@ -207,10 +207,10 @@ final class EntryRoutes {
      */
     static Bytes value(JsonElement json, CacheInfo cache) {
         if (json.isJsonNull()) {
-            throw Problem.bad("a value cannot be null");
+            throw ProblemException.badRequest("a value cannot be null");
         }
         String text = json.isJsonPrimitive() ? json.getAsString() : json.toString();
-        Object untyped = json.isJsonPrimitive() ? Json.simple(json.getAsJsonPrimitive()) : text;
+        Object untyped = json.isJsonPrimitive() ? Json.toJavaValue(json.getAsJsonPrimitive()) : text;
         return EntryText.value(DeclaredValueType.parse(cache.definition(), text, untyped));
     }
 
@@ -218,7 +218,7 @@ final class EntryRoutes {
         String parameter = request.query(TTL);
         String header = request.header(TTL_HEADER);
         if (parameter != null && header != null && !parameter.equals(header)) {
-            throw Problem.bad("the parameter ttl and the header " + TTL_HEADER + " differ");
+            throw ProblemException.badRequest("the parameter ttl and the header " + TTL_HEADER + " differ");
         }
         return parameter == null ? header : parameter;
     }
@@ -227,11 +227,11 @@ final class EntryRoutes {
         String match = request.header("If-Match");
         String none = request.header("If-None-Match");
         if (match != null && none != null) {
-            throw Problem.bad("If-Match and If-None-Match cannot be combined");
+            throw ProblemException.badRequest("If-Match and If-None-Match cannot be combined");
         }
         if (none != null) {
             if (!none.strip().equals("*")) {
-                throw Problem.bad("If-None-Match must be * here: store only if there is no entry");
+                throw ProblemException.badRequest("If-None-Match must be * here: store only if there is no entry");
             }
             return Condition.ABSENT;
         }
@@ -243,12 +243,12 @@ final class EntryRoutes {
         }
         Matcher version = ETAG.matcher(match.strip());
         if (!version.matches()) {
-            throw Problem.bad("If-Match must be * or the entry's version, as in its ETag");
+            throw ProblemException.badRequest("If-Match must be * or the entry's version, as in its ETag");
         }
         try {
             return new Condition.VersionIs(Long.parseLong(version.group(1)));
         } catch (NumberFormatException e) {
-            throw Problem.bad("If-Match must be * or the entry's version, as in its ETag");
+            throw ProblemException.badRequest("If-Match must be * or the entry's version, as in its ETag");
         }
     }
 
@@ -257,8 +257,8 @@ final class EntryRoutes {
         return new CacheUpdater(store, cache).write(key(request, cache), when, then);
     }
 
-    private static Problem changed(Outcome outcome) {
-        return Problem.of(
+    private static ProblemException preconditionFailed(Outcome outcome) {
+        return ProblemException.of(
                 412,
                 "version-differs",
                 outcome.existed()
@@ -266,35 +266,35 @@ final class EntryRoutes {
                         : "there is no entry for this key");
     }
 
-    private Answer put(HttpRequest request) throws IOException {
+    private AdminResponse put(HttpRequest request) throws IOException {
         Condition when = condition(request);
         byte[] body = request.body();
         CacheInfo cache = CacheRoutes.existing(store, request.path("cache"));
         Mutation put = new Mutation.Put(value(request, body, cache), expiry(timeToLiveOf(request)));
         Outcome outcome = new CacheUpdater(store, cache).write(key(request, cache), when, put);
         if (!outcome.held()) {
-            throw changed(outcome);
+            throw preconditionFailed(outcome);
         }
         boolean created = !outcome.existed();
-        Answer answer = Answer.json(
+        AdminResponse answer = AdminResponse.json(
                 created ? 201 : 200,
                 Json.object("created", created, "version", String.valueOf(outcome.afterVersion())));
-        return outcome.afterVersion() == 0 ? answer : answer.with("ETag", "\"" + outcome.afterVersion() + "\"");
+        return outcome.afterVersion() == 0 ? answer : answer.withHeader("ETag", "\"" + outcome.afterVersion() + "\"");
     }
 
-    private Answer delete(HttpRequest request) {
+    private AdminResponse delete(HttpRequest request) {
         Condition when = condition(request);
         Outcome outcome = write(request, when.equals(Condition.ANY) ? Condition.PRESENT : when, Mutation.REMOVE);
         if (outcome.held()) {
-            return Answer.nothing();
+            return AdminResponse.noContent();
         }
-        throw outcome.existed() || request.header("If-Match") != null ? changed(outcome) : noEntry(request);
+        throw outcome.existed() || request.header("If-Match") != null ? preconditionFailed(outcome) : noEntry(request);
     }
 
-    private Answer touch(HttpRequest request) {
+    private AdminResponse touch(HttpRequest request) {
         String ttl = timeToLiveOf(request);
         if (ttl == null) {
-            throw Problem.bad("the parameter ttl is missing: a duration, for example 10m, or never");
+            throw ProblemException.badRequest("the parameter ttl is missing: a duration, for example 10m, or never");
         }
         if (!write(request, Condition.PRESENT, new Mutation.Touch(expiry(ttl))).held()) {
             throw noEntry(request);
@@ -302,18 +302,18 @@ final class EntryRoutes {
         return timeToLive(request);
     }
 
-    private Answer timeToLive(HttpRequest request) {
+    private AdminResponse timeToLive(HttpRequest request) {
         ReadLevel level = level(request.query(LEVEL));
         CacheInfo cache = CacheRoutes.existing(store, request.path("cache"), level);
         Entry entry = store.get(cache.id(), key(request, cache), level);
         if (entry == null) {
             throw noEntry(request);
         }
-        return Answer.json(Json.object("ttlMillis", millisLeft(store, entry)));
+        return AdminResponse.json(Json.object("ttlMillis", millisLeft(store, entry)));
     }
 
     /** Returns a page in key byte order, so that the next page can continue after the last key. */
-    private Answer scan(HttpRequest request) {
+    private AdminResponse scan(HttpRequest request) {
         int limit = limit(request.query("limit"));
         String after = request.query("after");
         Bytes from = after == null ? null : EntryText.key(EntryText.KeyType.HEX, after);
@@ -338,10 +338,10 @@ final class EntryRoutes {
         for (int i = 0; i < page.size(); i++) {
             Entry entry = entries.get(i);
             if (entry != null) {
-                shown.add(shown(store, page.get(i), entry, SHOWN_CHARS));
+                shown.add(toJson(store, page.get(i), entry, SHOWN_CHARS));
             }
         }
-        return Answer.json(Json.object(
+        return AdminResponse.json(Json.object(
                 "entries",
                 shown,
                 "next",
@@ -360,6 +360,6 @@ final class EntryRoutes {
         } catch (NumberFormatException e) {
             // reported below
         }
-        throw Problem.bad("limit must be from 1 to " + LONGEST_PAGE);
+        throw ProblemException.badRequest("limit must be from 1 to " + LONGEST_PAGE);
     }
 }

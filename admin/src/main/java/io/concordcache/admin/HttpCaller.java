@@ -17,12 +17,12 @@ import org.jspecify.annotations.Nullable;
  *
  * @param grants null if access control is off
  */
-record HttpCaller(CallerIdentity who, @Nullable Grants grants) {
+record HttpCaller(CallerIdentity identity, @Nullable Grants grants) {
     private static final Set<Role> ALL = EnumSet.allOf(Role.class);
 
     /** Returns the caller's name for the audit log. */
     String name() {
-        return grants == null ? "anybody" : grants.name(who);
+        return grants == null ? "anybody" : grants.name(identity);
     }
 
     /**
@@ -32,15 +32,15 @@ record HttpCaller(CallerIdentity who, @Nullable Grants grants) {
      */
     void require(Consumer<Needs> asked) {
         if (grants != null) {
-            grants.require(who, asked);
+            grants.require(identity, asked);
         }
     }
 
     Set<Role> roles(String cacheName) {
-        return grants == null ? ALL : grants.roles(who, cacheName);
+        return grants == null ? ALL : grants.roles(identity, cacheName);
     }
 
     List<Grant> granted() {
-        return grants == null ? List.of(new Grant(ALL, "*")) : grants.of(who);
+        return grants == null ? List.of(new Grant(ALL, "*")) : grants.of(identity);
     }
 }

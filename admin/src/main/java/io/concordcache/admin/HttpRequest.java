@@ -39,7 +39,7 @@ final class HttpRequest {
     }
 
     /** Waits until the heap has room for a response with this many bytes of values. */
-    void willRespondWith(long bytes) {
+    void reserveResponseMemory(long bytes) {
         memory.require(bytes);
     }
 
@@ -88,24 +88,24 @@ final class HttpRequest {
 
     /** Reads the whole body, whose content type must be JSON. */
     byte[] jsonBody() throws IOException {
-        if (!mediaType().equals(Answer.JSON)) {
-            throw Problem.of(415, "wrong-media-type", "the content type must be " + Answer.JSON);
+        if (!mediaType().equals(AdminResponse.JSON)) {
+            throw ProblemException.of(415, "wrong-media-type", "the content type must be " + AdminResponse.JSON);
         }
         return body();
     }
 
     /** Reads the whole body. Blocks. */
     byte[] body() throws IOException {
-        if (declared() <= maxBody) {
-            memory.require(header("Transfer-Encoding") == null ? declared() : maxBody);
+        if (contentLength() <= maxBody) {
+            memory.require(header("Transfer-Encoding") == null ? contentLength() : maxBody);
         }
         InputStream in = exchange.getRequestBody();
-        byte[] body = declared() > maxBody ? new byte[0] : in.readNBytes(maxBody);
-        if (declared() > maxBody || in.read() >= 0) {
-            if (declared() <= 2L * maxBody) {
+        byte[] body = contentLength() > maxBody ? new byte[0] : in.readNBytes(maxBody);
+        if (contentLength() > maxBody || in.read() >= 0) {
+            if (contentLength() <= 2L * maxBody) {
                 drain(in);
             }
-            throw Problem.of(413, "body-too-large", "request body is larger than " + maxBody + " bytes");
+            throw ProblemException.of(413, "body-too-large", "request body is larger than " + maxBody + " bytes");
         }
         return body;
     }
@@ -122,12 +122,12 @@ final class HttpRequest {
         }
     }
 
-    private long declared() {
+    private long contentLength() {
         String length = header("Content-Length");
         try {
             return length == null ? 0 : Long.parseLong(length.strip());
         } catch (NumberFormatException e) {
-            throw Problem.bad("Content-Length is not a number");
+            throw ProblemException.badRequest("Content-Length is not a number");
         }
     }
 
@@ -150,7 +150,7 @@ final class HttpRequest {
             String[] parts = each.split("=", 2);
             String value = parts.length == 2 ? decode(parts[1], true) : "";
             if (parameters.put(decode(parts[0], true), value) != null) {
-                throw Problem.bad("the parameter '" + decode(parts[0], true) + "' is given twice");
+                throw ProblemException.badRequest("the parameter '" + decode(parts[0], true) + "' is given twice");
             }
         }
         return parameters;
@@ -165,7 +165,7 @@ final class HttpRequest {
                 if (i + 2 >= text.length()
                         || Character.digit(text.charAt(i + 1), 16) < 0
                         || Character.digit(text.charAt(i + 2), 16) < 0) {
-                    throw Problem.bad("the URL has a % that is not followed by two hex digits");
+                    throw ProblemException.badRequest("the URL has a % that is not followed by two hex digits");
                 }
                 bytes[count++] = (byte) Integer.parseInt(text.substring(i + 1, i + 3), 16);
                 i += 2;
@@ -181,7 +181,7 @@ final class HttpRequest {
                     .decode(ByteBuffer.wrap(bytes, 0, count))
                     .toString();
         } catch (CharacterCodingException e) {
-            throw Problem.bad("the URL is not valid UTF-8");
+            throw ProblemException.badRequest("the URL is not valid UTF-8");
         }
     }
 }

@@ -7,7 +7,7 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParseException;
 import com.google.gson.JsonPrimitive;
 import com.google.gson.Strictness;
-import io.concordcache.raft.access.Escaped;
+import io.concordcache.raft.access.LogEscaper;
 import java.math.BigDecimal;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
@@ -55,11 +55,11 @@ final class Json {
         try {
             JsonElement parsed = GSON.fromJson(utf8(body), JsonElement.class);
             if (parsed == null) {
-                throw Problem.bad("request body is empty; it must be JSON");
+                throw ProblemException.badRequest("request body is empty; it must be JSON");
             }
             return parsed;
         } catch (JsonParseException | NumberFormatException e) {
-            throw Problem.bad("request body is not valid JSON: " + reason(e));
+            throw ProblemException.badRequest("request body is not valid JSON: " + reason(e));
         }
     }
 
@@ -73,15 +73,15 @@ final class Json {
     static JsonObject object(byte[] body, Set<String> known) {
         JsonElement parsed = parse(body);
         if (!parsed.isJsonObject()) {
-            throw Problem.bad("request body must be a JSON object");
+            throw ProblemException.badRequest("request body must be a JSON object");
         }
-        return known(parsed.getAsJsonObject(), known);
+        return requireKnownFields(parsed.getAsJsonObject(), known);
     }
 
-    static JsonObject known(JsonObject object, Set<String> known) {
+    static JsonObject requireKnownFields(JsonObject object, Set<String> known) {
         for (String name : object.keySet()) {
             if (!known.contains(name)) {
-                throw Problem.bad("unknown field '" + name + "'; the fields are "
+                throw ProblemException.badRequest("unknown field '" + name + "'; the fields are "
                         + known.stream().sorted().toList());
             }
         }
@@ -90,20 +90,20 @@ final class Json {
 
     /** Returns a required string field. */
     static String string(JsonObject object, String name) {
-        String value = optional(object, name);
+        String value = optionalString(object, name);
         if (value == null) {
-            throw Problem.bad("the field '" + name + "' is missing");
+            throw ProblemException.badRequest("the field '" + name + "' is missing");
         }
         return value;
     }
 
-    static @Nullable String optional(JsonObject object, String name) {
+    static @Nullable String optionalString(JsonObject object, String name) {
         JsonElement value = object.get(name);
         if (value == null || value.isJsonNull()) {
             return null;
         }
         if (!value.isJsonPrimitive() || !value.getAsJsonPrimitive().isString()) {
-            throw Problem.bad("the field '" + name + "' must be a string");
+            throw ProblemException.badRequest("the field '" + name + "' must be a string");
         }
         return value.getAsString();
     }
@@ -113,19 +113,19 @@ final class Json {
         if (value == null || value.isJsonNull()) {
             return null;
         }
-        if (value.isJsonPrimitive() && simple(value.getAsJsonPrimitive()) instanceof Long whole) {
+        if (value.isJsonPrimitive() && toJavaValue(value.getAsJsonPrimitive()) instanceof Long whole) {
             return whole;
         }
-        throw Problem.bad("the field '" + name + "' must be a whole number");
+        throw ProblemException.badRequest("the field '" + name + "' must be a whole number");
     }
 
     static List<JsonElement> list(JsonObject object, String name, int max) {
         JsonElement value = object.get(name);
         if (value == null || !value.isJsonArray()) {
-            throw Problem.bad("the field '" + name + "' must be an array");
+            throw ProblemException.badRequest("the field '" + name + "' must be an array");
         }
         if (value.getAsJsonArray().size() > max) {
-            throw Problem.bad("the array '" + name + "' has "
+            throw ProblemException.badRequest("the array '" + name + "' has "
                     + value.getAsJsonArray().size() + " elements; at most " + max + " are allowed in one call");
         }
         return new ArrayList<>(value.getAsJsonArray().asList());
@@ -135,7 +135,7 @@ final class Json {
      * Converts a primitive to a {@code String}, {@code Boolean}, {@code Long} or {@code Double}. A number that these
      * would round becomes a {@code BigInteger} or {@code BigDecimal}.
      */
-    static Object simple(JsonPrimitive value) {
+    static Object toJavaValue(JsonPrimitive value) {
         if (value.isString()) {
             return value.getAsString();
         }
@@ -144,14 +144,14 @@ final class Json {
         }
         String text = value.getAsString();
         if (text.length() > MAX_DIGITS) {
-            throw Problem.bad("a number has more than " + MAX_DIGITS + " digits");
+            throw ProblemException.badRequest("a number has more than " + MAX_DIGITS + " digits");
         }
         try {
             return Long.valueOf(text);
         } catch (NumberFormatException e) {
             double real = Double.parseDouble(text);
             if (Double.isInfinite(real)) {
-                throw Problem.bad("the number " + Escaped.of(text) + " is too large");
+                throw ProblemException.badRequest("the number " + LogEscaper.escape(text) + " is too large");
             }
             BigDecimal exact = new BigDecimal(text);
             if (WHOLE.matcher(text).matches()) {
@@ -168,7 +168,7 @@ final class Json {
                     .decode(ByteBuffer.wrap(bytes))
                     .toString();
         } catch (CharacterCodingException e) {
-            throw Problem.bad("request body is not valid UTF-8");
+            throw ProblemException.badRequest("request body is not valid UTF-8");
         }
     }
 }

@@ -32,9 +32,9 @@ final class MetricsRoutes implements AutoCloseable {
         return List.of(Route.any("/metrics", this::scrape));
     }
 
-    private Answer scrape(HttpRequest request) {
+    private AdminResponse scrape(HttpRequest request) {
         store.refresh();
-        return Answer.text(TYPE, registry.scrape());
+        return AdminResponse.text(TYPE, registry.scrape());
     }
 
     @Override

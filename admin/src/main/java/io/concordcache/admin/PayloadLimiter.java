@@ -40,7 +40,7 @@ final class PayloadLimiter {
         /**
          * Waits until there is room for a payload of this many bytes.
          *
-         * @throws Problem 503 if that takes too long
+         * @throws ProblemException 503 if that takes too long
          */
         void require(long payloadBytes) {
             int needed = (int) Math.min(permits, payloadBytes / UNIT_BYTES);
@@ -56,7 +56,7 @@ final class PayloadLimiter {
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
             }
-            throw Problem.of(503, "unavailable", "other large requests are using the available memory; retry later");
+            throw ProblemException.of(503, "unavailable", "other large requests are using the available memory; retry later");
         }
 
         @Override

@@ -11,42 +11,42 @@ import org.jspecify.annotations.Nullable;
  * An HTTP method and path with its handler.
  *
  * @param path a template such as {@code /v1/caches/{cache}}
- * @param need the permission that the caller must have
+ * @param permission the permission that the caller must have
  * @param audited whether calls are written to the audit log
  * @param parameters the allowed query parameters
  */
-record Route(String method, String path, Need need, boolean audited, Set<String> parameters, Handler handler) {
+record Route(String method, String path, RoutePermission permission, boolean audited, Set<String> parameters, Handler handler) {
 
     interface Handler {
-        Answer answer(HttpRequest request) throws IOException;
+        AdminResponse handle(HttpRequest request) throws IOException;
     }
 
     static Route open(String path, Handler handler) {
-        return new Route("GET", path, Need.NONE, false, Set.of(), handler);
+        return new Route("GET", path, RoutePermission.NONE, false, Set.of(), handler);
     }
 
     static Route any(String path, Handler handler) {
-        return new Route("GET", path, Need.ANY, false, Set.of(), handler);
+        return new Route("GET", path, RoutePermission.ANY, false, Set.of(), handler);
     }
 
     static Route read(String method, String path, Handler handler, String... parameters) {
-        return new Route(method, path, Need.READ, false, Set.of(parameters), handler);
+        return new Route(method, path, RoutePermission.READ, false, Set.of(parameters), handler);
     }
 
     static Route write(String method, String path, Handler handler, String... parameters) {
-        return new Route(method, path, Need.WRITE, false, Set.of(parameters), handler);
+        return new Route(method, path, RoutePermission.WRITE, false, Set.of(parameters), handler);
     }
 
     static Route admin(String method, String path, Handler handler) {
-        return new Route(method, path, Need.ADMIN, true, Set.of(), handler);
+        return new Route(method, path, RoutePermission.ADMIN, true, Set.of(), handler);
     }
 
     static Route cluster(String method, String path, Handler handler) {
-        return new Route(method, path, Need.CLUSTER, true, Set.of(), handler);
+        return new Route(method, path, RoutePermission.CLUSTER, true, Set.of(), handler);
     }
 
     Route withAudit() {
-        return new Route(method, path, need, true, parameters, handler);
+        return new Route(method, path, permission, true, parameters, handler);
     }
 
     /** Returns the path variables if the path matches, else null. */

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
-import io.concordcache.admin.Port.Got;
+import io.concordcache.admin.AdminPortFixture.Response;
 import io.concordcache.raft.client.ClientStore;
 import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.Command;
@@ -32,11 +32,11 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** The HTTP API without access control. */
 @Timeout(180)
 class AdminIT {
-    private static Port port;
+    private static AdminPortFixture port;
 
     @BeforeAll
     static void start() throws Exception {
-        port = Port.start(null);
+        port = AdminPortFixture.start(null);
     }
 
     @AfterAll
@@ -45,19 +45,19 @@ class AdminIT {
     }
 
     @BeforeEach
-    void makeCache() {
+    void createCache() {
         var made = port.store().execute(new Command.CreateCache(CacheDefinition.named("orders")));
         var cleared = port.store().execute(new Command.Clear(made.afterVersion()));
         assertThat(cleared.held()).isTrue();
     }
 
-    private static JsonObject json(Got got) {
+    private static JsonObject json(Response got) {
         assertThat(got.type()).as(got.body()).isEqualTo("application/json");
         return JsonParser.parseString(got.body()).getAsJsonObject();
     }
 
     /** Asserts that the response is a problem of this status and code, and leaks no internals. */
-    static void assertProblem(Got got, int status, String code) {
+    static void assertProblem(Response got, int status, String code) {
         assertThat(got.status()).as(got.body()).isEqualTo(status);
         assertThat(got.type()).isEqualTo("application/problem+json");
         JsonObject problem = JsonParser.parseString(got.body()).getAsJsonObject();
@@ -66,16 +66,16 @@ class AdminIT {
         assertThat(problem.get("detail").getAsString()).isNotBlank().doesNotContain("Exception", "\tat ");
     }
 
-    private static Got put(String key, String json, String... headers) throws Exception {
+    private static Response put(String key, String json, String... headers) throws Exception {
         return port.call("PUT", "/v1/caches/orders/entries/" + key, json, headers);
     }
 
-    private static Got get(String key, String... headers) throws Exception {
+    private static Response get(String key, String... headers) throws Exception {
         return port.get("/v1/caches/orders/entries/" + key, headers);
     }
 
     @Test
-    void tellsOfTheCluster() throws Exception {
+    void reportsClusterStatus() throws Exception {
         JsonObject status = json(port.get("/v1/status"));
         assertThat(status.get("leader").getAsString()).isEqualTo("m1");
         assertThat(status.get("self").getAsString()).isEqualTo("m1");
@@ -116,21 +116,21 @@ class AdminIT {
     }
 
     @Test
-    void changesMembersOnlyWhereThatMakesSense() throws Exception {
+    void rejectsInapplicableMembershipChanges() throws Exception {
         assertProblem(port.call("DELETE", "/v1/members/nobody", null), 404, "not-found");
         assertProblem(port.call("DELETE", "/v1/members/m1", null), 409, "no-cluster");
         assertProblem(port.call("POST", "/v1/leader", "{\"member\":\"nobody\"}"), 404, "not-found");
         assertProblem(port.call("POST", "/v1/leader", "{}"), 503, "unavailable");
         assertProblem(port.call("POST", "/v1/members", "{\"member\":\"no member\"}"), 400, "bad-request");
-        Got absent = port.call("POST", "/v1/members", "{\"member\":\"x=127.0.0.1:1\"}");
+        Response absent = port.call("POST", "/v1/members", "{\"member\":\"x=127.0.0.1:1\"}");
         assertProblem(absent, 503, "unavailable");
         assertThat(absent.body()).contains("start it with join first");
         assertThat(absent.headers().firstValue("Retry-After")).hasValue("1");
     }
 
     @Test
-    void makesAndEndsCaches() throws Exception {
-        Got made = port.call("POST", "/v1/caches", "{\"name\":\"a/b c\",\"maxEntries\":10,\"ttl\":\"30m\"}");
+    void createsAndDestroysCaches() throws Exception {
+        Response made = port.call("POST", "/v1/caches", "{\"name\":\"a/b c\",\"maxEntries\":10,\"ttl\":\"30m\"}");
         assertThat(made.status()).isEqualTo(201);
         assertThat(json(made).getAsJsonObject("expiry").get("update").getAsString())
                 .isEqualTo("PT30M");
@@ -170,14 +170,14 @@ class AdminIT {
                 "{\"name\":\"x\" | is not valid JSON",
                 "{'name':'x'} | is not valid JSON",
             })
-    void saysWhatIsWrongWithACache(String body, String message) throws Exception {
-        Got got = port.call("POST", "/v1/caches", body);
+    void explainsInvalidCacheRequests(String body, String message) throws Exception {
+        Response got = port.call("POST", "/v1/caches", body);
         assertProblem(got, 400, "bad-request");
         assertThat(got.body()).contains(message);
     }
 
     @Test
-    void storesWhatJavaReads() throws Exception {
+    void storesValuesThatJavaCanRead() throws Exception {
         assertThat(put("a", "\"shipped\"").status()).isEqualTo(201);
         assertThat(put("a", "\"sent\"").status()).isEqualTo(200);
         JsonObject text = json(get("a"));
@@ -232,7 +232,7 @@ class AdminIT {
     }
 
     @Test
-    void keepsTimesToLive() throws Exception {
+    void appliesTtls() throws Exception {
         assertThat(port.call("PUT", "/v1/caches/orders/entries/a?ttl=10m", "1").status())
                 .isEqualTo(201);
         assertThat(json(get("a")).get("ttlMillis").getAsLong()).isBetween(1L, 600_000L);
@@ -260,12 +260,12 @@ class AdminIT {
     }
 
     @Test
-    void changesOnlyTheVersionThatTheCallerKnows() throws Exception {
+    void honorsConditionalWrites() throws Exception {
         assertThat(put("a", "1", "If-None-Match", "*").status()).isEqualTo(201);
         assertProblem(put("a", "2", "If-None-Match", "*"), 412, "version-differs");
         String tag = get("a").headers().firstValue("ETag").orElseThrow();
         assertThat(get("a", "If-None-Match", tag).status()).isEqualTo(304);
-        Got second = put("a", "2", "If-Match", tag);
+        Response second = put("a", "2", "If-Match", tag);
         assertThat(second.status()).isEqualTo(200);
         assertProblem(put("a", "3", "If-Match", tag), 412, "version-differs");
         assertProblem(put("new", "3", "If-Match", "*"), 412, "version-differs");
@@ -284,11 +284,11 @@ class AdminIT {
     }
 
     @Test
-    void sendsNothingTwiceToWhoHasIt() throws Exception {
+    void honorsConditionalReads() throws Exception {
         assertThat(put("a", "1").status()).isEqualTo(201);
         String tag = get("a").headers().firstValue("ETag").orElseThrow();
         for (String known : List.of(tag, "W/" + tag, "*", "\"1\", " + tag, "\"1\",W/" + tag + " , \"2\"")) {
-            Got got = get("a", "If-None-Match", known);
+            Response got = get("a", "If-None-Match", known);
             assertThat(got.status()).as(known).isEqualTo(304);
             assertThat(got.headers().firstValue("ETag")).hasValue(tag);
             assertThat(got.body()).isEmpty();
@@ -313,7 +313,7 @@ class AdminIT {
         "0.1, java.lang.Double",
         "1.5E300, java.lang.Double",
     })
-    void numbersStayWhatTheyAre(String number, String type) throws Exception {
+    void preservesNumbersExactly(String number, String type) throws Exception {
         assertThat(put("n", number).status()).isLessThan(300);
         JsonObject entry = json(get("n"));
         assertThat(entry.get("value").getAsJsonPrimitive().isNumber()).isTrue();
@@ -324,13 +324,13 @@ class AdminIT {
     }
 
     @Test
-    void refusesNumbersThatNobodyMeans() throws Exception {
+    void rejectsExtremeNumbers() throws Exception {
         assertProblem(put("n", "1e400"), 400, "bad-request");
         assertProblem(put("n", "0." + "1".repeat(2000)), 400, "bad-request");
     }
 
     @Test
-    void waitsForNoLock() throws Exception {
+    void doesNotWaitForLockedKeys() throws Exception {
         long cache = port.store().cache("orders").id();
         var locked = port.store()
                 .execute(new Command.LockKey(cache, EntryText.key(EntryText.KeyType.STRING, "held"), 60_000));
@@ -340,8 +340,8 @@ class AdminIT {
     }
 
     @Test
-    void handlesManyEntriesAtOnce() throws Exception {
-        Got stored = port.call(
+    void handlesBulkOperations() throws Exception {
+        Response stored = port.call(
                 "POST",
                 "/v1/caches/orders/bulk/put",
                 "{\"entries\":[{\"key\":\"a\",\"value\":\"1\",\"ttl\":\"10m\"},{\"key\":\"b\",\"value\":2}]}");
@@ -415,7 +415,7 @@ class AdminIT {
 
     @Test
     void refusesWrongMethodsTypesAndSizes() throws Exception {
-        Got wrong = port.call("PATCH", "/v1/caches/orders", "{}");
+        Response wrong = port.call("PATCH", "/v1/caches/orders", "{}");
         assertProblem(wrong, 405, "wrong-method");
         assertThat(wrong.headers().firstValue("Allow")).hasValue("GET, DELETE");
         assertProblem(port.call("POST", "/health/live", "{}"), 405, "wrong-method");
@@ -426,8 +426,8 @@ class AdminIT {
                 port.call("POST", "/v1/caches", "name=x", "Content-Type", "application/x-www-form-urlencoded"),
                 415,
                 "wrong-media-type");
-        assertProblem(put("a", "x".repeat(Port.MAX_BODY + 1), "Content-Type", "text/plain"), 413, "body-too-large");
-        assertThat(put("a", "x".repeat(Port.MAX_BODY), "Content-Type", "text/plain")
+        assertProblem(put("a", "x".repeat(AdminPortFixture.MAX_BODY + 1), "Content-Type", "text/plain"), 413, "body-too-large");
+        assertThat(put("a", "x".repeat(AdminPortFixture.MAX_BODY), "Content-Type", "text/plain")
                         .status())
                 .isEqualTo(201);
         assertProblem(put("k".repeat(70_000), "1"), 413, "key-too-large");
@@ -463,7 +463,7 @@ class AdminIT {
         "/io/concordcache/admin/AdminServer.class, 404",
     })
     void isNotTrickedByPaths(String path, int status) throws Exception {
-        Got got = port.get(path);
+        Response got = port.get(path);
         assertThat(got.status()).as(got.body()).isEqualTo(status);
         assertThat(got.type()).isEqualTo("application/problem+json");
     }
@@ -474,7 +474,7 @@ class AdminIT {
     }
 
     @Test
-    void servesTheConsoleAndItsPartsOnlyByStrictRules() throws Exception {
+    void servesTheConsoleWithSecurityHeaders() throws Exception {
         Map<String, String> types = new TreeMap<>(Map.of(
                 "/", "text/html; charset=utf-8",
                 "/api", "text/html; charset=utf-8",
@@ -483,7 +483,7 @@ class AdminIT {
                 "/console.css", "text/css; charset=utf-8",
                 "/icon.svg", "image/svg+xml"));
         for (Map.Entry<String, String> each : types.entrySet()) {
-            Got got = port.get(each.getKey());
+            Response got = port.get(each.getKey());
             assertThat(got.status()).isEqualTo(200);
             assertThat(got.type()).isEqualTo(each.getValue());
             assertThat(got.headers().firstValue("Content-Security-Policy").orElse(""))
@@ -500,7 +500,7 @@ class AdminIT {
     }
 
     @Test
-    void theDescriptionIsThatOfTheRoutes() throws Exception {
+    void theOpenApiDocumentMatchesTheRoutes() throws Exception {
         JsonObject api = json(port.get("/openapi.json"));
         assertThat(api.get("openapi").getAsString()).startsWith("3.1");
         Map<String, String> described = new TreeMap<>();
@@ -540,14 +540,14 @@ class AdminIT {
             if (route.path().startsWith("/v1/")
                     || route.path().startsWith("/health/")
                     || route.path().equals("/metrics")) {
-                served.put(route.method() + " " + route.path(), route.need() + " " + new TreeSet<>(route.parameters()));
+                served.put(route.method() + " " + route.path(), route.permission() + " " + new TreeSet<>(route.parameters()));
             }
         }
         assertThat(described).isEqualTo(served);
     }
 
     @Test
-    void allReferencesOfTheDescriptionLeadSomewhere() throws Exception {
+    void allOpenApiReferencesResolve() throws Exception {
         try (InputStream in = AdminServer.class.getResourceAsStream("openapi.json")) {
             String text = new String(in.readAllBytes(), StandardCharsets.UTF_8);
             JsonObject api = JsonParser.parseString(text).getAsJsonObject();
@@ -587,9 +587,9 @@ class AdminIT {
     }
 
     @Test
-    void tellsPrometheus() throws Exception {
+    void exportsPrometheusMetrics() throws Exception {
         assertThat(put("a", "1").status()).isEqualTo(201);
-        Got got = port.get("/metrics");
+        Response got = port.get("/metrics");
         assertThat(got.type()).isEqualTo("text/plain; version=0.0.4; charset=utf-8");
         assertThat(got.body())
                 .containsPattern("concord_member_role\\{cluster=\"concord\",member=\"m1\",role=\"leader\"} 1")

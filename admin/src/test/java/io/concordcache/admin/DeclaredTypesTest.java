@@ -21,11 +21,11 @@ import org.junit.jupiter.api.Timeout;
 /** The entry routes read keys and values by the types that the cache declares. */
 @Timeout(60)
 class DeclaredTypesTest {
-    private static Port port;
+    private static AdminPortFixture port;
 
     @BeforeAll
     static void start() throws Exception {
-        port = Port.start(null);
+        port = AdminPortFixture.start(null);
     }
 
     @AfterAll
@@ -52,7 +52,7 @@ class DeclaredTypesTest {
 
     /** Single quotes in the body stand for double quotes. */
     private static String call(String method, String path, String body, String... headers) throws Exception {
-        Port.Got got = port.call(method, "/v1/caches/" + path, body == null ? null : body.replace('\'', '"'), headers);
+        AdminPortFixture.Response got = port.call(method, "/v1/caches/" + path, body == null ? null : body.replace('\'', '"'), headers);
         assertThat(got.status()).as(got.body()).isBetween(200, 204);
         return got.body();
     }
@@ -110,7 +110,7 @@ class DeclaredTypesTest {
         for (Map.Entry<Class<?>, String> each : wrong.entrySet()) {
             String cache = create(Object.class, each.getKey());
 
-            Port.Got got = port.call("PUT", "/v1/caches/" + cache + "/entries/k", each.getValue());
+            AdminPortFixture.Response got = port.call("PUT", "/v1/caches/" + cache + "/entries/k", each.getValue());
 
             AdminIT.assertProblem(got, 400, "bad-request");
             assertThat(got.body()).contains(each.getKey().getName());

@@ -27,13 +27,13 @@ class FullStoreIT {
         check(SmallStores.Role.MEMBER);
     }
 
-    private static Port.Got put(Port port, String key) throws Exception {
+    private static AdminPortFixture.Response put(AdminPortFixture port, String key) throws Exception {
         return port.call("PUT", ORDERS + "/entries/" + key, "shipped", "Content-Type", "text/plain");
     }
 
     private static void check(SmallStores.Role role) throws Exception {
         try (SmallStores stores = new SmallStores(role);
-                Port port = Port.start((MemberStore) stores.store(), null)) {
+                AdminPortFixture port = AdminPortFixture.start((MemberStore) stores.store(), null)) {
             assertThat(port.call("POST", "/v1/caches", "{\"name\":\"orders\"}").status())
                     .isEqualTo(201);
             assertThat(put(port, "old").status()).isEqualTo(201);

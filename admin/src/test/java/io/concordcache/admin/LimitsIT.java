@@ -3,7 +3,7 @@ package io.concordcache.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.concordcache.admin.Port.Got;
+import io.concordcache.admin.AdminPortFixture.Response;
 import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.Command;
 import java.io.IOException;
@@ -30,11 +30,11 @@ class LimitsIT {
     private static final long SEED = Long.getLong("fuzz.seed", 20_261_126);
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
-    private static Port port;
+    private static AdminPortFixture port;
 
     @BeforeAll
     static void start() throws Exception {
-        port = Port.start(null);
+        port = AdminPortFixture.start(null);
         var made = port.store().execute(new Command.CreateCache(CacheDefinition.named("orders")));
         assertThat(made.held()).isTrue();
     }
@@ -75,7 +75,7 @@ class LimitsIT {
     }
 
     @Test
-    void halfRequestsEndAndKeepNobodyFromBeingServed() throws Exception {
+    void incompleteRequestsTimeOutWithoutBlockingOthers() throws Exception {
         List<Socket> slow = new ArrayList<>();
         for (int i = 0; i < 10; i++) {
             slow.add(sending("GET /v1/sta"));
@@ -338,7 +338,7 @@ class LimitsIT {
                 } else {
                     // No pipelining: requests queued behind a refused one get no response.
                     StringBuilder all = new StringBuilder();
-                    Answers from = new Answers(socket);
+                    ResponseReader from = new ResponseReader(socket);
                     for (int n = 0; n < batch && i < REQUESTS; n++, i++) {
                         String request = fuzz.request();
                         sent.setLength(0);
@@ -359,16 +359,16 @@ class LimitsIT {
             }
         }
         assertThat(answered).isGreaterThan(REQUESTS * 9 / 10);
-        Got alive = port.get("/health/ready");
+        Response alive = port.get("/health/ready");
         assertThat(alive.status()).isEqualTo(200);
         assertThat(port.get("/v1/caches/orders").status()).isIn(200, 404);
     }
 
     /** Sends requests on one connection, and parses just enough of each response to find its end. */
-    private static final class Answers {
+    private static final class ResponseReader {
         private final Socket socket;
 
-        Answers(Socket socket) {
+        ResponseReader(Socket socket) {
             this.socket = socket;
         }
 

@@ -12,7 +12,7 @@ class LivenessIT {
     @Test
     void aServerWhoseThreadDiedIsNeitherLiveNorReady() throws Exception {
         Set<Thread> before = Thread.getAllStackTraces().keySet();
-        try (Port port = Port.start(null)) {
+        try (AdminPortFixture port = AdminPortFixture.start(null)) {
             assertThat(port.get("/health/live").status()).isEqualTo(200);
             Thread timer = Thread.getAllStackTraces().keySet().stream()
                     .filter(thread -> thread.getName().equals("concord-timer") && !before.contains(thread))
@@ -22,7 +22,7 @@ class LivenessIT {
             timer.getUncaughtExceptionHandler().uncaughtException(timer, new OutOfMemoryError("Java heap space"));
 
             for (String probe : Set.of("/health/live", "/health/ready")) {
-                Port.Got got = port.get(probe);
+                AdminPortFixture.Response got = port.get(probe);
                 assertThat(got.status()).as(probe).isEqualTo(503);
                 assertThat(got.body()).contains("concord-timer", "OutOfMemoryError", "restart the process");
             }

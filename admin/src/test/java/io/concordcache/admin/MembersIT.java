@@ -48,8 +48,8 @@ class MembersIT {
                 Durability.DISK, directory.resolve(member.id()), new ClusterSettings(member, all, join)));
     }
 
-    private Port.Got call(int at, String method, String path, String body) throws Exception {
-        return Port.send(
+    private AdminPortFixture.Response call(int at, String method, String path, String body) throws Exception {
+        return AdminPortFixture.send(
                 client,
                 HttpRequest.newBuilder(URI.create(servers.get(at).url() + path))
                         .timeout(Duration.ofSeconds(90))
@@ -67,8 +67,8 @@ class MembersIT {
     }
 
     @Test
-    void theLeadMovesAndMembersComeAndGo() throws Exception {
-        List<Member> members = Port.freeMembers(4);
+    void transfersLeadershipAndChangesMembership() throws Exception {
+        List<Member> members = AdminPortFixture.freeMembers(4);
         List<Member> first = members.subList(0, 3);
         List<CompletableFuture<MemberStore>> starts = first.stream()
                 .map(each -> CompletableFuture.supplyAsync(
@@ -78,7 +78,7 @@ class MembersIT {
             stores.add(each.get(120, TimeUnit.SECONDS));
         }
         for (MemberStore store : stores) {
-            servers.add(AdminServer.start(store, AdminSettings.of(Port.anyPort(), null, null)));
+            servers.add(AdminServer.start(store, AdminSettings.of(AdminPortFixture.anyPort(), null, null)));
         }
         String leader = json(0, "v1/status").get("leader").getAsString();
         String heir = leader.equals("m2") ? "m3" : "m2";

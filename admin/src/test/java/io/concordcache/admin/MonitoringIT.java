@@ -35,7 +35,7 @@ class MonitoringIT {
 
     @BeforeAll
     static void scrape() throws Exception {
-        try (Port port = Port.start(null)) {
+        try (AdminPortFixture port = AdminPortFixture.start(null)) {
             var made = port.store().execute(new Command.CreateCache(CacheDefinition.named("orders")));
             assertThat(made.held()).isTrue();
             for (StoreObserver.Use use : StoreObserver.Use.values()) {
@@ -65,7 +65,7 @@ class MonitoringIT {
     }
 
     @Test
-    void theDashboardShowsWhatThereIs() throws Exception {
+    void theDashboardUsesExportedMetrics() throws Exception {
         JsonObject dashboard = JsonParser.parseString(Files.readString(DOCS.resolve("monitoring/grafana.json")))
                 .getAsJsonObject();
         Set<String> names = new TreeSet<>();
@@ -82,7 +82,7 @@ class MonitoringIT {
     }
 
     @Test
-    void theAlertsWatchWhatThereIs() throws Exception {
+    void theAlertsUseExportedMetrics() throws Exception {
         Object rules = new Load(LoadSettings.builder().build())
                 .loadFromString(Files.readString(DOCS.resolve("monitoring/alerts.yml")));
         Map<?, ?> group = (Map<?, ?>) ((List<?>) ((Map<?, ?>) rules).get("groups")).get(0);
@@ -99,7 +99,7 @@ class MonitoringIT {
     }
 
     @Test
-    void theManualNamesAllOfConcord() throws Exception {
+    void theManualListsAllConcordMetrics() throws Exception {
         String manual = Files.readString(DOCS.resolve("admin.md"));
         Set<String> names = named(manual).stream()
                 .filter(name -> name.startsWith("concord_"))

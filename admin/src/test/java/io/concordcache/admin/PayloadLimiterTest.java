@@ -28,7 +28,7 @@ class PayloadLimiterTest {
             try (var huge = limiter.open()) {
                 huge.require(MB);
                 huge.require(100L * MB);
-                assertThatThrownBy(() -> other.require(MB)).isInstanceOf(Problem.class);
+                assertThatThrownBy(() -> other.require(MB)).isInstanceOf(ProblemException.class);
             }
             other.require(2L * MB);
         }

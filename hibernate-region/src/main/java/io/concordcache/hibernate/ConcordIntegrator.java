@@ -1,5 +1,8 @@
 package io.concordcache.hibernate;
 
+import io.concordcache.hibernate.event.InsertRefreshListener;
+import io.concordcache.hibernate.event.NaturalIdDeleteListener;
+import io.concordcache.hibernate.event.StatelessWriteListener;
 import org.hibernate.SessionFactory;
 import org.hibernate.SessionFactoryObserver;
 import org.hibernate.boot.Metadata;
@@ -29,24 +32,24 @@ public final class ConcordIntegrator implements Integrator {
         sessionFactory.addObserver(new SessionFactoryObserver() {
             @Override
             public void sessionFactoryCreated(SessionFactory factory) {
-                regions.ready(sessionFactory);
+                regions.completeStartup(sessionFactory);
             }
         });
         EventListenerRegistry events = services.requireService(EventListenerRegistry.class);
-        StatelessSpaces listener = new StatelessSpaces();
+        StatelessWriteListener listener = new StatelessWriteListener();
         events.appendListeners(EventType.PRE_INSERT, listener);
         events.appendListeners(EventType.PRE_UPDATE, listener);
         events.appendListeners(EventType.PRE_UPSERT, listener);
         events.appendListeners(EventType.POST_INSERT, listener);
         events.appendListeners(EventType.POST_UPDATE, listener);
         events.appendListeners(EventType.POST_UPSERT, listener);
-        events.appendListeners(EventType.REFRESH, new RefreshedInserts());
+        events.appendListeners(EventType.REFRESH, new InsertRefreshListener());
         boolean hasNaturalIds =
                 metadata.getEntityBindings().stream().anyMatch(entity -> entity.getNaturalIdCacheRegionName() != null);
         if (hasNaturalIds) {
-            DeletedNaturalIds.listen(events.getEventListenerGroup(EventType.POST_DELETE));
+            NaturalIdDeleteListener.register(events.getEventListenerGroup(EventType.POST_DELETE));
         }
-        if (StatelessSpaces.ARE_HEARD_OF
+        if (StatelessWriteListener.EVENTS_HAVE_SESSION
                 && (hasNaturalIds || sessionFactory.getSessionFactoryOptions().isQueryCacheEnabled())) {
             // Deferred: once a delete listener is registered, Hibernate loads every entity before deleting it, cached
             // or not.

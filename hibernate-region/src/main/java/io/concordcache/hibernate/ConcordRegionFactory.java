@@ -1,5 +1,18 @@
 package io.concordcache.hibernate;
 
+import io.concordcache.hibernate.access.DomainDataRegionImpl;
+import io.concordcache.hibernate.codec.KeyCodec;
+import io.concordcache.hibernate.codec.ValueCodec;
+import io.concordcache.hibernate.config.FailurePolicy;
+import io.concordcache.hibernate.config.RegionSettings;
+import io.concordcache.hibernate.region.BaseRegion;
+import io.concordcache.hibernate.region.QueryResultsRegionImpl;
+import io.concordcache.hibernate.region.RegionContext;
+import io.concordcache.hibernate.region.TimestampsRegionImpl;
+import io.concordcache.hibernate.store.JdbcOutbox;
+import io.concordcache.hibernate.store.StoreConnection;
+import io.concordcache.hibernate.transaction.SharedTransaction;
+import io.concordcache.hibernate.transaction.TransactionSync;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -35,7 +48,7 @@ public final class ConcordRegionFactory implements RegionFactory {
     private final transient RegionContext context = new Context();
     private transient volatile @Nullable Started started;
     private transient volatile @Nullable SessionFactoryImplementor sessionFactory;
-    private final transient List<StoreRegion> unopened = new ArrayList<>();
+    private final transient List<BaseRegion> unopened = new ArrayList<>();
     private transient boolean isReady;
     private transient volatile @Nullable Runnable beforeStateless;
 
@@ -43,10 +56,10 @@ public final class ConcordRegionFactory implements RegionFactory {
     private record Started(
             SessionFactoryOptions options,
             RegionSettings settings,
-            CompletableFuture<RegionStore> store,
-            Values values,
-            Keys keys,
-            SharedTransaction.OfJta<TransactionSync> jtaTransactions) {}
+            CompletableFuture<StoreConnection> store,
+            ValueCodec values,
+            KeyCodec keys,
+            SharedTransaction.JtaRegistry<TransactionSync> jtaTransactions) {}
 
     /** A separate class, so that these methods do not become part of the public API. */
     private final class Context implements RegionContext {
@@ -66,17 +79,17 @@ public final class ConcordRegionFactory implements RegionFactory {
         }
 
         @Override
-        public RegionStore store() {
+        public StoreConnection store() {
             return ConcordRegionFactory.this.store();
         }
 
         @Override
-        public Keys keys() {
+        public KeyCodec keys() {
             return started().keys;
         }
 
         @Override
-        public Values values() {
+        public ValueCodec values() {
             return started().values;
         }
 
@@ -107,19 +120,19 @@ public final class ConcordRegionFactory implements RegionFactory {
             throw new CacheException(
                     RegionSettings.PREFIX + "on-unavailable=outbox needs a single database, but each tenant has its own; use fail or degrade");
         }
-        CompletableFuture<RegionStore> store = new CompletableFuture<>();
+        CompletableFuture<StoreConnection> store = new CompletableFuture<>();
         Thread opening = new Thread(() -> open(settings, store), "concord-hibernate-open");
         opening.setDaemon(true);
         opening.start();
-        Values values = new Values(
+        ValueCodec values = new ValueCodec(
                 settings.namespace(), options.isStructuredCacheEntriesEnabled(), new ResultColumnsConverter(), () -> store()::classFilter, this::sessionFactory);
         started = new Started(
-                options, settings, store, values, new Keys(values::keyMarshaller), new SharedTransaction.OfJta<>());
+                options, settings, store, values, new KeyCodec(values::keyMarshaller), new SharedTransaction.JtaRegistry<>());
     }
 
-    private static void open(RegionSettings settings, CompletableFuture<RegionStore> store) {
+    private static void open(RegionSettings settings, CompletableFuture<StoreConnection> store) {
         try {
-            store.complete(RegionStore.open(settings));
+            store.complete(StoreConnection.open(settings));
         } catch (RuntimeException | Error e) {
             store.completeExceptionally(e);
         }
@@ -131,15 +144,15 @@ public final class ConcordRegionFactory implements RegionFactory {
      *
      * @throws CacheException if the store or a region cannot be opened, or the outbox table is required but missing
      */
-    void ready(SessionFactoryImplementor factory) {
-        RegionStore store = store();
+    void completeStartup(SessionFactoryImplementor factory) {
+        StoreConnection store = store();
         synchronized (unopened) {
-            unopened.forEach(StoreRegion::open);
+            unopened.forEach(BaseRegion::open);
             unopened.clear();
             isReady = true;
         }
         if (settings().onUnavailable() == FailurePolicy.OUTBOX && store.outbox() == null) {
-            store.writesTo(JdbcOutbox.start(factory, OutboxRow.class, store, settings()));
+            store.setOutbox(JdbcOutbox.start(factory, OutboxRow.class, store, settings()));
         }
     }
 
@@ -148,7 +161,7 @@ public final class ConcordRegionFactory implements RegionFactory {
         beforeStateless = task;
     }
 
-    private void stateless() {
+    private void runBeforeStateless() {
         synchronized (unopened) {
             Runnable task = beforeStateless;
             if (task != null) {
@@ -159,7 +172,7 @@ public final class ConcordRegionFactory implements RegionFactory {
     }
 
     /** Opens the region now or at the end of startup. Hibernate creates some query regions lazily, on first use. */
-    private <R extends StoreRegion> R added(R region) {
+    private <R extends BaseRegion> R register(R region) {
         synchronized (unopened) {
             if (isReady) {
                 region.open();
@@ -191,8 +204,8 @@ public final class ConcordRegionFactory implements RegionFactory {
     }
 
     /** Returns the store, waiting until it is open. */
-    RegionStore store() {
-        CompletableFuture<RegionStore> store = started().store;
+    StoreConnection store() {
+        CompletableFuture<StoreConnection> store = started().store;
         try {
             return store.join();
         } catch (CompletionException e) {
@@ -200,7 +213,7 @@ public final class ConcordRegionFactory implements RegionFactory {
         }
     }
 
-    Values values() {
+    ValueCodec values() {
         return started().values;
     }
 
@@ -224,7 +237,7 @@ public final class ConcordRegionFactory implements RegionFactory {
     @Override
     public CacheTransactionSynchronization createTransactionContext(SharedSessionContractImplementor session) {
         if (beforeStateless != null && session instanceof StatelessSession) {
-            stateless();
+            runBeforeStateless();
         }
         return new TransactionSync(session, store(), started().jtaTransactions);
     }
@@ -245,19 +258,19 @@ public final class ConcordRegionFactory implements RegionFactory {
     public DomainDataRegion buildDomainDataRegion(
             DomainDataRegionConfig regionConfig, DomainDataRegionBuildingContext buildingContext) {
         sessionFactory = buildingContext.getSessionFactory();
-        return added(new DomainRegion(context, regionConfig));
+        return register(new DomainDataRegionImpl(context, regionConfig));
     }
 
     @Override
     public QueryResultsRegion buildQueryResultsRegion(String regionName, SessionFactoryImplementor factory) {
         sessionFactory = factory;
-        return added(new ResultsRegion(context, regionName));
+        return register(new QueryResultsRegionImpl(context, regionName));
     }
 
     @Override
     public TimestampsRegion buildTimestampsRegion(String regionName, SessionFactoryImplementor factory) {
         sessionFactory = factory;
-        return added(new SpacesRegion(context, regionName));
+        return register(new TimestampsRegionImpl(context, regionName));
     }
 
     /** Closes the store if this factory opened it and nothing else in the JVM uses it. */
@@ -268,7 +281,7 @@ public final class ConcordRegionFactory implements RegionFactory {
         if (ending != null) {
             // Wait for a pending open, so that the directory and the port are free on return.
             var unused = ending.store
-                    .thenAccept(RegionStore::close)
+                    .thenAccept(StoreConnection::close)
                     .exceptionally(failure -> null)
                     .join();
         }

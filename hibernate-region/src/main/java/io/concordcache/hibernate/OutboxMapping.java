@@ -1,5 +1,6 @@
 package io.concordcache.hibernate;
 
+import io.concordcache.hibernate.config.RegionSettings;
 import java.util.Map;
 import org.hibernate.boot.ResourceStreamLocator;
 import org.hibernate.boot.spi.AdditionalMappingContributions;
@@ -27,7 +28,7 @@ public final class OutboxMapping implements AdditionalMappingContributor {
                 .getServiceRegistry()
                 .requireService(ConfigurationService.class)
                 .getSettings();
-        if (RegionSettings.asksForOutbox(settings)) {
+        if (RegionSettings.usesOutbox(settings)) {
             contributions.contributeEntity(OutboxRow.class);
         }
     }

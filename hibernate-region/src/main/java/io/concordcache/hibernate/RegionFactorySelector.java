@@ -1,5 +1,6 @@
 package io.concordcache.hibernate;
 
+import io.concordcache.hibernate.config.RegionSettings;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;

@@ -1,5 +1,6 @@
 package io.concordcache.hibernate;
 
+import io.concordcache.hibernate.codec.QueryResultConverter;
 import org.hibernate.engine.spi.SessionFactoryImplementor;
 import org.jspecify.annotations.Nullable;
 

@@ -30,8 +30,8 @@ class ChildSessionTest {
     private SessionFactory b;
 
     /** Records the committed database state whenever a lock is acquired. */
-    private final class Watched extends ForwardingStore {
-        Watched(CacheStore store) {
+    private final class LockRecordingStore extends ForwardingStore {
+        LockRecordingStore(CacheStore store) {
             super(store);
         }
 
@@ -60,7 +60,7 @@ class ChildSessionTest {
         settings.put("hibernate.connection.isolation", "REPEATABLE_READ");
         settings.put("hibernate.cache.concord.store", store);
         b = database.open(settings);
-        settings.put("hibernate.cache.concord.store", new Watched(store));
+        settings.put("hibernate.cache.concord.store", new LockRecordingStore(store));
         a = database.open(settings);
         b.inTransaction(session -> {
             session.persist(new Item(1, "one"));
@@ -90,7 +90,7 @@ class ChildSessionTest {
     }
 
     @Test
-    void whatItFlushesIsLockedAndThenCached() {
+    void childFlushIsLockedThenCached() {
         try (Session parent = a.openSession();
                 Session child = childOf(parent)) {
             parent.beginTransaction();
@@ -107,7 +107,7 @@ class ChildSessionTest {
 
     /** The child flushes after the parent has acquired its locks. */
     @Test
-    void whatItFlushesAtTheCommitIsLockedBeforeTheDatabaseCommits() {
+    void childFlushAtCommitIsLockedBeforeTheDatabaseCommits() {
         b.inSession(ChildSessionTest::names);
         try (Session parent = a.openSession();
                 Session child = childOf(parent)) {
@@ -121,7 +121,7 @@ class ChildSessionTest {
     }
 
     @Test
-    void whatItWroteAndWasRolledBackIsReadAsItWas() {
+    void rolledBackChildWriteIsNotVisible() {
         try (Session parent = a.openSession();
                 Session child = childOf(parent)) {
             parent.beginTransaction();
@@ -134,7 +134,7 @@ class ChildSessionTest {
     }
 
     @Test
-    void itMayBeClosedBeforeTheCommit() {
+    void childMayBeClosedBeforeTheCommit() {
         try (Session parent = a.openSession()) {
             parent.beginTransaction();
             try (Session child = childOf(parent)) {
@@ -148,7 +148,7 @@ class ChildSessionTest {
     }
 
     @Test
-    void itPublishesNothingThatItsParentHasNotCommitted() {
+    void childDoesNotCacheUncommittedParentChanges() {
         try (Session parent = a.openSession();
                 Session child = childOf(parent)) {
             parent.beginTransaction();
@@ -164,7 +164,7 @@ class ChildSessionTest {
     }
 
     @Test
-    void itsParentPublishesNothingThatItHasNotCommitted() {
+    void parentDoesNotCacheUncommittedChildChanges() {
         b.getCache().evictAllRegions();
         try (Session parent = a.openSession();
                 Session child = childOf(parent)) {
@@ -183,7 +183,7 @@ class ChildSessionTest {
 
     /** The child reads the database snapshot of its parent's first query. */
     @Test
-    void itSeesTheDatabaseAsOldAsItsParent() {
+    void childUsesItsParentsStartTime() {
         try (Session parent = a.openSession()) {
             parent.beginTransaction();
             assertThat(parent.createNativeQuery("select name from LooseItem where id = 1", String.class)

@@ -1,5 +1,6 @@
 package io.concordcache.hibernate;
 
+import io.concordcache.hibernate.codec.TupleCodec;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordcache.raft.local.LocalStore;
@@ -143,8 +144,8 @@ class EncodingsTest {
         Serializable[] elements = new Serializable[65_537];
         Arrays.setAll(elements, i -> (long) i);
         EncodingWriter out = new EncodingWriter(16);
-        Parts.write(out, marshaller, elements);
-        Object read = Parts.read(new EncodingReader(out.toBytes()), marshaller);
+        TupleCodec.write(out, marshaller, elements);
+        Object read = TupleCodec.read(new EncodingReader(out.toBytes()), marshaller);
         assertThat(read).isExactlyInstanceOf(Serializable[].class).isEqualTo(elements);
     }
 }

@@ -1,5 +1,6 @@
 package io.concordcache.hibernate;
 
+import io.concordcache.hibernate.store.StoreConnection;
 import static io.concordcache.hibernate.Databases.selects;
 import static io.concordcache.raft.member.Ballast.LARGE;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -67,7 +68,7 @@ class FullStoreTest {
 
     private void commitsSucceedAndLeaveNothingStale(CacheStore store) throws SQLException {
         await().until(() -> selects(factory, () -> nameOfSecond(CacheMode.NORMAL)) == 0);
-        try (LogLines log = new LogLines(RegionStore.class.getName())) {
+        try (LogLines log = new LogLines(StoreConnection.class.getName())) {
             Ballast ballast = new Ballast(store);
 
             sql("update Item set name = '" + LARGE + "' where id = 2");

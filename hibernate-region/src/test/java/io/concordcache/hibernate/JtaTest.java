@@ -91,7 +91,7 @@ class JtaTest {
     }
 
     /** Asserts that all nodes read the name and cache it, so that no lock remains. */
-    private void everybodyReads(String name) {
+    private void assertAllNodesRead(String name) {
         assertThat(name(b)).isEqualTo(name);
         assertThat(names(b)).startsWith(name);
         assertThat(name(a)).isEqualTo(name);
@@ -112,17 +112,17 @@ class JtaTest {
             manager.commit();
         }
         assertThat(selects(b, () -> assertThat(name(b)).isEqualTo("new"))).isZero();
-        everybodyReads("new");
+        assertAllNodesRead("new");
     }
 
     /** The outbox rows commit with the JTA transaction. */
     @Test
-    void whatTheStoreDoesNotAcknowledgeGoesToTheOutboxWithTheTransaction() throws Exception {
-        CutStore cut = new CutStore(store);
+    void unacknowledgedChangesGoToTheOutboxInTheTransaction() throws Exception {
+        OutageStore cut = new OutageStore(store);
         try (SessionFactory behind = database.open(settings(cut, true, OUTBOX));
                 SessionFactory connected = database.open(settings(store, false, OUTBOX))) {
             assertThat(name(connected)).isEqualTo("one");
-            cut.cut();
+            cut.startOutage();
             for (boolean commits : new boolean[] {false, true}) {
                 manager.begin();
                 participant(commits);
@@ -141,22 +141,22 @@ class JtaTest {
     }
 
     @Test
-    void whatIsRolledBackIsReadAsItWas() throws Exception {
+    void aRollbackKeepsTheOldState() throws Exception {
         try (Session session = changing("never")) {
             session.clear();
             assertThat(session.find(Item.class, 1L).name).isEqualTo("never");
             manager.rollback();
         }
-        everybodyReads("one");
+        assertAllNodesRead("one");
     }
 
     @Test
-    void whatIsMarkedForRollbackIsReadAsItWas() throws Exception {
+    void rollbackOnlyKeepsTheOldState() throws Exception {
         try (Session session = changing("never")) {
             manager.setRollbackOnly();
             assertThatThrownBy(manager::commit).isInstanceOf(RollbackException.class);
         }
-        everybodyReads("one");
+        assertAllNodesRead("one");
     }
 
     /** The locks are already held when the veto arrives. */
@@ -166,7 +166,7 @@ class JtaTest {
             participant(false);
             assertThatThrownBy(manager::commit).isInstanceOf(RollbackException.class);
         }
-        everybodyReads("one");
+        assertAllNodesRead("one");
     }
 
     @Test
@@ -183,7 +183,7 @@ class JtaTest {
             assertThat(name(b)).isEqualTo("one");
             manager.commit();
         }
-        everybodyReads("new");
+        assertAllNodesRead("new");
     }
 
     @Test
@@ -197,12 +197,12 @@ class JtaTest {
         await().pollInSameThread().until(() -> manager.getStatus() != Status.STATUS_ACTIVE);
         assertThatThrownBy(manager::commit).isInstanceOf(RollbackException.class);
         assertThatThrownBy(session::close).hasMessageContaining("rolled back");
-        everybodyReads("one");
+        assertAllNodesRead("one");
     }
 
     /** The sessions share a connection and see each other's uncommitted changes. */
     @Test
-    void twoSessionsOfOneTransactionPublishNothingOfEachOther() throws Exception {
+    void sessionsDoNotCacheEachOthersUncommittedChanges() throws Exception {
         manager.begin();
         try (Session first = a.openSession();
                 Session second = a.openSession()) {
@@ -215,11 +215,11 @@ class JtaTest {
                     .containsExactly("never", "two");
             manager.rollback();
         }
-        everybodyReads("one");
+        assertAllNodesRead("one");
     }
 
     @Test
-    void aSecondSessionSeesTheDatabaseAsOldAsTheFirst() throws Exception {
+    void aSecondSessionUsesTheFirstSessionsStartTime() throws Exception {
         manager.begin();
         try (Session first = a.openSession()) {
             first.doWork(connection -> {
@@ -244,7 +244,7 @@ class JtaTest {
     void aSessionMayBeClosedBeforeTheCommit() throws Exception {
         try (Session session = changing("new")) {}
         manager.commit();
-        everybodyReads("new");
+        assertAllNodesRead("new");
     }
 
     @Test
@@ -252,7 +252,7 @@ class JtaTest {
         try (Session session = changing("never")) {}
         participant(false);
         assertThatThrownBy(manager::commit).isInstanceOf(RollbackException.class);
-        everybodyReads("one");
+        assertAllNodesRead("one");
     }
 
     @Test
@@ -265,7 +265,7 @@ class JtaTest {
         }
         manager.commit();
         if (!Version.getVersionString().startsWith("6.")) { // Hibernate 6 bypasses the cache
-            everybodyReads("new");
+            assertAllNodesRead("new");
         }
     }
 }

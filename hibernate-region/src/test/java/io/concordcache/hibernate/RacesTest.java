@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * negative control: they must lose every race, or the test proves nothing.
  */
 class RacesTest {
-    private SlowPuts nodes;
+    private DelayedPutFixture nodes;
 
     /** The cache implementation under test. */
     enum Cache {
@@ -52,7 +52,7 @@ class RacesTest {
     }
 
     private void race(Cache cache, Function<Session, String> read, Consumer<Session> write) throws Exception {
-        nodes = SlowPuts.open(cache);
+        nodes = DelayedPutFixture.open(cache);
         writer().inTransaction(session -> {
             session.persist(new Item(1, "old"));
             session.persist(new VersionedItem(1, "old"));

@@ -1,5 +1,6 @@
 package io.concordcache.hibernate;
 
+import io.concordcache.hibernate.transaction.TransactionSync;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -43,7 +44,7 @@ class RecoveryTest {
 
     private final Databases database = new Databases();
     private final LocalStore store = new LocalStore(System::currentTimeMillis);
-    private final CutStore cut = new CutStore(store);
+    private final OutageStore cut = new OutageStore(store);
     private final List<SessionFactory> factories = new ArrayList<>();
     private String lockTimeout = "60s";
     private SessionFactory writer;
@@ -115,7 +116,7 @@ class RecoveryTest {
         });
     }
 
-    private void assertEverybodyCaches(String name) {
+    private void assertAllNodesCache(String name) {
         eventually().until(() -> isHit(writer));
         assertThat(name(writer)).isEqualTo(name);
         assertThat(name(other)).isEqualTo(name);
@@ -144,7 +145,7 @@ class RecoveryTest {
             });
         });
         assertThat(justAfterCommit).hasValue("new");
-        assertEverybodyCaches("new");
+        assertAllNodesCache("new");
     }
 
     @Test
@@ -159,7 +160,7 @@ class RecoveryTest {
         eventually().untilTrue(clearFailed);
         assertThat(name(writer)).isEqualTo("new");
         cut.beforeExecute(command -> {});
-        assertEverybodyCaches("new");
+        assertAllNodesCache("new");
     }
 
     @Test
@@ -182,19 +183,19 @@ class RecoveryTest {
         failNextLock();
         rename(writer, "newer");
         resume.complete(true);
-        assertEverybodyCaches("newer");
+        assertAllNodesCache("newer");
     }
 
     @Test
     void aRegionThatWasRecreatedMeanwhileIsCleared() {
         start("degrade");
-        cut.cut();
+        cut.startOutage();
         store.execute(new Command.DestroyCache(store.cache(REGION).id()));
         eventually().until(() -> isHit(other));
         rename(writer, "new");
-        cut.mend();
+        cut.endOutage();
         eventually().until(() -> name(other).equals("new")); // before a load by the writer can overwrite it
-        assertEverybodyCaches("new");
+        assertAllNodesCache("new");
     }
 
     @Test
@@ -207,11 +208,11 @@ class RecoveryTest {
     }
 
     @Test
-    void closingTheFactoryClearsWhatIsLeft() {
+    void closingTheFactoryClearsPendingRegions() {
         start("degrade");
-        cut.cut();
+        cut.startOutage();
         rename(writer, "new");
-        cut.mendSilently();
+        cut.endOutageSilently();
         writer.close();
         assertThat(name(other)).isEqualTo("new");
     }
@@ -219,30 +220,30 @@ class RecoveryTest {
     @Test
     void theOutboxOfOtherNodesIsReplayedBeforeTheFirstReadAfterAnOutage() {
         start("outbox");
-        CutStore gone = new CutStore(store);
+        OutageStore gone = new OutageStore(store);
         SessionFactory third = open(gone, "outbox");
-        gone.cut();
-        cut.cut();
+        gone.startOutage();
+        cut.startOutage();
         rename(third, "new");
-        cut.mendSilently();
+        cut.endOutageSilently();
         assertThat(name(writer)).isEqualTo("new");
-        cut.mend();
-        assertEverybodyCaches("new");
+        cut.endOutage();
+        assertAllNodesCache("new");
     }
 
     /** The key's size is not checked during an outage. */
     @Test
     void anOutboxRowWhoseKeyIsTooLargeInvalidatesItsRegion() {
         start("outbox");
-        cut.cut();
+        cut.startOutage();
         rename(writer, "new");
         cut.beforeExecute(command -> {
             if (command instanceof Command.SoftLock lock && !lock.slots().isEmpty()) {
                 throw new RequestRejectedException(RequestRejectedException.Reason.KEY_TOO_LARGE, "too large");
             }
         });
-        cut.mend();
-        assertEverybodyCaches("new");
+        cut.endOutage();
+        assertAllNodesCache("new");
     }
 
     @Test
@@ -256,13 +257,13 @@ class RecoveryTest {
             abandoned.flush();
             TransactionSync.of(abandoned.unwrap(SharedSessionContractImplementor.class))
                     .transactionCompleting();
-            assertEverybodyCaches("old");
+            assertAllNodesCache("old");
             abandoned.getTransaction().rollback();
         }
     }
 
     @Test
-    void aStatelessSessionThatRetriesAsksForItsLockAgain() {
+    void aRetryingStatelessSessionRequestsItsLockAgain() {
         start("fail");
         SessionFactoryImplementor factory = writer.unwrap(SessionFactoryImplementor.class);
         var persister = factory.getMappingMetamodel().getEntityDescriptor(Item.class);
@@ -280,7 +281,7 @@ class RecoveryTest {
     @Test
     void writesThatAreRefusedInAnOutageLeaveNothingToRetry() {
         start("fail");
-        cut.cut();
+        cut.startOutage();
         long before = cut.submitted();
         assertThatThrownBy(() -> rename(writer, "new")).hasStackTraceContaining("must be rolled back");
         assertThat(cut.submitted()).isEqualTo(before);
@@ -289,7 +290,7 @@ class RecoveryTest {
     @ParameterizedTest
     @ValueSource(strings = {"fail", "degrade", "outbox"})
     void aFactoryStartsInAnOutageAndCachesAfterIt(String policy) {
-        cut.cut();
+        cut.startOutage();
         start(policy);
         assertThat(name(writer)).isEqualTo("old");
         assertThat(count(writer, "old")).isOne();
@@ -301,8 +302,8 @@ class RecoveryTest {
             rename(writer, "new");
         }
         assertThat(name(writer)).isEqualTo(expected);
-        cut.mend();
-        assertEverybodyCaches(expected);
+        cut.endOutage();
+        assertAllNodesCache(expected);
         eventually().until(() -> Databases.selects(writer, () -> count(writer, expected)) == 0);
     }
 }

@@ -1,5 +1,9 @@
 package io.concordcache.hibernate;
 
+import io.concordcache.hibernate.config.RegionConfiguration;
+import io.concordcache.hibernate.config.RegionSettings;
+import io.concordcache.hibernate.region.BaseRegion;
+import io.concordcache.hibernate.store.StoreConnection;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -162,7 +166,7 @@ class RegionConfigurationTest {
                         .nearEntries())
                 .containsExactly(0L, 3L);
 
-        try (LogLines log = new LogLines(RegionStore.class.getName())) {
+        try (LogLines log = new LogLines(StoreConnection.class.getName())) {
             open(prefix + ".read-level=eventual&caches.default.statistics=true", Map.of());
             assertThat(log.all()).singleElement().asString().contains("ignores " + prefix + ".read-level:");
         }
@@ -194,7 +198,7 @@ class RegionConfigurationTest {
         store = new LocalStore(System::currentTimeMillis); // stays at level 1
         opened.push(store);
         open("", Map.of(REGION + ".time-to-live", "1h"));
-        try (LogLines log = new LogLines(StoreRegion.class.getName())) {
+        try (LogLines log = new LogLines(BaseRegion.class.getName())) {
             open("", Map.of(REGION + ".time-to-live", "5m"));
             open("", Map.of(REGION + ".time-to-live", "5m"));
             assertThat(log.all())
@@ -220,7 +224,7 @@ class RegionConfigurationTest {
         running.inTransaction(session -> session.persist(new Item(1, "before")));
         CacheInfo before = store.cache(ITEMS);
 
-        try (LogLines log = new LogLines(StoreRegion.class.getName())) {
+        try (LogLines log = new LogLines(BaseRegion.class.getName())) {
             open("", Map.of("time-to-live", "5m"));
             assertThat(log.all()).isNotEmpty().allMatch(line -> line.contains("time-to-live 1h -> 5m"));
         }

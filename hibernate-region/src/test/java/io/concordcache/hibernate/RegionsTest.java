@@ -182,7 +182,7 @@ class RegionsTest {
 
     /** One factory writes maps, the other Hibernate's entry objects. */
     @Test
-    void structuredEntriesAndOthersDoNotMeet() {
+    void structuredAndUnstructuredEntriesAreNotShared() {
         SessionFactory a = open(Map.of("hibernate.cache.use_structured_entries", "true"));
         SessionFactory b = open(Map.of());
         persistAll(a);
@@ -222,7 +222,7 @@ class RegionsTest {
 
     /** Required when two databases share one store. */
     @Test
-    void factoriesWithOtherPrefixesAreApart() {
+    void factoriesWithDifferentPrefixesAreIsolated() {
         SessionFactory a = open(Map.of("hibernate.cache.region_prefix", "shop"));
         SessionFactory b = open(new Databases(), Map.of("hibernate.cache.region_prefix", "stock"));
         a.inTransaction(session -> session.persist(new Item(1, "of shop")));

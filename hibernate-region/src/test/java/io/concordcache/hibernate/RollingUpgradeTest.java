@@ -170,7 +170,7 @@ class RollingUpgradeTest {
                 .isZero();
     }
 
-    private static void eachSeesWhatTheOtherCommits(Application old, Application next) {
+    private static void assertEachSeesTheOthersCommits(Application old, Application next) {
         old.persist(1, "one");
         readsAndCaches(old, "one");
         readsAndCaches(next, "one");
@@ -192,20 +192,20 @@ class RollingUpgradeTest {
 
     @Test
     void versionsWithNamespacesSeeEachOthersCommitsAndNotTheirState() throws Exception {
-        eachSeesWhatTheOtherCommits(
+        assertEachSeesTheOthersCommits(
                 start(BEFORE, Map.of("hibernate.cache.concord.namespace", "1")),
                 start(AFTER, Map.of("hibernate.cache.concord.namespace", "2")));
     }
 
     /** State with a different mapping is not read, even if no namespace is configured. */
     @Test
-    void versionsWithoutNamespacesToo() throws Exception {
-        eachSeesWhatTheOtherCommits(start(BEFORE, Map.of()), start(AFTER, Map.of()));
+    void versionsWithoutNamespacesAreIsolatedByTheirMapping() throws Exception {
+        assertEachSeesTheOthersCommits(start(BEFORE, Map.of()), start(AFTER, Map.of()));
     }
 
     /** Both versions share the cached state of an unchanged class. */
     @Test
-    void versionsShareWhatIsTheSameInBoth() throws Exception {
+    void versionsShareUnchangedEntities() throws Exception {
         Application old = start(BEFORE, Map.of());
         Application next = start(BEFORE, Map.of());
         old.persist(1, "one");
@@ -244,7 +244,7 @@ class RollingUpgradeTest {
      * store.
      */
     @Test
-    void nodesThatOnlyInvalidateTellOfWhatTheyWrite() throws Exception {
+    void invalidateOnlyNodesInvalidateTheirWrites() throws Exception {
         Application first = start(BEFORE, Map.of("hibernate.cache.concord.invalidate-only", "true"));
         Application next = start(BEFORE, Map.of());
         first.persist(1, "one");

@@ -74,7 +74,7 @@ class SecondLevelCacheTest {
     }
 
     @Test
-    void whatOneHasWrittenTheOtherReadsWithoutTheDatabase() {
+    void aWriteOnOneNodeIsAHitOnTheOther() {
         assertThat(selects(b, () -> assertThat(nameOf(b, 1)).isEqualTo("one"))).isZero();
         rename(b, 1, "new");
         assertThat(selects(a, () -> assertThat(nameOf(a, 1)).isEqualTo("new"))).isZero();
@@ -99,7 +99,7 @@ class SecondLevelCacheTest {
     }
 
     @Test
-    void whatWasRolledBackIsNotSeen() {
+    void rolledBackChangesAreNotVisible() {
         assertThatThrownBy(() -> a.inTransaction(session -> {
                     session.find(Item.class, 1L).name = "never";
                     session.flush();
@@ -126,7 +126,7 @@ class SecondLevelCacheTest {
     }
 
     @Test
-    void whatIsLoadedIsCached() {
+    void loadedEntitiesAreCached() {
         a.getCache().evictAllRegions();
         assertThat(selects(a, () -> nameOf(a, 1))).isEqualTo(1);
         assertThat(selects(a, () -> nameOf(a, 1))).isZero();
@@ -205,7 +205,7 @@ class SecondLevelCacheTest {
     }
 
     @Test
-    void bulkStatementsReachEverything() {
+    void bulkStatementsInvalidateAllAffectedEntries() {
         names(b);
         a.inTransaction(session -> {
             session.createMutationQuery("update Item set name = 'bulk'").executeUpdate();
@@ -275,7 +275,7 @@ class SecondLevelCacheTest {
     }
 
     @Test
-    void readOnlyDataIsCachedByWhoeverInsertsIt() {
+    void readOnlyDataIsCachedOnInsert() {
         assertThat(b.getCache().contains(Fact.class, new Fact.Id("at", 1))).isTrue();
         a.inTransaction(session -> session.remove(session.find(Fact.class, new Fact.Id("at", 1))));
         assertThat(b.getCache().contains(Fact.class, new Fact.Id("at", 1))).isFalse();
@@ -341,7 +341,7 @@ class SecondLevelCacheTest {
 
     /** A refresh outside a transaction takes its own lock; the next transaction must still lock its changes. */
     @Test
-    void aTransactionLocksWhatItChangesWhateverTheSessionLockedBefore() {
+    void aTransactionLocksItsChangesDespiteEarlierLocks() {
         try (Session session = a.openSession()) {
             session.refresh(session.find(Item.class, 1L));
             session.beginTransaction();

@@ -30,7 +30,7 @@ class StartWithoutServersTest {
     }
 
     @Test
-    void readsTheDatabaseUntilTheServerIsThere() throws IOException {
+    void readsTheDatabaseUntilTheServerIsUp() throws IOException {
         Databases database = new Databases();
         try (SessionFactory uncached = database.open(
                 Map.of("hibernate.cache.use_second_level_cache", "false", "hibernate.cache.use_query_cache", "false"),

@@ -220,7 +220,7 @@ class TenantsTest {
     }
 
     @Test
-    void whatIsOfOneTenantIsNotFoundByAnother() {
+    void tenantsDoNotSeeEachOthersEntities() {
         openWithColumn();
         for (int round = 0; round < 2; round++) {
             assertThat(tenantItem(b, "x", 1)).isEqualTo("one[of one]");
@@ -236,7 +236,7 @@ class TenantsTest {
 
     /** The root tenant changes rows that are cached under other tenants' keys. */
     @Test
-    void whatTheRootTenantWritesItsOwnersRead() {
+    void ownersSeeTheRootTenantsWrites() {
         openWithColumn();
         assertThat(tenantItem(b, "x", 1)).isEqualTo("one[of one]");
         assertThat(names(b, "x", "TenantItem")).containsExactly("one");
@@ -251,7 +251,7 @@ class TenantsTest {
     }
 
     @Test
-    void theRootTenantReadsWhatOthersHaveWritten() {
+    void theRootTenantSeesOtherTenantsWrites() {
         openWithColumn();
         assertThat(tenantItem(b, "root", 1)).isEqualTo("one[of one]");
         assertThat(names(b, "root", "TenantItem")).containsExactly("one", "two");

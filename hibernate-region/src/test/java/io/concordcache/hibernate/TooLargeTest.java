@@ -1,5 +1,6 @@
 package io.concordcache.hibernate;
 
+import io.concordcache.hibernate.store.StoreConnection;
 import static io.concordcache.hibernate.Databases.selects;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -21,7 +22,7 @@ class TooLargeTest {
 
     private final Databases database = new Databases();
     private final List<String> warnings = new CopyOnWriteArrayList<>();
-    private final Logger logger = Logger.getLogger(RegionStore.class.getName());
+    private final Logger logger = Logger.getLogger(StoreConnection.class.getName());
     private SessionFactory a;
 
     private final Handler handler = new Handler() {
@@ -60,7 +61,7 @@ class TooLargeTest {
     }
 
     @Test
-    void aLargeValueIsNotCachedAndSaidOnceARegion() {
+    void aLargeValueIsNotCachedAndIsLoggedOncePerRegion() {
         String large = "y".repeat(255);
         a.inTransaction(session -> session.createNativeMutationQuery("alter table Item alter column name varchar(2000)")
                 .executeUpdate());

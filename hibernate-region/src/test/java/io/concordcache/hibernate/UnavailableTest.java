@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class UnavailableTest {
     private final Databases database = new Databases();
     private final LocalStore store = new LocalStore(System::currentTimeMillis);
-    private final CutStore cut = new CutStore(store);
+    private final OutageStore cut = new OutageStore(store);
     private SessionFactory behind;
     private SessionFactory other;
 
@@ -44,7 +44,7 @@ class UnavailableTest {
 
     @AfterEach
     void close() {
-        cut.mend();
+        cut.endOutage();
         behind.close();
         other.close();
     }
@@ -58,17 +58,17 @@ class UnavailableTest {
     }
 
     @Test
-    void readsGoToTheDatabaseAndComeBack() {
+    void readsUseTheDatabaseUntilTheStoreIsBack() {
         open(Map.of());
         assertThat(name(behind)).isEqualTo("old");
-        cut.cut();
-        long asked = cut.asked();
+        cut.startOutage();
+        long asked = cut.calls();
         assertThat(name(behind)).isEqualTo("old");
         assertThat(name(behind)).isEqualTo("old");
-        assertThat(cut.asked() - asked).as("calls to the store during the outage").isZero();
+        assertThat(cut.calls() - asked).as("calls to the store during the outage").isZero();
         other.inTransaction(session -> session.find(Item.class, 1L).name = "new");
         assertThat(name(behind)).isEqualTo("new");
-        cut.mend();
+        cut.endOutage();
         await().atMost(20, TimeUnit.SECONDS).until(() -> isHit(behind));
         assertThat(name(behind)).isEqualTo("new");
     }
@@ -77,14 +77,14 @@ class UnavailableTest {
     void aWriteWithoutALockIsRolledBack() {
         open(Map.of());
         assertThat(name(behind)).isEqualTo("old");
-        cut.cut();
+        cut.startOutage();
         assertThatThrownBy(this::rename)
                 .hasStackTraceContaining(CacheException.class.getName())
                 .hasStackTraceContaining("must be rolled back")
                 .hasStackTraceContaining("hibernate.cache.concord.on-unavailable");
         assertThat(name(behind)).isEqualTo("old");
         assertThat(name(other)).isEqualTo("old");
-        cut.mend();
+        cut.endOutage();
         await().atMost(20, TimeUnit.SECONDS).ignoreExceptions().until(() -> {
             rename();
             return true;
@@ -94,29 +94,29 @@ class UnavailableTest {
 
     /** Shows the documented stale reads, and that they stop. */
     @Test
-    void degradedAWriteCommitsAndTheRegionIsClearedWhenTheStoreIsBack() {
+    void degradeCommitsAndClearsTheRegionWhenTheStoreIsBack() {
         open(Map.of("hibernate.cache.concord.on-unavailable", "degrade", "hibernate.cache.concord.time-to-live", "1h"));
         assertThat(name(other)).isEqualTo("old");
-        cut.cut();
+        cut.startOutage();
         rename();
         assertThat(name(behind)).isEqualTo("new");
         assertThat(name(other)).as("stale until the store is back").isEqualTo("old");
-        cut.mend();
+        cut.endOutage();
         await().atMost(20, TimeUnit.SECONDS).until(() -> name(other).equals("new"));
     }
 
     /** If the store returns just before the commit, the region is still cleared after the commit. */
     @Test
-    void degradedTheRegionIsClearedAfterTheCommit() {
+    void degradeClearsTheRegionAfterTheCommit() {
         open(Map.of("hibernate.cache.concord.on-unavailable", "degrade", "hibernate.cache.concord.time-to-live", "1h"));
         assertThat(name(behind)).isEqualTo("old");
-        cut.cut();
+        cut.startOutage();
         behind.inTransaction(session -> {
             session.find(Item.class, 1L).name = "new";
             session.getTransaction().registerSynchronization(new Synchronization() {
                 @Override
                 public void beforeCompletion() {
-                    cut.mend();
+                    cut.endOutage();
                     await().during(200, TimeUnit.MILLISECONDS).until(() -> !isHit(behind));
                     assertThat(name(other)).isEqualTo("old");
                 }
@@ -150,11 +150,11 @@ class UnavailableTest {
 
     /** The change is invalidated while the writer is still partitioned, or even if it never returns. */
     @Test
-    void whatIsWrittenToTheOutboxIsMadeKnownByANodeThatHasTheStore() {
+    void aConnectedNodeReplaysTheOutbox() {
         open(OUTBOX);
         assertThat(name(other)).isEqualTo("old");
         assertThat(count(other, "new")).isZero();
-        cut.cut();
+        cut.startOutage();
         rename();
         assertThat(name(behind)).isEqualTo("new");
         behind.close();
@@ -164,10 +164,10 @@ class UnavailableTest {
     }
 
     @Test
-    void aBulkStatementIsMadeKnownByTheOutbox() {
+    void aBulkStatementIsInvalidatedThroughTheOutbox() {
         open(OUTBOX);
         assertThat(name(other)).isEqualTo("old");
-        cut.cut();
+        cut.startOutage();
         behind.inTransaction(session ->
                 session.createMutationQuery("update Item set name = 'new'").executeUpdate());
         await().atMost(20, TimeUnit.SECONDS).until(() -> name(other).equals("new"));
@@ -177,7 +177,7 @@ class UnavailableTest {
     void aStatelessSessionWritesToTheOutboxToo() {
         open(OUTBOX);
         assertThat(name(other)).isEqualTo("old");
-        cut.cut();
+        cut.startOutage();
         behind.inStatelessTransaction(session -> {
             Item item = session.get(Item.class, 1L);
             item.name = "new";
@@ -187,10 +187,10 @@ class UnavailableTest {
     }
 
     @Test
-    void nothingIsMadeKnownOfWhatWasRolledBack() {
+    void aRollbackLeavesNoOutboxRows() {
         open(OUTBOX);
         assertThat(name(other)).isEqualTo("old");
-        cut.cut();
+        cut.startOutage();
         assertThatThrownBy(() -> behind.inTransaction(session -> {
                     session.find(Item.class, 1L).name = "new";
                     session.getTransaction().registerSynchronization(new Synchronization() {
@@ -210,12 +210,12 @@ class UnavailableTest {
 
     /** The writer replays the outbox before it reads the cache again, regardless of the poll interval. */
     @Test
-    void whoWroteToTheOutboxReadsItsOwnWriteWhenTheStoreIsBack() {
+    void anOutboxWriterReadsItsOwnWriteWhenTheStoreIsBack() {
         open(Map.of("hibernate.cache.concord.on-unavailable", "outbox", "hibernate.cache.concord.outbox-poll", "1m"));
         assertThat(name(behind)).isEqualTo("old");
-        cut.cut();
+        cut.startOutage();
         rename();
-        cut.mend();
+        cut.endOutage();
         await().atMost(20, TimeUnit.SECONDS).until(() -> isHit(behind));
         assertThat(name(behind)).isEqualTo("new");
         assertThat(name(other)).isEqualTo("new");
@@ -231,9 +231,9 @@ class UnavailableTest {
                 "hibernate.cache.concord.time-to-live", "1h"));
         other.inTransaction(session -> session.persist(new Order(1, "A-1")));
         assertThat(exists(other)).isTrue();
-        cut.cut();
+        cut.startOutage();
         behind.inTransaction(session -> session.remove(session.find(Order.class, 1L)));
-        cut.mend();
+        cut.endOutage();
         await().atMost(20, TimeUnit.SECONDS).until(() -> !exists(other));
     }
 
@@ -246,7 +246,7 @@ class UnavailableTest {
     @Test
     void withoutATransactionNothingIsWrittenToTheOutbox() {
         open(OUTBOX);
-        cut.cut();
+        cut.startOutage();
         behind.inStatelessSession(session -> {
             Item item = session.get(Item.class, 1L);
             item.name = "new";
@@ -269,7 +269,7 @@ class UnavailableTest {
 
     /** Uses the DDL from the manual. */
     @Test
-    void theTableMayBeMadeByHand() throws IOException {
+    void theOutboxTableMayBeCreatedManually() throws IOException {
         String documents = Files.readString(
                 Path.of("").toAbsolutePath().getParent().resolve("docs").resolve("hibernate.md"));
         int begin = documents.indexOf("create table concord_outbox");
@@ -279,7 +279,7 @@ class UnavailableTest {
         Map<String, Object> validated = settings(cut, OUTBOX);
         validated.put("hibernate.hbm2ddl.auto", "validate");
         try (SessionFactory byHand = database.open(validated)) {
-            cut.cut();
+            cut.startOutage();
             byHand.inTransaction(session -> session.find(Item.class, 1L).name = "new");
             assertThat(rows(byHand)).isPositive();
         }
@@ -292,7 +292,7 @@ class UnavailableTest {
     }
 
     @Test
-    void degradedEachRegionNeedsATimeToLive() {
+    void degradeRequiresATtlOnEveryRegion() {
         open(Map.of());
         assertThatThrownBy(() ->
                         database.open(settings(store, Map.of("hibernate.cache.concord.on-unavailable", "degrade"))))
@@ -301,7 +301,7 @@ class UnavailableTest {
     }
 
     @Test
-    void aRegionThatWasDestroyedIsMadeAnew() {
+    void aDestroyedRegionIsRecreated() {
         open(Map.of());
         long region = store.cache("hibernate:" + Item.class.getName()).id();
         store.execute(new Command.DestroyCache(region));

@@ -16,9 +16,9 @@ public final class CacheMethods implements AutoCloseable {
     private final Components components;
     private final MethodMeters meters;
     private final @Nullable MethodCounters counters;
-    private final NamedCaches namedCaches;
+    private final NamedCacheResolverFactory namedCaches;
     private final ResultHandler.Shared shared;
-    private final Map<Class<?>, Map<Method, Prepared<?>>> prepared = new ConcurrentHashMap<>();
+    private final Map<Class<?>, Map<Method, PreparedMethod<?>>> prepared = new ConcurrentHashMap<>();
 
     /**
      * Creates an instance, which resolves each method at its first call.
@@ -30,11 +30,11 @@ public final class CacheMethods implements AutoCloseable {
         this.components = components;
         this.shared = new ResultHandler.Shared(
                 new TransactionScopes(components),
-                new Completions(),
-                new Flights(),
+                new AsyncCompletions(),
+                new SingleFlight(),
                 new OutagePolicy(settings.onUnavailable()),
                 settings.snapshotAge());
-        this.namedCaches = new NamedCaches(components::cacheManager, settings.createCaches());
+        this.namedCaches = new NamedCacheResolverFactory(components::cacheManager, settings.createCaches());
         this.counters = meters == null && settings.statistics() ? new MethodCounters() : null;
         this.meters = meters != null ? meters : counters != null ? counters : method -> MethodMeter.NONE;
     }
@@ -72,31 +72,31 @@ public final class CacheMethods implements AutoCloseable {
         return prepared(method, target.getClass()).call(target, arguments, invocation);
     }
 
-    private Prepared<?> prepared(Method method, Class<?> type) {
-        Map<Method, Prepared<?>> ofType = prepared.get(type);
-        Prepared<?> found = ofType == null ? null : ofType.get(method);
+    private PreparedMethod<?> prepared(Method method, Class<?> type) {
+        Map<Method, PreparedMethod<?>> ofType = prepared.get(type);
+        PreparedMethod<?> found = ofType == null ? null : ofType.get(method);
         return found == null ? prepare(method, type) : found;
     }
 
-    private Prepared<?> prepare(Method method, Class<?> type) {
+    private PreparedMethod<?> prepare(Method method, Class<?> type) {
         CacheMethod<?> resolved = CacheMethod.of(method, type);
         if (resolved == null) {
             throw new CacheException(MethodNames.of(method) + " has no cache annotation, and neither does " + type.getName());
         }
-        Prepared<?> made = new Prepared<>(resolved);
-        Prepared<?> other = prepared.computeIfAbsent(type, each -> new ConcurrentHashMap<>())
+        PreparedMethod<?> made = new PreparedMethod<>(resolved);
+        PreparedMethod<?> other = prepared.computeIfAbsent(type, each -> new ConcurrentHashMap<>())
                 .putIfAbsent(method, made);
         return other == null ? made : other;
     }
 
     /** A method whose handlers are created at its first call. */
-    private final class Prepared<A extends Annotation> {
+    private final class PreparedMethod<A extends Annotation> {
         private record Handlers<A extends Annotation>(ResultHandler<A> results, ChangeHandler<A> changes) {}
 
         private final CacheMethod<A> method;
         private volatile @Nullable Handlers<A> handlers;
 
-        Prepared(CacheMethod<A> method) {
+        PreparedMethod(CacheMethod<A> method) {
             this.method = method;
         }
 
@@ -120,7 +120,7 @@ public final class CacheMethods implements AutoCloseable {
         Object call(Object target, @Nullable Object[] arguments, Invocation invocation) throws Exception {
             Handlers<A> known = handlers;
             Handlers<A> with = known == null ? makeHandlers() : known;
-            Call<A> call = new Call<>(method, target, arguments);
+            CallContext<A> call = new CallContext<>(method, target, arguments);
             return switch (method.kind()) {
                 case RESULT -> with.results.result(call, invocation);
                 case PUT -> with.changes.put(call, invocation);

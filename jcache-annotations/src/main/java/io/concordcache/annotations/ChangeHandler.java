@@ -13,9 +13,9 @@ final class ChangeHandler<A extends Annotation> {
     private final ResolvedMethod<A> resolved;
     private final CacheMethod<A> method;
     private final TransactionScopes transactions;
-    private final Completions completions;
+    private final AsyncCompletions completions;
 
-    ChangeHandler(ResolvedMethod<A> resolved, TransactionScopes transactions, Completions completions) {
+    ChangeHandler(ResolvedMethod<A> resolved, TransactionScopes transactions, AsyncCompletions completions) {
         this.resolved = resolved;
         this.method = resolved.method;
         this.transactions = transactions;
@@ -23,7 +23,7 @@ final class ChangeHandler<A extends Annotation> {
     }
 
     @Nullable
-    Object put(Call<A> call, Invocation invocation) throws Exception {
+    Object put(CallContext<A> call, Invocation invocation) throws Exception {
         Object value = call.argument(method.valuePosition());
         GeneratedCacheKey key = resolved.key(call);
         Cache<GeneratedCacheKey, Object> cache = resolved.cacheToChange(call);
@@ -40,7 +40,7 @@ final class ChangeHandler<A extends Annotation> {
             if (transaction == null) {
                 CacheAccess.change(cache, key, () -> putNow(cache, key, value));
             } else {
-                transaction.changed(
+                transaction.recordChange(
                         cache, key, new TransactionScope.Change(value, putLater(cache, key, value, transaction)));
             }
         });
@@ -53,7 +53,7 @@ final class ChangeHandler<A extends Annotation> {
     /** Removes the old value now, and returns the action that stores the new one after the commit. */
     private BooleanSupplier putLater(
             Cache<GeneratedCacheKey, Object> cache, GeneratedCacheKey key, Object value, TransactionScope transaction) {
-        transaction.changed(cache, key, TransactionScope.Change.REMOVAL); // in case the cache fails here
+        transaction.recordChange(cache, key, TransactionScope.Change.REMOVAL); // in case the cache fails here
         CacheAccess access = CacheAccess.of(cache);
         if (CacheAccess.writesThrough(cache)) {
             putNow(cache, key, value); // the writer takes part in the transaction, and must not run again
@@ -69,7 +69,7 @@ final class ChangeHandler<A extends Annotation> {
     }
 
     @Nullable
-    Object remove(Call<A> call, Invocation invocation) throws Exception {
+    Object remove(CallContext<A> call, Invocation invocation) throws Exception {
         GeneratedCacheKey key = resolved.key(call);
         Cache<GeneratedCacheKey, Object> cache = resolved.cacheToChange(call);
         if (cache == null) {
@@ -78,14 +78,14 @@ final class ChangeHandler<A extends Annotation> {
         return around(invocation, () -> {
             TransactionScope transaction = transactions.join();
             if (transaction != null) {
-                transaction.changed(cache, key, TransactionScope.Change.REMOVAL);
+                transaction.recordChange(cache, key, TransactionScope.Change.REMOVAL);
             }
-            counted(() -> CacheAccess.change(cache, key, () -> cache.remove(key)));
+            runRemoval(() -> CacheAccess.change(cache, key, () -> cache.remove(key)));
         });
     }
 
     @Nullable
-    Object removeAll(Call<A> call, Invocation invocation) throws Exception {
+    Object removeAll(CallContext<A> call, Invocation invocation) throws Exception {
         Cache<GeneratedCacheKey, Object> cache = resolved.cacheToChange(call);
         if (cache == null) {
             return withoutCache(call, null, invocation);
@@ -93,18 +93,18 @@ final class ChangeHandler<A extends Annotation> {
         return around(invocation, () -> {
             TransactionScope transaction = transactions.join();
             if (transaction != null) {
-                transaction.emptied(cache);
+                transaction.recordRemoveAll(cache);
             }
-            counted(() -> CacheAccess.change(cache, null, cache::removeAll));
+            runRemoval(() -> CacheAccess.change(cache, null, cache::removeAll));
         });
     }
 
-    private @Nullable Object withoutCache(Call<A> call, @Nullable GeneratedCacheKey key, Invocation invocation)
+    private @Nullable Object withoutCache(CallContext<A> call, @Nullable GeneratedCacheKey key, Invocation invocation)
             throws Exception {
         return around(invocation, () -> resolved.invalidateIfCreated(call, key, transactions.join()));
     }
 
-    private void counted(Runnable removal) {
+    private void runRemoval(Runnable removal) {
         try {
             removal.run();
         } catch (RuntimeException e) {
@@ -131,7 +131,7 @@ final class ChangeHandler<A extends Annotation> {
             throw e;
         }
         if (result != null && method.isAsynchronous()) {
-            return completions.then(result, method.getMethod().getReturnType(), (value, failure) -> {
+            return completions.whenComplete(result, method.getMethod().getReturnType(), (value, failure) -> {
                 if (failure == null) {
                     action.run();
                 } else {

@@ -37,7 +37,7 @@ public record MethodKey(String text) implements GeneratedCacheKey {
             if (i > 0) {
                 text.append(',');
             }
-            KeyText.append(text, parameters[i]);
+            KeyTextEncoder.append(text, parameters[i]);
         }
         return new MethodKey(text.toString());
     }

@@ -23,15 +23,15 @@ public final class MethodKeyGenerator implements CacheKeyGenerator {
                 text.append(',');
             }
             try {
-                KeyText.append(text, parameters[i].getValue());
-            } catch (KeyText.UnstableException e) {
-                throw refusal(MethodNames.of(context.getMethod()), parameters[i].getParameterPosition(), e);
+                KeyTextEncoder.append(text, parameters[i].getValue());
+            } catch (KeyTextEncoder.UnstableException e) {
+                throw invalidKeyParameter(MethodNames.of(context.getMethod()), parameters[i].getParameterPosition(), e);
             }
         }
         return new MethodKey(text.toString());
     }
 
-    static CacheException refusal(String method, int position, KeyText.UnstableException reason) {
+    static CacheException invalidKeyParameter(String method, int position, KeyTextEncoder.UnstableException reason) {
         return new CacheException(
                 method + ": parameter " + (position + 1) + " cannot be part of a cache key: " + reason.getMessage()
                         + ". " + MethodRules.KEY_ADVICE,

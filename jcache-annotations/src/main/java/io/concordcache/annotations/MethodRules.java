@@ -100,8 +100,8 @@ public final class MethodRules {
             }
         }
         for (MethodModel method : type.methods()) {
-            Checked checked = new Checked(method, problems);
-            checked.checkPlace();
+            MethodValidator checked = new MethodValidator(method, problems);
+            checked.checkModifiers();
             if (method.annotations().size() > 1) {
                 checked.add("has " + names(method.annotations()) + "; a method may have only one cache annotation");
             } else if (method.annotations().size() == 1) {
@@ -120,12 +120,12 @@ public final class MethodRules {
     }
 
     /** Validates one method and collects its problems. */
-    private record Checked(MethodModel method, List<String> problems) {
+    private record MethodValidator(MethodModel method, List<String> problems) {
         void add(String problem) {
             problems.add(method.id() + ": " + problem);
         }
 
-        void checkPlace() {
+        void checkModifiers() {
             if (method.annotations().isEmpty()) {
                 return;
             }

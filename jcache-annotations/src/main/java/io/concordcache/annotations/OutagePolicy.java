@@ -38,7 +38,7 @@ final class OutagePolicy {
      * Re-arms the warning if the outage is over. A successful lookup does not prove that: weaker read levels can
      * succeed during an outage.
      */
-    void cacheAnswered(Cache<?, ?> cache) {
+    void onLookupSucceeded(Cache<?, ?> cache) {
         if (warned.get() && ConcordAccess.isAvailable(cache)) {
             warned.set(false);
         }

@@ -33,19 +33,19 @@ final class ResolvedMethod<A extends Annotation> {
                 ? namedCaches
                 : components.get(method.resolverFactory());
         generator = method.keyGenerator() == CacheKeyGenerator.class ? null : components.get(method.keyGenerator());
-        resolver = present(factory.getCacheResolver(method), factory, "getCacheResolver");
+        resolver = requireResult(factory.getCacheResolver(method), factory, "getCacheResolver");
         exceptionResolver = method.cachesExceptions()
-                ? present(factory.getExceptionCacheResolver(ofResult()), factory, "getExceptionCacheResolver")
+                ? requireResult(factory.getExceptionCacheResolver(asCacheResultMethod()), factory, "getExceptionCacheResolver")
                 : null;
         meter = meters.meterOf(method);
     }
 
     @SuppressWarnings("unchecked") // only @CacheResult has an exception cache
-    private CacheMethod<CacheResult> ofResult() {
+    private CacheMethod<CacheResult> asCacheResultMethod() {
         return (CacheMethod<CacheResult>) method;
     }
 
-    private <T> T present(@Nullable T answer, Object asked, String operation) {
+    private <T> T requireResult(@Nullable T answer, Object asked, String operation) {
         if (answer == null) {
             throw new CacheException(
                     method + ": " + operation + " of " + asked.getClass().getName() + " returned null");
@@ -53,14 +53,14 @@ final class ResolvedMethod<A extends Annotation> {
         return answer;
     }
 
-    GeneratedCacheKey key(Call<A> call) {
+    GeneratedCacheKey key(CallContext<A> call) {
         return generator == null
                 ? defaultKey(call)
-                : present(generator.generateCacheKey(call), generator, "generateCacheKey");
+                : requireResult(generator.generateCacheKey(call), generator, "generateCacheKey");
     }
 
     /** Returns the same key as {@link MethodKeyGenerator}, without allocating the parameter objects. */
-    private GeneratedCacheKey defaultKey(Call<A> call) {
+    private GeneratedCacheKey defaultKey(CallContext<A> call) {
         StringBuilder text = new StringBuilder();
         int[] positions = method.keyPositions();
         for (int i = 0; i < positions.length; i++) {
@@ -68,18 +68,18 @@ final class ResolvedMethod<A extends Annotation> {
                 text.append(',');
             }
             try {
-                KeyText.append(text, call.argument(positions[i]));
-            } catch (KeyText.UnstableException e) {
-                throw MethodKeyGenerator.refusal(method.toString(), positions[i], e);
+                KeyTextEncoder.append(text, call.argument(positions[i]));
+            } catch (KeyTextEncoder.UnstableException e) {
+                throw MethodKeyGenerator.invalidKeyParameter(method.toString(), positions[i], e);
             }
         }
         return new MethodKey(text.toString());
     }
 
     @SuppressWarnings("ReferenceEquality") // identity of the resolver and the cache is intended
-    <V> Cache<GeneratedCacheKey, V> cache(CacheResolver resolver, Call<A> call) {
+    <V> Cache<GeneratedCacheKey, V> cache(CacheResolver resolver, CallContext<A> call) {
         Cache<GeneratedCacheKey, V> resolved = resolver.resolveCache(call);
-        Cache<GeneratedCacheKey, V> cache = present(resolved, resolver, "resolveCache");
+        Cache<GeneratedCacheKey, V> cache = requireResult(resolved, resolver, "resolveCache");
         if (cache != declaredTo && resolver == this.resolver) {
             if (method.kind() == Kind.RESULT || method.kind() == Kind.PUT) {
                 CacheAccess.declareValueType(cache, method.genericValueType());
@@ -90,7 +90,7 @@ final class ResolvedMethod<A extends Annotation> {
     }
 
     /** Like {@link #cache}, but returns null if the cache does not exist and the store is too full to create it. */
-    <V> @Nullable Cache<GeneratedCacheKey, V> cacheUnlessFull(CacheResolver resolver, Call<A> call) {
+    <V> @Nullable Cache<GeneratedCacheKey, V> cacheUnlessFull(CacheResolver resolver, CallContext<A> call) {
         try {
             return cache(resolver, call);
         } catch (CacheException e) {
@@ -106,7 +106,7 @@ final class ResolvedMethod<A extends Annotation> {
      * writer that must not be skipped.
      */
     @Nullable
-    Cache<GeneratedCacheKey, Object> cacheToChange(Call<A> call) {
+    Cache<GeneratedCacheKey, Object> cacheToChange(CallContext<A> call) {
         return method.resolverFactory() == CacheResolverFactory.class
                 ? cacheUnlessFull(resolver, call)
                 : cache(resolver, call);
@@ -119,9 +119,9 @@ final class ResolvedMethod<A extends Annotation> {
      * @param key null for all entries
      * @param transaction if not null, the invalidation is repeated when it completes
      */
-    void invalidateIfCreated(Call<A> call, @Nullable GeneratedCacheKey key, @Nullable TransactionScope transaction) {
+    void invalidateIfCreated(CallContext<A> call, @Nullable GeneratedCacheKey key, @Nullable TransactionScope transaction) {
         if (transaction != null) {
-            transaction.afterEnd(method.getCacheName(), () -> invalidateIfCreated(call, key, null));
+            transaction.afterCompletion(method.getCacheName(), () -> invalidateIfCreated(call, key, null));
         }
         Cache<GeneratedCacheKey, Object> cache = cacheUnlessFull(resolver, call);
         if (cache != null) {
@@ -147,7 +147,7 @@ final class ResolvedMethod<A extends Annotation> {
             return step.get();
         } catch (RuntimeException e) {
             meter.error();
-            if (!CacheAccess.isOutage(e) && isOfTheValue(e, value)) {
+            if (!CacheAccess.isOutage(e) && isCausedByValue(e, value)) {
                 throw new CacheException(
                         method + ": " + what + ", of class "
                                 + value.getClass().getTypeName()
@@ -162,7 +162,7 @@ final class ResolvedMethod<A extends Annotation> {
     }
 
     /** Returns whether the failure was caused by the value rather than by the store. */
-    private static boolean isOfTheValue(RuntimeException failure, Object value) {
+    private static boolean isCausedByValue(RuntimeException failure, Object value) {
         if (failure instanceof ClassCastException || !(value instanceof Serializable)) {
             return true;
         }

@@ -21,16 +21,16 @@ final class ResultHandler<A extends Annotation> {
     /** The state shared by all methods of an application. */
     record Shared(
             TransactionScopes transactions,
-            Completions completions,
-            Flights flights,
+            AsyncCompletions completions,
+            SingleFlight flights,
             OutagePolicy outages,
             Duration snapshotAge) {}
 
     private final ResolvedMethod<A> resolved;
     private final CacheMethod<A> method;
     private final TransactionScopes transactions;
-    private final Completions completions;
-    private final Flights flights;
+    private final AsyncCompletions completions;
+    private final SingleFlight flights;
     private final OutagePolicy outages;
     private final Duration snapshotAge;
     private final AtomicBoolean loggedNull = new AtomicBoolean();
@@ -66,7 +66,7 @@ final class ResultHandler<A extends Annotation> {
      * {@code skipGet} call is a write, and fails like a put.
      */
     @Nullable
-    Object result(Call<A> call, Invocation invocation) throws Exception {
+    Object result(CallContext<A> call, Invocation invocation) throws Exception {
         GeneratedCacheKey key = resolved.key(call);
         if (method.skipGet()) {
             return result(call, key, invocation);
@@ -85,14 +85,14 @@ final class ResultHandler<A extends Annotation> {
             return result;
         }
         CompletionStage<?> following = (CompletionStage<?>) result;
-        return Flights.stage(() -> following)
+        return SingleFlight.stage(() -> following)
                 .exceptionallyCompose(
-                        failure -> !tracked.hasRun && outages.tolerates(Completions.unwrapped(failure), resolved.meter)
-                                ? Flights.stage(invocation::proceed)
+                        failure -> !tracked.hasRun && outages.tolerates(AsyncCompletions.unwrapped(failure), resolved.meter)
+                                ? SingleFlight.stage(invocation::proceed)
                                 : CompletableFuture.failedFuture(failure));
     }
 
-    private @Nullable Object result(Call<A> call, GeneratedCacheKey key, Invocation invocation) throws Exception {
+    private @Nullable Object result(CallContext<A> call, GeneratedCacheKey key, Invocation invocation) throws Exception {
         Cache<GeneratedCacheKey, Object> cache =
                 method.skipGet() ? resolved.cacheToChange(call) : resolved.cacheUnlessFull(resolved.resolver, call);
         if (cache == null) {
@@ -110,7 +110,7 @@ final class ResultHandler<A extends Annotation> {
             Throwable exception = exceptions == null ? null : cached(exceptions, key);
             if (exception != null) {
                 resolved.meter.hit();
-                throw Flights.asException(exception);
+                throw SingleFlight.asException(exception);
             }
         }
         resolved.meter.miss();
@@ -124,7 +124,7 @@ final class ResultHandler<A extends Annotation> {
                 : flights.run(cache, key, once, computation);
     }
 
-    private @Nullable Object withoutCache(Call<A> call, GeneratedCacheKey key, Invocation invocation) throws Exception {
+    private @Nullable Object withoutCache(CallContext<A> call, GeneratedCacheKey key, Invocation invocation) throws Exception {
         resolved.meter.fallback();
         Object result = invocation.proceed();
         if (!method.skipGet()) {
@@ -132,7 +132,7 @@ final class ResultHandler<A extends Annotation> {
         }
         TransactionScope transaction = transactions.join();
         if (result != null && method.isAsynchronous()) {
-            return completions.then(
+            return completions.whenComplete(
                     result,
                     method.getMethod().getReturnType(),
                     (value, failure) -> resolved.invalidateIfCreated(call, key, transaction));
@@ -144,7 +144,7 @@ final class ResultHandler<A extends Annotation> {
     private <V> @Nullable V cached(Cache<GeneratedCacheKey, V> cache, GeneratedCacheKey key) {
         try {
             V value = cache.get(key);
-            outages.cacheAnswered(cache);
+            outages.onLookupSucceeded(cache);
             return value;
         } catch (RuntimeException e) {
             resolved.meter.error();
@@ -153,7 +153,7 @@ final class ResultHandler<A extends Annotation> {
     }
 
     /** The computation for one cache miss. */
-    private final class Computation implements Flights.Search {
+    private final class Computation implements SingleFlight.Loader {
         private final Cache<GeneratedCacheKey, Object> cache;
         private final @Nullable Cache<GeneratedCacheKey, Throwable> exceptions;
         private final GeneratedCacheKey key;
@@ -174,11 +174,11 @@ final class ResultHandler<A extends Annotation> {
         }
 
         @Override
-        public @Nullable Object look() throws Exception {
+        public @Nullable Object lookUp() throws Exception {
             Object cached = cached(cache, key);
             Throwable exception = cached != null || exceptions == null ? null : cached(exceptions, key);
             if (exception != null) {
-                throw Flights.asException(exception);
+                throw SingleFlight.asException(exception);
             }
             return cached;
         }
@@ -201,18 +201,18 @@ final class ResultHandler<A extends Annotation> {
             } catch (Throwable e) {
                 if (exceptions != null && ofException != null && method.filter().accepts(e)) {
                     loads.add(ofException);
-                    keepException(exceptions, ofException, e);
+                    cacheException(exceptions, ofException, e);
                 }
                 throw e;
             }
             if (result != null && method.isAsynchronous()) {
-                return completions.then(result, method.getMethod().getReturnType(), (value, failure) -> {
+                return completions.whenComplete(result, method.getMethod().getReturnType(), (value, failure) -> {
                     if (failure == null) {
-                        keepResult(cache, ofResult, value);
+                        cacheResult(cache, ofResult, value);
                     }
                 });
             }
-            keepResult(cache, ofResult, result);
+            cacheResult(cache, ofResult, result);
             return result;
         }
 
@@ -254,7 +254,7 @@ final class ResultHandler<A extends Annotation> {
                 Object value,
                 BooleanSupplier store) {
             if (transaction != null && !CacheAccess.writesThrough(into)) {
-                transaction.changed(into, key, new TransactionScope.Change(value, store));
+                transaction.recordChange(into, key, new TransactionScope.Change(value, store));
                 return true;
             }
             AtomicBoolean isStored = new AtomicBoolean();
@@ -265,13 +265,13 @@ final class ResultHandler<A extends Annotation> {
                 }
             });
             if (transaction != null) {
-                transaction.changed(into, key, TransactionScope.Change.REMOVAL);
+                transaction.recordChange(into, key, TransactionScope.Change.REMOVAL);
             }
             return isStored.get();
         }
     }
 
-    private void keepResult(Cache<GeneratedCacheKey, Object> cache, CacheAccess.Load load, @Nullable Object result) {
+    private void cacheResult(Cache<GeneratedCacheKey, Object> cache, CacheAccess.Load load, @Nullable Object result) {
         if (result == null) {
             resolved.meter.nullResult();
             if (loggedNull.compareAndSet(false, true)) {
@@ -292,7 +292,7 @@ final class ResultHandler<A extends Annotation> {
     }
 
     /** Caches the method's exception. A cache failure is logged and added to it as suppressed. */
-    private void keepException(Cache<GeneratedCacheKey, Throwable> cache, CacheAccess.Load load, Throwable exception) {
+    private void cacheException(Cache<GeneratedCacheKey, Throwable> cache, CacheAccess.Load load, Throwable exception) {
         try {
             if (load.prepare().apply(exception).getAsBoolean()) {
                 resolved.meter.put();

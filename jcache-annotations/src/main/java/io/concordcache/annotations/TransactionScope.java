@@ -50,7 +50,7 @@ final class TransactionScope {
     }
 
     /** Returns the scope for a transaction that can only roll back. */
-    static TransactionScope doomed() {
+    static TransactionScope rollbackOnly() {
         TransactionScope scope = new TransactionScope(() -> {});
         scope.complete(false);
         return scope;
@@ -69,7 +69,7 @@ final class TransactionScope {
      * Records a change. If the transaction has already completed, as with an asynchronous result, the change is
      * finished immediately.
      */
-    void changed(Cache<GeneratedCacheKey, ?> cache, GeneratedCacheKey key, Change change) {
+    void recordChange(Cache<GeneratedCacheKey, ?> cache, GeneratedCacheKey key, Change change) {
         Slot slot = new Slot(cache, key);
         synchronized (this) {
             if (beginChange()) {
@@ -82,7 +82,7 @@ final class TransactionScope {
         }
     }
 
-    synchronized void emptied(Cache<GeneratedCacheKey, ?> cache) {
+    synchronized void recordRemoveAll(Cache<GeneratedCacheKey, ?> cache) {
         if (beginChange()) {
             changes.keySet().removeIf(slot -> slot.cache.equals(cache));
             emptied.add(cache);
@@ -93,7 +93,7 @@ final class TransactionScope {
      * Schedules a change to a cache that is not open for when the transaction completes. Has no effect if it already
      * has.
      */
-    synchronized void afterEnd(String cacheName, Runnable change) {
+    synchronized void afterCompletion(String cacheName, Runnable change) {
         lastSteps.add(() -> attempt(cacheName, change));
     }
 

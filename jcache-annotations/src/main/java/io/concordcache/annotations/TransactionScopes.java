@@ -55,7 +55,7 @@ final class TransactionScopes {
         boolean isRegistered = false;
         try {
             isRegistered = transactions().afterCompletion(committed -> complete(current, scope, committed));
-            return isRegistered ? scope : TransactionScope.doomed();
+            return isRegistered ? scope : TransactionScope.rollbackOnly();
         } finally {
             if (!isRegistered) {
                 open.remove(current);

@@ -99,7 +99,7 @@ class MethodKeyTest {
 
     /** All are pairwise unequal according to {@code Arrays.deepEquals}. */
     @Test
-    void otherParametersGiveOtherKeys() {
+    void differentParametersGiveDifferentKeys() {
         Object[][] all = {
             {},
             {(Object) null},
@@ -154,7 +154,7 @@ class MethodKeyTest {
     }
 
     @Test
-    void whatHasNoStableFormIsRefused() {
+    void rejectsTypesWithoutAStableForm() {
         for (Object unstable : new Object[] {
             new Object(),
             new StringBuilder("a"),
@@ -174,7 +174,7 @@ class MethodKeyTest {
     }
 
     @Test
-    void aLoopIsRefused() {
+    void rejectsCycles() {
         List<Object> loop = new ArrayList<>();
         loop.add(loop);
         assertThatThrownBy(() -> MethodKey.of(loop)).hasMessageContaining("nested more than 100 levels deep");

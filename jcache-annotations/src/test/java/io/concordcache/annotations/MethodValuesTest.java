@@ -61,7 +61,7 @@ class MethodValuesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"products", "nested", "later"})
-    void elementsOfWhatAMethodReturns(String name) throws Exception {
+    void elementTypesOfAResultAreAllowed(String name) throws Exception {
         Shop shop = new Shop();
         Method method = Shop.class.getMethod(name, String.class);
         try (CacheMethods methods = new CacheMethods(components(), AnnotationSettings.DEFAULTS, null)) {

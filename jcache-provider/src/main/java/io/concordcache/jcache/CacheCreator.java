@@ -46,13 +46,13 @@ final class CacheCreator {
                 }
                 existing = store.cache(name);
             } catch (RequestRejectedException e) {
-                existing = existing(name, e);
+                existing = existingIfForbidden(name, e);
             }
             if (existing == null) {
                 continue;
             }
-            DefinitionTranslator.refuseOtherTypes(existing.definition(), request.definition());
-            CacheInfo now = change(existing, request);
+            DefinitionTranslator.requireSameTypes(existing.definition(), request.definition());
+            CacheInfo now = update(existing, request);
             if (now != null) { // otherwise it was destroyed concurrently
                 return now;
             }
@@ -75,11 +75,11 @@ final class CacheCreator {
             return existing;
         }
         DefinitionRequest request = own.withServerSettings(store);
-        return request.isEmpty() ? existing : change(existing, request);
+        return request.isEmpty() ? existing : update(existing, request);
     }
 
     /** A caller without permission to create the cache may still use an existing one. */
-    private CacheInfo existing(String name, RequestRejectedException refused) {
+    private CacheInfo existingIfForbidden(String name, RequestRejectedException refused) {
         CacheInfo existing = refused.reason() == RequestRejectedException.Reason.FORBIDDEN ? store.cache(name) : null;
         if (existing == null) {
             throw refused;
@@ -88,11 +88,11 @@ final class CacheCreator {
     }
 
     /** Returns the updated cache, or null if it was destroyed concurrently. */
-    private @Nullable CacheInfo change(CacheInfo existing, DefinitionRequest request) {
-        poller.sees(existing);
+    private @Nullable CacheInfo update(CacheInfo existing, DefinitionRequest request) {
+        poller.recordBaseline(existing);
         Definitions.Changed changed = request.applyTo(store, existing);
         if (changed != null && !changed.what().isEmpty()) {
-            poller.look();
+            poller.poll();
         }
         return changed == null ? null : changed.now();
     }

@@ -20,17 +20,17 @@ final class ClassLoaderAnchor {
     private ClassLoaderAnchor() {}
 
     static void keep(ClassLoader loader, Object what) {
-        KEPT.get(classOf(loader)).add(what);
+        KEPT.get(proxyClassOf(loader)).add(what);
     }
 
     /** Returns a proxy class defined by this loader; the JDK caches it per loader. */
-    private static Class<?> classOf(ClassLoader loader) {
+    private static Class<?> proxyClassOf(ClassLoader loader) {
         return Proxy.newProxyInstance(loader, new Class<?>[] {Runnable.class}, (proxy, method, arguments) -> null)
                 .getClass();
     }
 
     /** Returns whether a loader is this library's loader or one of its ancestors, and so lives at least as long. */
-    static boolean isAsLongAsOurs(ClassLoader loader) {
+    static boolean outlivesThisLibrary(ClassLoader loader) {
         for (ClassLoader each = ClassLoaderAnchor.class.getClassLoader(); each != null; each = each.getParent()) {
             if (each == loader) {
                 return true;

@@ -2,14 +2,14 @@ package io.concordcache.jcache;
 
 import io.concordcache.jcache.event.EventDispatcher;
 import io.concordcache.jcache.management.CacheStatistics;
-import io.concordcache.jcache.operation.Binding;
+import io.concordcache.jcache.operation.EntryCodec;
 import io.concordcache.jcache.operation.CacheClient;
 import io.concordcache.jcache.operation.Failures;
 import io.concordcache.jcache.operation.LoadCounters;
 import io.concordcache.jcache.operation.ProcessorPath;
 import io.concordcache.jcache.operation.ReadPath;
 import io.concordcache.jcache.operation.WritePath;
-import io.concordcache.jcache.operation.WritePath.Written;
+import io.concordcache.jcache.operation.WritePath.WriteResult;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.CacheInfo;
 import io.concordcache.raft.core.Command.Returning;
@@ -81,7 +81,7 @@ public sealed class ConcordCache<K, V> implements Cache<K, V> permits TracedCach
     private final long createdStamp;
 
     private final OpenCache<K, V> open;
-    private final Binding<K, V> binding;
+    private final EntryCodec<K, V> binding;
     private final ReadPath<K, V> reads;
     private final WritePath<K, V> writes;
     private final EventDispatcher<K, V> events;
@@ -134,7 +134,7 @@ public sealed class ConcordCache<K, V> implements Cache<K, V> permits TracedCach
         checkOpen();
         long started = statistics.start();
         V value = reads.find(key, level, open.refreshByLoader);
-        counted(value == null ? 0 : 1, value == null ? 1 : 0, started);
+        recordReads(value == null ? 0 : 1, value == null ? 1 : 0, started);
         return value == null && reads.mayLoad()
                 ? events.<@Nullable V>awaitingListeners(key, () -> open.loads.readThrough(key))
                 : value;
@@ -158,7 +158,7 @@ public sealed class ConcordCache<K, V> implements Cache<K, V> permits TracedCach
         Objects.requireNonNull(keys, "the set of keys is null");
         long started = statistics.start();
         ReadPath.FoundAll<K, V> found = reads.getAll(keys, open.refreshByLoader);
-        counted(found.values().size(), found.missing().size(), started);
+        recordReads(found.values().size(), found.missing().size(), started);
         if (reads.mayLoad() && !found.missing().isEmpty()) {
             found.values().putAll(events.awaitingListeners(null, () -> open.loads.loadMissing(found.missing())));
         }
@@ -181,11 +181,11 @@ public sealed class ConcordCache<K, V> implements Cache<K, V> permits TracedCach
         try {
             executor().execute(() -> load(copy, replaceExistingValues, completionListener));
         } catch (RejectedExecutionException e) {
-            throw closing(e);
+            throw managerClosed(e);
         }
     }
 
-    private IllegalStateException closing(RejectedExecutionException why) {
+    private IllegalStateException managerClosed(RejectedExecutionException why) {
         return new IllegalStateException("the cache manager of '" + name + "' is closed", why);
     }
 
@@ -202,7 +202,7 @@ public sealed class ConcordCache<K, V> implements Cache<K, V> permits TracedCach
                                 ? known
                                 : new CacheLoaderException("loadAll failed", e));
             }
-            var unused = Failures.ofUser(e);
+            var unused = Failures.userCause(e);
             return;
         }
         if (listener != null) {
@@ -235,23 +235,23 @@ public sealed class ConcordCache<K, V> implements Cache<K, V> permits TracedCach
         count(events.awaitingListeners(key, () -> writes.put(key, value, Returning.NOTHING)), started);
     }
 
-    void counted(int hits, int misses, long started) {
+    void recordReads(int hits, int misses, long started) {
         statistics.read(hits, misses, started);
     }
 
-    private void count(Written written, long started) {
+    private void count(WriteResult written, long started) {
         statistics.put(written.isPut() ? 1 : 0, started);
     }
 
-    private void countRead(Written written, long started) {
-        counted(written.existed() ? 1 : 0, written.existed() ? 0 : 1, started);
+    private void countRead(WriteResult written, long started) {
+        recordReads(written.existed() ? 1 : 0, written.existed() ? 0 : 1, started);
     }
 
     private void countFound(@Nullable V found, long started) {
-        counted(found == null ? 0 : 1, found == null ? 1 : 0, started);
+        recordReads(found == null ? 0 : 1, found == null ? 1 : 0, started);
     }
 
-    private @Nullable V before(Written written) {
+    private @Nullable V previousValue(WriteResult written) {
         Bytes before = written.before();
         return before == null ? null : binding.readValue(before);
     }
@@ -261,8 +261,8 @@ public sealed class ConcordCache<K, V> implements Cache<K, V> permits TracedCach
     public V getAndPut(K key, V value) {
         checkOpen();
         long started = statistics.start();
-        Written written = events.awaitingListeners(key, () -> writes.put(key, value, Returning.VALUE_BEFORE));
-        V before = before(written);
+        WriteResult written = events.awaitingListeners(key, () -> writes.put(key, value, Returning.VALUE_BEFORE));
+        V before = previousValue(written);
         countFound(before, started);
         count(written, started);
         return before;
@@ -281,7 +281,7 @@ public sealed class ConcordCache<K, V> implements Cache<K, V> permits TracedCach
     public boolean putIfAbsent(K key, V value) {
         checkOpen();
         long started = statistics.start();
-        Written written = events.awaitingListeners(key, () -> writes.putIfAbsent(key, value));
+        WriteResult written = events.awaitingListeners(key, () -> writes.putIfAbsent(key, value));
         countRead(written, started);
         count(written, started);
         return written.applied() && written.stored();
@@ -291,7 +291,7 @@ public sealed class ConcordCache<K, V> implements Cache<K, V> permits TracedCach
     public boolean remove(K key) {
         checkOpen();
         long started = statistics.start();
-        Written written = events.awaitingListeners(key, () -> writes.remove(key, Returning.NOTHING));
+        WriteResult written = events.awaitingListeners(key, () -> writes.remove(key, Returning.NOTHING));
         statistics.removed(written.existed() ? 1 : 0, started);
         return written.existed();
     }
@@ -300,7 +300,7 @@ public sealed class ConcordCache<K, V> implements Cache<K, V> permits TracedCach
     public boolean remove(K key, V oldValue) {
         checkOpen();
         long started = statistics.start();
-        Written written = events.awaitingListeners(key, () -> writes.remove(key, oldValue));
+        WriteResult written = events.awaitingListeners(key, () -> writes.remove(key, oldValue));
         countRead(written, started);
         statistics.removed(written.applied() ? 1 : 0, started);
         return written.applied();
@@ -311,8 +311,8 @@ public sealed class ConcordCache<K, V> implements Cache<K, V> permits TracedCach
     public V getAndRemove(K key) {
         checkOpen();
         long started = statistics.start();
-        Written written = events.awaitingListeners(key, () -> writes.remove(key, Returning.VALUE_BEFORE));
-        V before = before(written);
+        WriteResult written = events.awaitingListeners(key, () -> writes.remove(key, Returning.VALUE_BEFORE));
+        V before = previousValue(written);
         countFound(before, started);
         statistics.removed(written.existed() ? 1 : 0, started);
         return before;
@@ -322,7 +322,7 @@ public sealed class ConcordCache<K, V> implements Cache<K, V> permits TracedCach
     public boolean replace(K key, V oldValue, V newValue) {
         checkOpen();
         long started = statistics.start();
-        Written written = events.awaitingListeners(key, () -> writes.replace(key, oldValue, newValue));
+        WriteResult written = events.awaitingListeners(key, () -> writes.replace(key, oldValue, newValue));
         countRead(written, started);
         count(written, started);
         return written.applied();
@@ -336,13 +336,13 @@ public sealed class ConcordCache<K, V> implements Cache<K, V> permits TracedCach
     @Override
     @SuppressWarnings("NullAway") // the interface specifies null for no value
     public V getAndReplace(K key, V value) {
-        return before(replaced(key, value, Returning.VALUE_BEFORE));
+        return previousValue(replaced(key, value, Returning.VALUE_BEFORE));
     }
 
-    private Written replaced(K key, V value, Returning returning) {
+    private WriteResult replaced(K key, V value, Returning returning) {
         checkOpen();
         long started = statistics.start();
-        Written written = events.awaitingListeners(key, () -> writes.replace(key, value, returning));
+        WriteResult written = events.awaitingListeners(key, () -> writes.replace(key, value, returning));
         countRead(written, started);
         count(written, started);
         return written;
@@ -389,7 +389,7 @@ public sealed class ConcordCache<K, V> implements Cache<K, V> permits TracedCach
                 events.awaitingListeners(key, () -> open.processors.invoke(key, entryProcessor, arguments));
         // Exclude the time spent in the processor and the loader.
         long own = started == 0 ? 0 : started + processed.nanos();
-        counted(processed.existed() ? 1 : 0, processed.existed() ? 0 : 1, own);
+        recordReads(processed.existed() ? 1 : 0, processed.existed() ? 0 : 1, own);
         statistics.put(processed.stored() ? 1 : 0, own);
         statistics.removed(processed.removed() ? 1 : 0, own);
         return processed.result();
@@ -468,7 +468,7 @@ public sealed class ConcordCache<K, V> implements Cache<K, V> permits TracedCach
         Objects.requireNonNull(loader, "the loader is null");
         long started = statistics.start();
         V value = reads.find(key, null, open.refresher == null ? null : open.refresher.with(loader));
-        counted(value == null ? 0 : 1, value == null ? 1 : 0, started);
+        recordReads(value == null ? 0 : 1, value == null ? 1 : 0, started);
         return value != null ? value : events.<@Nullable V>awaitingListeners(key, () -> open.loads.load(key, loader));
     }
 
@@ -572,7 +572,7 @@ public sealed class ConcordCache<K, V> implements Cache<K, V> permits TracedCach
     public void put(K key, V value, Duration timeToLive) {
         checkOpen();
         long started = statistics.start();
-        Expiry ttl = life(timeToLive);
+        Expiry ttl = toExpiry(timeToLive);
         count(events.awaitingListeners(key, () -> writes.put(key, value, ttl)), started);
     }
 
@@ -585,11 +585,11 @@ public sealed class ConcordCache<K, V> implements Cache<K, V> permits TracedCach
      */
     public boolean touch(K key, Duration timeToLive) {
         checkOpen();
-        Expiry ttl = life(timeToLive);
+        Expiry ttl = toExpiry(timeToLive);
         return events.awaitingListeners(key, () -> writes.touch(key, ttl)).applied();
     }
 
-    private static Expiry life(Duration timeToLive) {
+    private static Expiry toExpiry(Duration timeToLive) {
         if (timeToLive.isNegative()) {
             throw new IllegalArgumentException("a time to live must not be negative: " + timeToLive);
         }
@@ -639,19 +639,19 @@ public sealed class ConcordCache<K, V> implements Cache<K, V> permits TracedCach
     public boolean replace(K key, long version, V value) {
         checkOpen();
         long started = statistics.start();
-        Written written = events.awaitingListeners(key, () -> writes.replace(key, version, value));
+        WriteResult written = events.awaitingListeners(key, () -> writes.replace(key, version, value));
         count(written, started);
         return written.applied();
     }
 
     /** Runs {@link #get} on a thread of the cache manager. The stage completes with null if there is no value. */
     public CompletionStage<@Nullable V> getAsync(K key) {
-        return later(() -> get(key));
+        return runAsync(() -> get(key));
     }
 
     /** Runs {@link #put(Object, Object)} on a thread of the cache manager. */
     public CompletionStage<Void> putAsync(K key, V value) {
-        return later(() -> {
+        return runAsync(() -> {
                     put(key, value);
                     return true;
                 })
@@ -660,15 +660,15 @@ public sealed class ConcordCache<K, V> implements Cache<K, V> permits TracedCach
 
     /** Runs {@link #remove(Object)} on a thread of the cache manager. */
     public CompletionStage<Boolean> removeAsync(K key) {
-        return later(() -> remove(key));
+        return runAsync(() -> remove(key));
     }
 
-    private <T extends @Nullable Object> CompletionStage<T> later(Supplier<T> call) {
+    private <T extends @Nullable Object> CompletionStage<T> runAsync(Supplier<T> call) {
         open.checkOpen();
         try {
             return CompletableFuture.supplyAsync(call, executor());
         } catch (RejectedExecutionException e) {
-            throw closing(e);
+            throw managerClosed(e);
         }
     }
 

@@ -1,7 +1,7 @@
 package io.concordcache.jcache;
 
 import io.concordcache.jcache.management.CacheBeans;
-import io.concordcache.jcache.operation.ExpiryDecisions;
+import io.concordcache.jcache.operation.ExpiryEvaluator;
 import io.concordcache.jcache.operation.Failures;
 import io.concordcache.jcache.operation.UserObjectFactory;
 import io.concordcache.raft.config.CacheNames;
@@ -14,7 +14,7 @@ import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.CacheInfo;
 import io.concordcache.raft.log.DaemonThreads;
 import io.concordcache.raft.log.Log;
-import io.concordcache.raft.node.Nodes;
+import io.concordcache.raft.node.NodeRegistry;
 import io.concordcache.raft.store.CacheProperty;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.ClusterAdmin;
@@ -92,7 +92,7 @@ public final class ConcordCacheManager implements CacheManager, StoreHolder, Set
         this.pendingStore = opening;
         this.executor = newExecutor();
         this.cleanup = new ManagerCleanup(opening, executor, uri.toString());
-        CacheBeans.whenForgotten(this, cleanup::forgotten);
+        CacheBeans.registerCleanup(this, cleanup::closeAbandoned);
     }
 
     /** Creates the on-demand thread pool for listeners, {@code loadAll} and asynchronous calls. */
@@ -124,7 +124,7 @@ public final class ConcordCacheManager implements CacheManager, StoreHolder, Set
         return node().store();
     }
 
-    Nodes.Node node() {
+    NodeRegistry.Node node() {
         return pendingStore.node();
     }
 
@@ -137,15 +137,15 @@ public final class ConcordCacheManager implements CacheManager, StoreHolder, Set
      * transaction. Does not block or send a message.
      */
     public LoadMark mark() {
-        Nodes.Node open = pendingStore.nodeNow();
+        NodeRegistry.Node open = pendingStore.nodeIfOpen();
         return new LoadMark(open == null ? null : open.store());
     }
 
-    private DefinitionPoller watch() {
-        return watch(node());
+    private DefinitionPoller poller() {
+        return poller(node());
     }
 
-    private static DefinitionPoller watch(Nodes.Node node) {
+    private static DefinitionPoller poller(NodeRegistry.Node node) {
         return node.shared(DefinitionPoller.class, () -> new DefinitionPoller(node.store()));
     }
 
@@ -164,7 +164,7 @@ public final class ConcordCacheManager implements CacheManager, StoreHolder, Set
      */
     @Override
     public URI getURI() {
-        return ManagerUri.forNames(uri);
+        return ManagerUri.encode(uri);
     }
 
     @Override
@@ -242,7 +242,7 @@ public final class ConcordCacheManager implements CacheManager, StoreHolder, Set
             CacheSettings cacheSettings = settings.cacheSettings(cacheName);
             Marshalling.requireLibraries(cacheName, cacheSettings);
             ConcordConfiguration<K, V> byCode = ConcordConfiguration.of(configuration);
-            ConcordConfiguration<K, V> complete = complete(byCode, cacheSettings);
+            ConcordConfiguration<K, V> complete = withTtlFromSettings(byCode, cacheSettings);
             Type[] genericTypes = ConcordConfiguration.genericTypes(configuration);
             if (genericTypes.length == 2) {
                 declareValueType(cacheName, genericTypes[1]);
@@ -251,20 +251,20 @@ public final class ConcordCacheManager implements CacheManager, StoreHolder, Set
                 UserObjects<K, V> objects = UserObjects.of(complete, factory);
                 DefinitionRequest request = DefinitionTranslator.request(
                         cacheName, complete, !byCode.isEternal(), objects.expiry(), settings);
-                CacheCreator creation = new CacheCreator(node().store(), watch());
-                CacheInfo info = inStore(cacheName, () -> creation.create(request));
+                CacheCreator creation = new CacheCreator(node().store(), poller());
+                CacheInfo info = translatingFailures(cacheName, () -> creation.create(request));
                 ConcordCache<K, V> cache = cache(info, complete, objects);
-                opened(cache.open(), info);
+                register(cache.open(), info);
                 factory.done();
                 return cache;
             }
         }
     }
 
-    private void opened(OpenCache<?, ?> cache, CacheInfo info) {
-        DefinitionPoller poller = watch();
-        poller.sees(info);
-        cache.follow(info);
+    private void register(OpenCache<?, ?> cache, CacheInfo info) {
+        DefinitionPoller poller = poller();
+        poller.recordBaseline(info);
+        cache.applyDefinition(info);
         caches.put(info.definition().name(), cache);
         poller.add(this);
     }
@@ -298,16 +298,16 @@ public final class ConcordCacheManager implements CacheManager, StoreHolder, Set
     }
 
     /** Adds the TTL from the settings if the configuration specifies no expiry. */
-    private static <K, V> ConcordConfiguration<K, V> complete(
+    private static <K, V> ConcordConfiguration<K, V> withTtlFromSettings(
             ConcordConfiguration<K, V> configuration, CacheSettings cacheSettings) {
         java.time.Duration time = cacheSettings.timeToLive();
         return time == null || !configuration.isEternal()
                 ? configuration
-                : configuration.expiring(
+                : configuration.withExpiryPolicy(
                         ModifiedExpiryPolicy.factoryOf(new Duration(TimeUnit.MILLISECONDS, time.toMillis())));
     }
 
-    private <T extends @Nullable Object> T inStore(String cacheName, Supplier<T> call) {
+    private <T extends @Nullable Object> T translatingFailures(String cacheName, Supplier<T> call) {
         try {
             return call.get();
         } catch (StoreException e) {
@@ -360,7 +360,7 @@ public final class ConcordCacheManager implements CacheManager, StoreHolder, Set
     private @Nullable CacheInfo applySettings(String cacheName) {
         return cacheName.isEmpty()
                 ? null
-                : new CacheCreator(node().store(), watch()).open(DefinitionTranslator.request(cacheName, settings));
+                : new CacheCreator(node().store(), poller()).open(DefinitionTranslator.request(cacheName, settings));
     }
 
     /** Returns the open cache, opening it if it exists in the store; null if it does not exist. */
@@ -375,12 +375,12 @@ public final class ConcordCacheManager implements CacheManager, StoreHolder, Set
             if (still != null) {
                 return still.facade;
             }
-            CacheInfo info = inStore(cacheName, () -> lookup.apply(cacheName));
+            CacheInfo info = translatingFailures(cacheName, () -> lookup.apply(cacheName));
             if (info == null) {
                 return null;
             }
             ConcordCache<?, ?> cache = cache(info);
-            opened(cache.open(), info);
+            register(cache.open(), info);
             return cache;
         }
     }
@@ -390,7 +390,7 @@ public final class ConcordCacheManager implements CacheManager, StoreHolder, Set
         String name = definition.name();
         if (!DefinitionTranslator.isByRule(definition)) {
             throw new CacheException(
-                    "the cache '" + name + "' expires its entries " + DefinitionTranslator.life(definition)
+                    "the cache '" + name + "' expires its entries " + DefinitionTranslator.expiryAttribute(definition)
                             + ", which getCache cannot instantiate; call createCache with the cache's configuration");
         }
         String integration = definition.attributes().get(CacheProperty.CREATED_WITH);
@@ -413,11 +413,11 @@ public final class ConcordCacheManager implements CacheManager, StoreHolder, Set
     private <K, V> ConcordCache<K, V> cache(CacheInfo info, Class<K> keyType, Class<V> valueType, ExpiryPolicy policy) {
         ConcordConfiguration<K, V> configuration = ConcordConfiguration.of(
                         new MutableConfiguration<K, V>().setTypes(keyType, valueType))
-                .expiring(new FactoryBuilder.SingletonFactory<>(policy));
+                .withExpiryPolicy(new FactoryBuilder.SingletonFactory<>(policy));
         return cache(
                 info,
                 configuration,
-                UserObjects.of(ExpiryDecisions.of(info.definition().expiry(), policy)));
+                UserObjects.of(ExpiryEvaluator.of(info.definition().expiry(), policy)));
     }
 
     private <K, V> ConcordCache<K, V> cache(
@@ -454,9 +454,9 @@ public final class ConcordCacheManager implements CacheManager, StoreHolder, Set
             opened.close();
         }
         CacheStore store = node().store();
-        CacheInfo info = inStore(cacheName, () -> store.cache(cacheName));
+        CacheInfo info = translatingFailures(cacheName, () -> store.cache(cacheName));
         if (info != null) {
-            var unused = inStore(cacheName, () -> Definitions.destroy(store, info));
+            var unused = translatingFailures(cacheName, () -> Definitions.destroy(store, info));
         }
     }
 
@@ -493,7 +493,7 @@ public final class ConcordCacheManager implements CacheManager, StoreHolder, Set
         }
     }
 
-    void released(OpenCache<?, ?> cache) {
+    void unregister(OpenCache<?, ?> cache) {
         caches.remove(cache.facade.getName(), cache);
     }
 
@@ -505,12 +505,12 @@ public final class ConcordCacheManager implements CacheManager, StoreHolder, Set
         }
         deferred.close();
         caches.values().forEach(OpenCache::close);
-        Nodes.Node open = pendingStore.nodeNow();
+        NodeRegistry.Node open = pendingStore.nodeIfOpen();
         if (open != null) {
-            watch(open).remove(this);
+            poller(open).remove(this);
         }
-        provider.released(this);
-        cleanup.end();
+        provider.unregister(this);
+        cleanup.close();
     }
 
     @Override
@@ -538,7 +538,7 @@ public final class ConcordCacheManager implements CacheManager, StoreHolder, Set
         }
         if (type.equals(ClusterAdmin.class)) {
             checkOpen();
-            return inStore("", () -> type.cast(node().store().admin()));
+            return translatingFailures("", () -> type.cast(node().store().admin()));
         }
         throw new IllegalArgumentException("cannot unwrap a Concord cache manager to " + type.getName());
     }

@@ -4,7 +4,7 @@ import io.concordcache.raft.config.ConcordSettings;
 import io.concordcache.raft.config.ConfigurationException;
 import io.concordcache.raft.config.ManagerUri;
 import io.concordcache.raft.config.SettingsLoader;
-import io.concordcache.raft.node.Nodes;
+import io.concordcache.raft.node.NodeRegistry;
 import io.concordcache.raft.settings.StoreSettings;
 import io.concordcache.raft.store.StartException;
 import java.lang.ref.Reference;
@@ -39,7 +39,7 @@ public final class ConcordCachingProvider implements CachingProvider {
     private final List<Map<URI, ConcordCacheManager>> held = new ArrayList<>();
 
     /** The class loader of the application that created this provider. */
-    private final Reference<ClassLoader> application = new WeakReference<>(application());
+    private final Reference<ClassLoader> application = new WeakReference<>(applicationClassLoader());
 
     /**
      * Held while a manager starts. There is one per class loader and URI, because members that wait for each other may
@@ -78,11 +78,11 @@ public final class ConcordCachingProvider implements CachingProvider {
     public static ConcordCacheManager opening(ConcordSettings settings, ClassLoader loader) {
         ConcordCachingProvider own = new ConcordCachingProvider();
         URI uri = own.getDefaultURI();
-        Object owner = Nodes.canBeOwn(settings.node()) ? own : settings.node();
-        PendingStore store = new PendingStore(() -> Nodes.open(uri, owner, settings.node()));
+        Object owner = NodeRegistry.canBePrivate(settings.node()) ? own : settings.node();
+        PendingStore store = new PendingStore(() -> NodeRegistry.open(uri, owner, settings.node()));
         ConcordCacheManager manager = new ConcordCacheManager(own, uri, loader, new Properties(), settings, store);
         synchronized (own) {
-            own.ofLoader(loader).put(uri, manager);
+            own.managersOf(loader).put(uri, manager);
         }
         return manager;
     }
@@ -91,7 +91,7 @@ public final class ConcordCachingProvider implements CachingProvider {
      * Returns the context class loader if it sees this library, which an application server may share among its
      * applications.
      */
-    private static ClassLoader application() {
+    private static ClassLoader applicationClassLoader() {
         ClassLoader own = ConcordCachingProvider.class.getClassLoader();
         ClassLoader context = Thread.currentThread().getContextClassLoader();
         try {
@@ -126,7 +126,7 @@ public final class ConcordCachingProvider implements CachingProvider {
     @Override
     public CacheManager getCacheManager(
             @Nullable URI uri, @Nullable ClassLoader loader, @Nullable Properties properties) {
-        URI key = uri == null ? getDefaultURI() : ManagerUri.given(uri);
+        URI key = uri == null ? getDefaultURI() : ManagerUri.decode(uri);
         ClassLoader effective = loader == null ? getDefaultClassLoader() : loader;
         synchronized (startLock(key, effective)) {
             ConcordCacheManager open = open(key, effective);
@@ -134,9 +134,9 @@ public final class ConcordCachingProvider implements CachingProvider {
                 return open;
             }
             Properties copy = SettingsLoader.copyOf(properties);
-            ConcordCacheManager manager = started(key, effective, copy);
+            ConcordCacheManager manager = startManager(key, effective, copy);
             synchronized (this) {
-                ofLoader(effective).put(key, manager);
+                managersOf(effective).put(key, manager);
             }
             return manager;
         }
@@ -148,7 +148,7 @@ public final class ConcordCachingProvider implements CachingProvider {
                 .computeIfAbsent(uri, unknown -> new Object());
     }
 
-    private ConcordCacheManager started(URI uri, ClassLoader loader, Properties properties) {
+    private ConcordCacheManager startManager(URI uri, ClassLoader loader, Properties properties) {
         ConcordSettings settings;
         try {
             settings = SettingsLoader.ofThisProcess().load(uri, loader, properties);
@@ -156,7 +156,7 @@ public final class ConcordCachingProvider implements CachingProvider {
             throw new CacheException(e.getMessage(), e);
         }
         try {
-            Nodes.Node node = Nodes.open(uri, ownerOfStore(uri, loader, settings.node()), settings.node());
+            NodeRegistry.Node node = NodeRegistry.open(uri, ownerOfStore(uri, loader, settings.node()), settings.node());
             return new ConcordCacheManager(this, uri, loader, properties, settings, new PendingStore(node));
         } catch (StartException e) {
             throw new CacheException(e.getMessage(), e);
@@ -170,26 +170,26 @@ public final class ConcordCachingProvider implements CachingProvider {
      */
     private static @Nullable Object ownerOfStore(URI uri, ClassLoader loader, StoreSettings settings) {
         return uri.equals(SettingsLoader.DEFAULT_URI)
-                        && Nodes.canBeOwn(settings)
-                        && !ClassLoaderAnchor.isAsLongAsOurs(loader)
-                ? Nodes.ownerOf(loader)
+                        && NodeRegistry.canBePrivate(settings)
+                        && !ClassLoaderAnchor.outlivesThisLibrary(loader)
+                ? NodeRegistry.ownerOf(loader)
                 : null;
     }
 
     private synchronized @Nullable ConcordCacheManager open(URI uri, ClassLoader loader) {
-        ConcordCacheManager manager = ofLoader(loader).get(uri);
+        ConcordCacheManager manager = managersOf(loader).get(uri);
         return manager == null || manager.isClosed() ? null : manager;
     }
 
     /** Guarded by this. */
-    private Map<URI, ConcordCacheManager> ofLoader(ClassLoader loader) {
+    private Map<URI, ConcordCacheManager> managersOf(ClassLoader loader) {
         Reference<Map<URI, ConcordCacheManager>> reference = managers.get(loader);
         Map<URI, ConcordCacheManager> known = reference == null ? null : reference.get();
         if (known != null) {
             return known;
         }
         Map<URI, ConcordCacheManager> made = new HashMap<>();
-        if (ClassLoaderAnchor.isAsLongAsOurs(loader)) {
+        if (ClassLoaderAnchor.outlivesThisLibrary(loader)) {
             held.add(made);
         } else {
             ClassLoaderAnchor.keep(loader, made);
@@ -234,7 +234,7 @@ public final class ConcordCachingProvider implements CachingProvider {
     public void close(ClassLoader loader) {
         List<ConcordCacheManager> closing = new ArrayList<>();
         synchronized (this) {
-            Map<URI, ConcordCacheManager> ofLoader = ofLoader(loader);
+            Map<URI, ConcordCacheManager> ofLoader = managersOf(loader);
             closing.addAll(ofLoader.values());
             ofLoader.clear();
         }
@@ -245,7 +245,7 @@ public final class ConcordCachingProvider implements CachingProvider {
     public void close(URI uri, ClassLoader loader) {
         List<ConcordCacheManager> closing = new ArrayList<>();
         synchronized (this) {
-            ConcordCacheManager manager = ofLoader(loader).remove(ManagerUri.given(uri));
+            ConcordCacheManager manager = managersOf(loader).remove(ManagerUri.decode(uri));
             if (manager != null) {
                 closing.add(manager);
             }
@@ -258,8 +258,8 @@ public final class ConcordCachingProvider implements CachingProvider {
     }
 
     /** Removes a closed manager. */
-    synchronized void released(ConcordCacheManager manager) {
-        ofLoader(manager.getClassLoader()).values().remove(manager);
+    synchronized void unregister(ConcordCacheManager manager) {
+        managersOf(manager.getClassLoader()).values().remove(manager);
     }
 
     @Override

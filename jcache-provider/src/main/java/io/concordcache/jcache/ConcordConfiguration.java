@@ -98,7 +98,7 @@ public final class ConcordConfiguration<K, V> implements CompleteConfiguration<K
     }
 
     /** Returns a copy with the options that can change while a cache is open. */
-    ConcordConfiguration<K, V> now(
+    ConcordConfiguration<K, V> withRuntimeState(
             boolean statistics, boolean management, List<CacheEntryListenerConfiguration<K, V>> listeners) {
         MutableConfiguration<K, V> changed = new MutableConfiguration<>(standard)
                 .setStatisticsEnabled(statistics)
@@ -112,7 +112,7 @@ public final class ConcordConfiguration<K, V> implements CompleteConfiguration<K
     }
 
     /** Returns a copy with another expiry policy. */
-    ConcordConfiguration<K, V> expiring(Factory<? extends ExpiryPolicy> policy) {
+    ConcordConfiguration<K, V> withExpiryPolicy(Factory<? extends ExpiryPolicy> policy) {
         return new ConcordConfiguration<>(
                 new MutableConfiguration<>(standard).setExpiryPolicyFactory(policy),
                 maxEntries,

@@ -4,7 +4,7 @@ import io.concordcache.raft.core.Amendment;
 import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.CacheInfo;
 import io.concordcache.raft.log.Log;
-import io.concordcache.raft.node.Detached;
+import io.concordcache.raft.node.DetachedContext;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.Definitions;
 import io.concordcache.raft.store.StoreException;
@@ -43,14 +43,14 @@ final class DefinitionPoller {
     }
 
     /** Records the definition of a cache that is about to be opened or changed, as the baseline for logging changes. */
-    synchronized void sees(CacheInfo cache) {
+    synchronized void recordBaseline(CacheInfo cache) {
         known.putIfAbsent(cache.id(), cache.definition());
     }
 
     synchronized void add(ConcordCacheManager manager) {
         managers.add(manager);
         if (thread == null) {
-            thread = Detached.thread("concord-definitions", this::lookOn);
+            thread = DetachedContext.thread("concord-definitions", this::pollLoop);
             thread.start();
         }
     }
@@ -62,14 +62,14 @@ final class DefinitionPoller {
         }
     }
 
-    private void lookOn() {
-        while (isWanted()) {
+    private void pollLoop() {
+        while (shouldContinue()) {
             LockSupport.parkNanos(POLL_INTERVAL_NANOS);
-            look();
+            poll();
         }
     }
 
-    private synchronized boolean isWanted() {
+    private synchronized boolean shouldContinue() {
         if (managers.isEmpty()) {
             thread = null;
             return false;
@@ -78,15 +78,15 @@ final class DefinitionPoller {
     }
 
     /** Polls now. If the store does not respond, the next poll catches up. */
-    void look() {
+    void poll() {
         try {
-            lookOnce();
+            pollOnce();
         } catch (StoreException e) {
             LOG.debug("the definitions of the caches cannot be read now", e);
         }
     }
 
-    private void lookOnce() {
+    private void pollOnce() {
         List<OpenCache<?, ?>> open = new ArrayList<>(); // collected first: the response may lack caches opened later
         synchronized (this) {
             managers.forEach(manager -> open.addAll(manager.openCaches()));
@@ -95,13 +95,13 @@ final class DefinitionPoller {
             return;
         }
         List<CacheInfo> all = store.caches();
-        tell(all);
+        logChanges(all);
         for (OpenCache<?, ?> cache : open) {
-            cache.follow(all.stream().filter(cache::is).findFirst().orElse(null));
+            cache.applyDefinition(all.stream().filter(cache::matches).findFirst().orElse(null));
         }
     }
 
-    private synchronized void tell(List<CacheInfo> all) {
+    private synchronized void logChanges(List<CacheInfo> all) {
         known.keySet().retainAll(all.stream().map(CacheInfo::id).collect(Collectors.toSet()));
         for (CacheInfo info : all) {
             CacheDefinition now = info.definition();

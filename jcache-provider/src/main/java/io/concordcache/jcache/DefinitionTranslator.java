@@ -1,6 +1,6 @@
 package io.concordcache.jcache;
 
-import io.concordcache.jcache.operation.ExpiryDecisions;
+import io.concordcache.jcache.operation.ExpiryEvaluator;
 import io.concordcache.jcache.operation.LegacyKeyResolver;
 import io.concordcache.raft.config.CacheResolver;
 import io.concordcache.raft.config.CacheResolver.Source;
@@ -33,12 +33,12 @@ final class DefinitionTranslator {
             String cacheName,
             ConcordConfiguration<?, ?> configuration,
             boolean expiresByCode,
-            ExpiryDecisions expiry,
+            ExpiryEvaluator expiry,
             ConcordSettings settings) {
         TreeMap<String, String> attributes = new TreeMap<>();
         attributes.put(KEY_TYPE, configuration.getKeyType().getName());
         attributes.put(VALUE_TYPE, configuration.getValueType().getName());
-        attributes.put(EXPIRY, expiry.isAsked() ? BY_POLICY + policy(expiry) : BY_RULE);
+        attributes.put(EXPIRY, expiry.isEvaluatedLocally() ? BY_POLICY + policy(expiry) : BY_RULE);
         if (configuration.isReadThrough() || configuration.isWriteThrough()) {
             String writes = configuration.isReadThrough() ? "read-through and write-through" : "write-through";
             attributes.put(CacheProperty.CREATED_WITH, configuration.isWriteThrough() ? writes : "read-through");
@@ -77,7 +77,7 @@ final class DefinitionTranslator {
     }
 
     /** @throws CacheException if the existing cache has different types, which cannot be changed */
-    static void refuseOtherTypes(CacheDefinition existing, CacheDefinition definition) {
+    static void requireSameTypes(CacheDefinition existing, CacheDefinition definition) {
         StringBuilder differences = new StringBuilder();
         for (String type : List.of(KEY_TYPE, VALUE_TYPE)) {
             String has = existing.attributes().getOrDefault(type, "not set");
@@ -98,7 +98,7 @@ final class DefinitionTranslator {
         }
     }
 
-    private static String policy(ExpiryDecisions expiry) {
+    private static String policy(ExpiryEvaluator expiry) {
         return expiry.policy().object().getClass().getName();
     }
 
@@ -111,7 +111,7 @@ final class DefinitionTranslator {
     }
 
     /** Returns the expiry attribute of a definition. */
-    static String life(CacheDefinition definition) {
+    static String expiryAttribute(CacheDefinition definition) {
         return definition.attributes().getOrDefault(EXPIRY, BY_RULE);
     }
 
@@ -119,15 +119,15 @@ final class DefinitionTranslator {
      * Applies the expiry of a changed definition to an open cache. Returns false if it names a policy that this node
      * lacks.
      */
-    static boolean follow(ExpiryDecisions expiry, CacheDefinition now) {
+    static boolean applyExpiry(ExpiryEvaluator expiry, CacheDefinition now) {
         if (isByRule(now)) {
             ExpiryRule rule = now.expiry();
             boolean isFirst = !Amendment.isIn(now) && expiry.isStandard() && rule.equals(expiry.rule());
-            expiry.follow(isFirst ? null : rule);
+            expiry.overrideWith(isFirst ? null : rule);
             return true;
         }
-        if (life(now).equals(BY_POLICY + policy(expiry))) {
-            expiry.follow(null);
+        if (expiryAttribute(now).equals(BY_POLICY + policy(expiry))) {
+            expiry.overrideWith(null);
             return true;
         }
         return false;

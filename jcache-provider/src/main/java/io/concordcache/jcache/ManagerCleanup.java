@@ -1,7 +1,7 @@
 package io.concordcache.jcache;
 
 import io.concordcache.raft.log.Log;
-import io.concordcache.raft.node.Detached;
+import io.concordcache.raft.node.DetachedContext;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
@@ -23,18 +23,18 @@ final class ManagerCleanup {
         this.uri = uri;
     }
 
-    void end() {
+    void close() {
         if (ended.compareAndSet(false, true)) {
             executor.shutdown();
-            store.end();
+            store.close();
         }
     }
 
     /** Called when the manager has been garbage collected. */
-    void forgotten() {
+    void closeAbandoned() {
         if (!ended.get()) {
             LOG.warn("a cache manager of {} was never closed; closing it now because its application was unloaded", uri);
-            Detached.thread("concord-forgotten", this::end).start();
+            DetachedContext.thread("concord-forgotten", this::close).start();
         }
     }
 }

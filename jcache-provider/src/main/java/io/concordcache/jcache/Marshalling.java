@@ -1,6 +1,6 @@
 package io.concordcache.jcache;
 
-import io.concordcache.jcache.operation.Binding;
+import io.concordcache.jcache.operation.EntryCodec;
 import io.concordcache.raft.config.CacheSettings;
 import io.concordcache.raft.config.ConcordSettings;
 import io.concordcache.raft.log.Log;
@@ -29,7 +29,7 @@ final class Marshalling {
     private Marshalling() {}
 
     /** @throws CacheException if a library that the settings need is missing */
-    static <K, V> Binding<K, V> binding(
+    static <K, V> EntryCodec<K, V> binding(
             String cacheName, ConcordConfiguration<K, V> configuration, ConcordCacheManager manager) {
         ConcordSettings settings = manager.settings();
         CacheSettings cacheSettings = settings.cacheSettings(cacheName);
@@ -52,7 +52,7 @@ final class Marshalling {
         } else if (cacheSettings.marshaller() != ValueFormat.JAVA) {
             LOG.warn("Cache '{}' has a valueMarshaller, so the setting marshaller does not apply to it", cacheName);
         }
-        return new Binding<>(
+        return new EntryCodec<>(
                 cacheName,
                 configuration.getKeyType(),
                 configuration.getValueType(),

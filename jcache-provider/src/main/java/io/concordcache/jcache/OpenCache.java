@@ -2,12 +2,12 @@ package io.concordcache.jcache;
 
 import io.concordcache.jcache.event.EventBacklogs;
 import io.concordcache.jcache.event.EventDispatcher;
-import io.concordcache.jcache.event.Registration;
+import io.concordcache.jcache.event.ListenerRegistration;
 import io.concordcache.jcache.management.CacheBeans;
 import io.concordcache.jcache.management.CacheStatistics;
-import io.concordcache.jcache.operation.Binding;
+import io.concordcache.jcache.operation.EntryCodec;
 import io.concordcache.jcache.operation.CacheClient;
-import io.concordcache.jcache.operation.ExpiryDecisions;
+import io.concordcache.jcache.operation.ExpiryEvaluator;
 import io.concordcache.jcache.operation.Failures;
 import io.concordcache.jcache.operation.KeyLocks;
 import io.concordcache.jcache.operation.LoadPath;
@@ -48,7 +48,7 @@ final class OpenCache<K, V> {
 
     final ConcordCache<K, V> facade;
     final CacheClient client;
-    final Binding<K, V> binding;
+    final EntryCodec<K, V> binding;
     final ReadPath<K, V> reads;
     final LoadPath<K, V> loads;
 
@@ -67,7 +67,7 @@ final class OpenCache<K, V> {
     private final String name;
     private final ConcordConfiguration<K, V> configuration;
     private final StoreView store;
-    private final ExpiryDecisions expiry;
+    private final ExpiryEvaluator expiry;
     private final LoaderAndWriter<K, V> loaderAndWriter;
     private final @Nullable NearCache<K, V> near;
     private final CacheBeans beans;
@@ -121,15 +121,15 @@ final class OpenCache<K, V> {
         EventBacklogs backlogs = manager.node().shared(EventBacklogs.class, () -> new EventBacklogs(store.memory()));
         events = new EventDispatcher<>(facade, store, cacheId, binding, manager.executor(), backlogs);
         registerAll(objects.listeners());
-        evictions = subscribe(cacheId, new Counting());
-        use = store.countUse(name, this::use);
+        evictions = subscribe(cacheId, new EvictionCounter());
+        use = store.countUse(name, this::accessStats);
         beans = new CacheBeans(manager.getURI(), name);
         enableStatistics(orElse(settings.statistics(), configuration.isStatisticsEnabled()));
         enableManagement(orElse(settings.management(), configuration.isManagementEnabled()));
     }
 
     /** Registers all listeners or none: if one fails, the cache is not opened. */
-    private void registerAll(List<Registration<K, V>> listeners) {
+    private void registerAll(List<ListenerRegistration<K, V>> listeners) {
         boolean done = false;
         try {
             listeners.forEach(events::register);
@@ -160,7 +160,7 @@ final class OpenCache<K, V> {
     }
 
     /** Counts evictions, and closes the cache when another node destroys it. */
-    private final class Counting implements ChangeListener {
+    private final class EvictionCounter implements ChangeListener {
         @Override
         public void changed(Change change) {
             if (change.kind() == Change.Kind.DESTROYED) {
@@ -183,7 +183,7 @@ final class OpenCache<K, V> {
         }
     }
 
-    private CacheUse use() {
+    private CacheUse accessStats() {
         return new CacheUse(
                 statistics.hits(),
                 statistics.misses(),
@@ -199,22 +199,22 @@ final class OpenCache<K, V> {
 
     void enableStatistics(boolean on) {
         statistics.enable(on);
-        beans.showStatistics(on, statistics);
+        beans.setStatisticsRegistered(on, statistics);
     }
 
     void enableManagement(boolean on) {
         managed = on;
-        beans.showConfiguration(on, this::configuration);
+        beans.setConfigurationRegistered(on, this::configuration);
     }
 
     /** Returns the configuration with the current statistics and management flags and listeners. */
     ConcordConfiguration<K, V> configuration() {
-        return configuration.now(statistics.isEnabled(), managed, events.configurations());
+        return configuration.withRuntimeState(statistics.isEnabled(), managed, events.configurations());
     }
 
     /** Returns whether {@code info} describes this cache, rather than a later cache of the same name. */
-    boolean is(@Nullable CacheInfo info) {
-        return store.is(info);
+    boolean matches(@Nullable CacheInfo info) {
+        return store.matches(info);
     }
 
     /** Returns whether the cache is closed, or destroyed as far as its read level can detect. */
@@ -232,16 +232,16 @@ final class OpenCache<K, V> {
      *
      * @param now null if the store does not list the cache
      */
-    void follow(@Nullable CacheInfo now) {
+    void applyDefinition(@Nullable CacheInfo now) {
         if (now == null) {
             if (isDestroyed()) {
                 closeSoon();
             }
-        } else if (store.updateDefinition(now.definition()) && !DefinitionTranslator.follow(expiry, now.definition())) {
+        } else if (store.updateDefinition(now.definition()) && !DefinitionTranslator.applyExpiry(expiry, now.definition())) {
             LOG.warn(
                     "the entries of cache '{}' expire {} now, but this node lacks that policy; its writes keep the previous expiry",
                     name,
-                    DefinitionTranslator.life(now.definition()));
+                    DefinitionTranslator.expiryAttribute(now.definition()));
         }
     }
 
@@ -262,15 +262,15 @@ final class OpenCache<K, V> {
         if (!closed.compareAndSet(false, true)) {
             return;
         }
-        manager.released(this);
+        manager.unregister(this);
         evictions.close();
         use.close();
         client.close();
         if (near != null) {
             near.close();
         }
-        beans.hideAll();
-        closeAll(Stream.of(loaderAndWriter.parts(), events.close().stream(), Stream.of(expiry.policy()))
+        beans.unregisterAll();
+        closeAll(Stream.of(loaderAndWriter.userObjects(), events.close().stream(), Stream.of(expiry.policy()))
                 .<UserObject<?>>flatMap(parts -> parts)
                 .iterator());
     }

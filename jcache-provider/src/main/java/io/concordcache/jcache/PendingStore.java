@@ -1,6 +1,6 @@
 package io.concordcache.jcache;
 
-import io.concordcache.raft.node.Nodes;
+import io.concordcache.raft.node.NodeRegistry;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Supplier;
@@ -9,23 +9,23 @@ import org.jspecify.annotations.Nullable;
 
 /** A manager's store, which may still be opening on a background thread. Thread-safe. */
 final class PendingStore {
-    private final CompletableFuture<Nodes.Node> node = new CompletableFuture<>();
+    private final CompletableFuture<NodeRegistry.Node> node = new CompletableFuture<>();
     private final @Nullable Thread thread;
 
     /** Wraps a store that is already open. */
-    PendingStore(Nodes.Node open) {
+    PendingStore(NodeRegistry.Node open) {
         node.complete(open);
         thread = null;
     }
 
     /** Starts opening the store. */
-    PendingStore(Supplier<Nodes.Node> opener) {
+    PendingStore(Supplier<NodeRegistry.Node> opener) {
         thread = new Thread(() -> open(opener), "concord-start");
         thread.setDaemon(true);
         thread.start();
     }
 
-    private void open(Supplier<Nodes.Node> opener) {
+    private void open(Supplier<NodeRegistry.Node> opener) {
         try {
             node.complete(opener.get());
         } catch (RuntimeException | Error e) {
@@ -38,7 +38,7 @@ final class PendingStore {
      *
      * @throws CacheException if it failed to open
      */
-    Nodes.Node node() {
+    NodeRegistry.Node node() {
         try {
             return node.join();
         } catch (CompletionException e) {
@@ -48,16 +48,16 @@ final class PendingStore {
     }
 
     /** Returns null while the store is opening, or if it failed to open. */
-    Nodes.@Nullable Node nodeNow() {
+    NodeRegistry.@Nullable Node nodeIfOpen() {
         return node.isCompletedExceptionally() ? null : node.getNow(null);
     }
 
     /** Releases the store. One that is still opening stops waiting for other members. */
-    void end() {
+    void close() {
         if (thread != null && !node.isDone()) {
             thread.interrupt();
         }
-        var unused = node.thenAccept(Nodes.Node::close)
+        var unused = node.thenAccept(NodeRegistry.Node::close)
                 .exceptionally(failure -> null) // already reported to the callers that needed the store
                 .join();
     }

@@ -46,12 +46,12 @@ final class RulePolicy implements ExpiryPolicy, Serializable {
                         new ModifiedExpiryPolicy(time),
                         new TouchedExpiryPolicy(time))
                 .stream()
-                .filter(shown::saysTheSameAs)
+                .filter(shown::isEquivalentTo)
                 .findFirst()
                 .orElse(shown);
     }
 
-    private boolean saysTheSameAs(ExpiryPolicy other) {
+    private boolean isEquivalentTo(ExpiryPolicy other) {
         return Objects.equals(onCreation, other.getExpiryForCreation())
                 && Objects.equals(onAccess, other.getExpiryForAccess())
                 && Objects.equals(onUpdate, other.getExpiryForUpdate());
@@ -83,7 +83,7 @@ final class RulePolicy implements ExpiryPolicy, Serializable {
 
     @Override
     public boolean equals(@Nullable Object other) {
-        return other instanceof RulePolicy that && saysTheSameAs(that);
+        return other instanceof RulePolicy that && isEquivalentTo(that);
     }
 
     @Override

@@ -52,7 +52,7 @@ final class StoreView implements CacheStore {
     }
 
     /** Returns whether {@code info} describes this cache, rather than a later cache of the same name. */
-    boolean is(@Nullable CacheInfo info) {
+    boolean matches(@Nullable CacheInfo info) {
         return info != null && info.id() == recreator.id();
     }
 

@@ -62,8 +62,8 @@ final class TracedCache<K, V> extends ConcordCache<K, V> {
     }
 
     @Override
-    void counted(int hits, int misses, long started) {
-        super.counted(hits, misses, started);
+    void recordReads(int hits, int misses, long started) {
+        super.recordReads(hits, misses, started);
         tracing.found(hits, misses);
     }
 

@@ -1,7 +1,7 @@
 package io.concordcache.jcache;
 
-import io.concordcache.jcache.event.Registration;
-import io.concordcache.jcache.operation.ExpiryDecisions;
+import io.concordcache.jcache.event.ListenerRegistration;
+import io.concordcache.jcache.operation.ExpiryEvaluator;
 import io.concordcache.jcache.operation.LoaderAndWriter;
 import io.concordcache.jcache.operation.UserObject;
 import io.concordcache.jcache.operation.UserObjectFactory;
@@ -16,26 +16,26 @@ import org.jspecify.annotations.Nullable;
 
 /** The user-supplied callbacks of a cache, instantiated before the cache is created. */
 record UserObjects<K, V>(
-        ExpiryDecisions expiry, LoaderAndWriter<K, V> loaderAndWriter, List<Registration<K, V>> listeners) {
+        ExpiryEvaluator expiry, LoaderAndWriter<K, V> loaderAndWriter, List<ListenerRegistration<K, V>> listeners) {
 
     /** Returns the callbacks of a cache that is opened without a configuration. */
-    static <K, V> UserObjects<K, V> of(ExpiryDecisions expiry) {
+    static <K, V> UserObjects<K, V> of(ExpiryEvaluator expiry) {
         return new UserObjects<>(expiry, new LoaderAndWriter<>(null, false, null, false), List.of());
     }
 
     /** @throws CacheException if a factory fails */
     static <K, V> UserObjects<K, V> of(ConcordConfiguration<K, V> configuration, UserObjectFactory factory) {
-        ExpiryDecisions expiry =
-                ExpiryDecisions.of(factory.make(configuration.getExpiryPolicyFactory(), "expiry policy"));
+        ExpiryEvaluator expiry =
+                ExpiryEvaluator.of(factory.create(configuration.getExpiryPolicyFactory(), "expiry policy"));
         Factory<CacheLoader<K, V>> loader = configuration.getCacheLoaderFactory();
         Factory<CacheWriter<? super K, ? super V>> writer = configuration.getCacheWriterFactory();
-        @Nullable UserObject<CacheLoader<K, V>> loading = loader == null ? null : factory.make(loader, "cache loader");
+        @Nullable UserObject<CacheLoader<K, V>> loading = loader == null ? null : factory.create(loader, "cache loader");
         @Nullable
         UserObject<CacheWriter<? super K, ? super V>> writing =
-                writer == null ? null : factory.make(writer, "cache writer");
-        List<Registration<K, V>> listeners = new ArrayList<>();
+                writer == null ? null : factory.create(writer, "cache writer");
+        List<ListenerRegistration<K, V>> listeners = new ArrayList<>();
         for (CacheEntryListenerConfiguration<K, V> each : configuration.getCacheEntryListenerConfigurations()) {
-            listeners.add(new Registration<>(each, factory));
+            listeners.add(new ListenerRegistration<>(each, factory));
         }
         return new UserObjects<>(
                 expiry,

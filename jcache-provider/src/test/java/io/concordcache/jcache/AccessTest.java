@@ -8,8 +8,8 @@ import io.concordcache.raft.member.MemberStore;
 import io.concordcache.raft.settings.ClusterSettings;
 import io.concordcache.raft.settings.MemberSettings;
 import io.concordcache.raft.store.Member;
-import io.concordcache.raft.tls.Authority;
-import io.concordcache.raft.tls.Security;
+import io.concordcache.raft.tls.TestCa;
+import io.concordcache.raft.tls.SecuritySettings;
 import io.concordcache.raft.tls.TlsSettings;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -37,7 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Applications that connect as clients with restricted roles. */
 @Timeout(120)
 class AccessTest {
-    private static final Authority AUTHORITY = new Authority("authority");
+    private static final TestCa AUTHORITY = new TestCa("authority");
 
     @TempDir
     private Path directory;
@@ -61,7 +61,7 @@ class AccessTest {
                         "certificate view read *"));
         server = MemberStore.start(MemberSettings.memory()
                 .with(new ClusterSettings(member, List.of(member), false))
-                .with(Security.of(AUTHORITY.write(directory.resolve("one"), AUTHORITY.issue("one", "127.0.0.1")))
+                .with(SecuritySettings.of(AUTHORITY.write(directory.resolve("one"), AUTHORITY.issue("one", "127.0.0.1")))
                         .withAccess(access)));
     }
 
@@ -80,7 +80,7 @@ class AccessTest {
     }
 
     @Test
-    void whoMayNotCreateACacheUsesTheOneThatIsThere() throws Exception {
+    void aClientWithoutCreatePermissionUsesAnExistingCache() throws Exception {
         MutableConfiguration<String, String> strings =
                 new MutableConfiguration<String, String>().setTypes(String.class, String.class);
         try (CacheManager app = manager("app");
@@ -110,7 +110,7 @@ class AccessTest {
     }
 
     @Test
-    void whoMayOnlyWriteWrites() throws Exception {
+    void aWriteOnlyClientCanWrite() throws Exception {
         MutableConfiguration<String, String> strings =
                 new MutableConfiguration<String, String>().setTypes(String.class, String.class);
         try (CacheManager admin = manager("admin");
@@ -142,7 +142,7 @@ class AccessTest {
     }
 
     @Test
-    void whoMayOnlyReadKeepsEntriesAliveByIt() throws Exception {
+    void aReadOnlyClientExtendsTheTtlOnAccess() throws Exception {
         Duration minute = new Duration(TimeUnit.MINUTES, 1);
         try (CacheManager admin = manager("admin");
                 CacheManager view = manager("view")) {

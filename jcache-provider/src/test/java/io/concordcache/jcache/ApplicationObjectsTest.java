@@ -216,7 +216,7 @@ class ApplicationObjectsTest {
 
     @ParameterizedTest
     @EnumSource
-    void allRefuseTheSameUntilItIsDeclared(RolesFixture.Role role) {
+    void allNodesRejectAClassUntilItIsDeclared(RolesFixture.Role role) {
         Cache<Object, Object> cache = cache(role);
         assertThatThrownBy(() -> cache.put("k", List.of(new Active())))
                 .isInstanceOf(CacheRejectedException.class)

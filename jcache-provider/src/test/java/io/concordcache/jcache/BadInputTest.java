@@ -122,7 +122,7 @@ class BadInputTest {
 
     /** After every test, member and client still respond and the entry is unchanged. */
     @AfterEach
-    void bothGoOn() {
+    void assertBothNodesStillWork() {
         assertThat(atMember.get("k")).isEqualTo("v");
         assertThat(atClient.get("k")).isEqualTo("v");
         atClient.put("after", 1);
@@ -440,7 +440,7 @@ class BadInputTest {
     }
 
     /** Records created entries. */
-    private static final class Heard implements CacheEntryCreatedListener<Object, Object> {
+    private static final class CreatedListener implements CacheEntryCreatedListener<Object, Object> {
         private final Queue<Object> keys = new ConcurrentLinkedQueue<>();
 
         @Override
@@ -468,8 +468,8 @@ class BadInputTest {
     @ParameterizedTest
     @EnumSource
     @DisplayName("Rows 18 to 20: listeners hear the rest, and the log is not flooded")
-    void listenersGoOn(At at) {
-        Heard heard = new Heard();
+    void listenersSurviveUnreadableEntries(At at) {
+        CreatedListener heard = new CreatedListener();
         cache(at)
                 .registerCacheEntryListener(new MutableCacheEntryListenerConfiguration<>(
                         new SingletonFactory<>(heard), null, false, false));

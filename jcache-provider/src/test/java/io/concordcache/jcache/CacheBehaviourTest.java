@@ -117,7 +117,7 @@ class CacheBehaviourTest extends JCacheFixture {
     }
 
     @Test
-    void aProcessorMayEnterOtherKeys() throws Exception {
+    void aProcessorMayAccessOtherKeys() throws Exception {
         Cache<String, Integer> cache = create(types());
         together(2, () -> {
             for (int i = 0; i < 20; i++) {
@@ -192,7 +192,7 @@ class CacheBehaviourTest extends JCacheFixture {
     // Listeners
 
     @Test
-    void eachChangeIsHeardOnceInOrder() throws Exception {
+    void eachChangeIsDeliveredOnceInOrder() throws Exception {
         Recorder synchronous = new Recorder();
         Recorder asynchronous = new Recorder();
         Cache<String, Integer> cache = create(types());
@@ -216,7 +216,7 @@ class CacheBehaviourTest extends JCacheFixture {
     }
 
     @Test
-    void entriesExpireAndAreHeardOfWithoutTraffic() {
+    void expiryEventsAreDeliveredWithoutTraffic() {
         Recorder recorder = new Recorder();
         Cache<String, Integer> cache = create(types().timeToLive(Duration.ofMillis(100)));
         cache.registerCacheEntryListener(recorder.configuration(false));
@@ -227,7 +227,7 @@ class CacheBehaviourTest extends JCacheFixture {
     }
 
     @Test
-    void aListenerThatThrowsIsToldToTheCallerAndStopsNoOther() {
+    void aListenerFailureReachesTheCallerAndStopsNoOtherListener() {
         Recorder recorder = new Recorder();
         Cache<String, Integer> cache = create(types());
         CacheEntryCreatedListener<String, Integer> broken = events -> {
@@ -279,7 +279,7 @@ class CacheBehaviourTest extends JCacheFixture {
     }
 
     @Test
-    void entriesLiveAsLongAsTheyAreTold() {
+    void entriesExpireAfterTheirOwnTtl() {
         ConcordCache<String, Integer> cache = ours(create(types()));
         cache.put("short", 1, Duration.ofMillis(100));
         cache.put("long", 2, Duration.ofHours(1));
@@ -365,7 +365,7 @@ class CacheBehaviourTest extends JCacheFixture {
     }
 
     @Test
-    void memoryForgetsWithTheLastManager() {
+    void inMemoryDataIsLostWhenTheLastManagerCloses() {
         String uri = "concord:local?cluster.name=forgets";
         CacheManager first = manager(uri);
         first.createCache(name, types().build()).put("k", 1);
@@ -419,7 +419,7 @@ class CacheBehaviourTest extends JCacheFixture {
 
     @Test
     @DisplayName("Rows 11 to 13 and 18: what cannot be stored")
-    void whatCannotBeStoredIsRefusedAndNothingIsLost() {
+    void unstorableValuesAreRejectedWithoutDataLoss() {
         Cache<Object, Object> cache = manager.createCache(name, new MutableConfiguration<>());
         cache.put("k", "v");
         assertThatThrownBy(() -> cache.put("k", new NotSerializable()))

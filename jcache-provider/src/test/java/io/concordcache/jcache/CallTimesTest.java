@@ -53,7 +53,7 @@ class CallTimesTest extends JCacheFixture {
     }
 
     @Test
-    void eachCallIsToldOnce() {
+    void eachCallIsReportedOnce() {
         Cache<String, Integer> cache = create(types().statistics(true));
         try (CacheStore.Subscription observing = observe()) {
             assertThat(observing).isNotNull();
@@ -71,7 +71,7 @@ class CallTimesTest extends JCacheFixture {
     }
 
     @Test
-    void withoutStatisticsNoneIs() {
+    void noCallIsReportedWithoutStatistics() {
         Cache<String, Integer> cache = create(types().statistics(false));
         try (CacheStore.Subscription observing = observe()) {
             assertThat(observing).isNotNull();
@@ -104,7 +104,7 @@ class CallTimesTest extends JCacheFixture {
     }
 
     @Test
-    void loadingIsNoPartOfReading() {
+    void readLatencyExcludesLoading() {
         TimedLoader loader = new TimedLoader();
         Cache<String, Integer> cache = create(types().statistics(true).readThrough(new SingletonFactory<>(loader)));
         long started = System.nanoTime();

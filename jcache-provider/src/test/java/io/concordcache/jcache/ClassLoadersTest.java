@@ -93,7 +93,7 @@ class ClassLoadersTest {
     }
 
     @Test
-    void thoseThatNameNoUriAreApart() throws Exception {
+    void applicationsWithTheDefaultUriAreIsolated() throws Exception {
         try (Running first = start("")) {
             assertThat(first.store("tea")).isEqualTo("none");
             try (Running second = start("")) {
@@ -105,7 +105,7 @@ class ClassLoadersTest {
     }
 
     @Test
-    void thoseThatNameOneUriShareTheirCaches() throws Exception {
+    void applicationsWithTheSameUriShareCaches() throws Exception {
         try (Running first = start(SHARED);
                 Running second = start(SHARED)) {
             assertThat(first.store("tea")).isEqualTo("none");
@@ -147,12 +147,12 @@ class ClassLoadersTest {
     }
 
     @Test
-    void theBeansOfANewDeploymentStayWhenTheOldOneEnds() throws Exception {
+    void newMBeansSurviveUndeployingTheOldVersion() throws Exception {
         redeploys(start(""), start(""));
     }
 
     @Test
-    void soTheyDoWhereEachHasTheLibraryForItself() throws Exception {
+    void newMBeansSurviveWhenEachApplicationBundlesTheLibrary() throws Exception {
         redeploys(start("", new Loader("io.concordcache.")), start("", new Loader("io.concordcache.")));
     }
 
@@ -170,13 +170,13 @@ class ClassLoadersTest {
     }
 
     @Test
-    void oneThatClosesNothingCanBeUnloadedAllTheSame() throws Exception {
+    void anApplicationThatClosesNothingCanBeUnloaded() throws Exception {
         awaitUnloaded(startAndForget(""));
         await().atMost(PATIENCE).until(() -> shown() == 0);
     }
 
     @Test
-    void soCanOneWhoseCachesOthersUse() throws Exception {
+    void anApplicationWithSharedCachesCanBeUnloaded() throws Exception {
         String uri = "concord:local?cluster.name=forgotten-by-one";
         WeakReference<ClassLoader> forgotten = startAndForget(uri);
         try (Running other = start(uri)) {

@@ -122,7 +122,7 @@ class ClusterTest {
 
     @Test
     @Order(4)
-    void aClientAnswersReadsOfASessionItselfAndSeesWhatItWrote() {
+    void aClientServesSessionReadsLocallyAndSeesItsWrites() {
         Cache<String, Integer> there = create(0, "near");
         CacheManager client = PROVIDER.getCacheManager(
                 URI.create("concord://" + servers + "?caches.default.read-level=session"), null);
@@ -147,7 +147,7 @@ class ClusterTest {
 
     @Test
     @Order(5)
-    void withoutMajorityTheLevelOfReadsDecides() {
+    void withoutQuorumTheReadLevelDecidesAvailability() {
         Cache<String, Integer> cache = create(0, "levels");
         cache.put("a", 1);
         managers.get(1).close();

@@ -69,7 +69,7 @@ class CompressionTest {
 
     /** This module's tests have only the LZ4 library on the class path. */
     @Test
-    void aMissingLibraryIsNamedBeforeTheCacheIsMade() {
+    void aMissingLibraryIsReportedBeforeTheCacheIsCreated() {
         try (CacheManager manager = manager("zstd")) {
             assertThatThrownBy(() -> cache(manager))
                     .isInstanceOf(CacheException.class)

@@ -57,7 +57,7 @@ class DefinitionsTest extends JCacheFixture {
     }
 
     @Test
-    void anotherTimeToLiveCountsOnAllNodes() {
+    void aChangedTtlAppliesOnAllNodes() {
         ConcordCache<String, Integer> before = opened(TIME_TO_LIVE, "30m");
         assertThat(life(before, "a")).isBetween(Duration.ofMinutes(29), Duration.ofMinutes(30));
         ConcordCache<String, Integer> after = opened(TIME_TO_LIVE, "20m");
@@ -66,7 +66,7 @@ class DefinitionsTest extends JCacheFixture {
     }
 
     @Test
-    void settingsCountForACacheThatIsOpenedByName() {
+    void settingsApplyToACacheOpenedByName() {
         opened(TIME_TO_LIVE, "30m");
         Cache<String, Integer> later = node(TIME_TO_LIVE, "20m").getCache(name);
         assertThat(life((ConcordCache<String, Integer>) later, "a"))
@@ -74,7 +74,7 @@ class DefinitionsTest extends JCacheFixture {
     }
 
     @Test
-    void aHigherBoundCounts() {
+    void aHigherBoundApplies() {
         Cache<String, Integer> before = opened(MAX_ENTRIES, "10");
         fill(before, 100);
         await().atMost(PATIENCE).until(() -> size(before) <= 10);
@@ -85,7 +85,7 @@ class DefinitionsTest extends JCacheFixture {
     }
 
     @Test
-    void aLowerBoundCountsAtOnce() {
+    void aLowerBoundAppliesImmediately() {
         Cache<String, Integer> before = opened(MAX_ENTRIES, "1000");
         fill(before, 100);
         assertThat(size(before)).isEqualTo(100);
@@ -135,7 +135,7 @@ class DefinitionsTest extends JCacheFixture {
     }
 
     @Test
-    void otherTypesAreRefusedWithBothSides() {
+    void aTypeMismatchNamesBothTypes() {
         Cache<String, Integer> before = opened(MAX_ENTRIES, "10");
         CacheManager other = node(MAX_ENTRIES, "20");
         assertThatThrownBy(() -> other.createCache(

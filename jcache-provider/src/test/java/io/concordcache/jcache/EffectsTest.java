@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** A table of each method's effects on statistics, loader, writer and listeners, for an absent and a present key. */
 class EffectsTest extends JCacheFixture {
     /** A custom policy with a TTL of one day, called on each operation. */
-    private static final class Asked implements ExpiryPolicy {
+    private static final class CustomPolicy implements ExpiryPolicy {
         @Override
         public Duration getExpiryForCreation() {
             return Duration.ONE_DAY;
@@ -101,7 +101,7 @@ class EffectsTest extends JCacheFixture {
         Recorder recorder = new Recorder();
         Cache<String, Integer> cache = create(types().readThrough(new SingletonFactory<>(loader))
                 .writeThrough(new SingletonFactory<>(writer))
-                .expiry(asked ? new SingletonFactory<>(new Asked()) : CreatedExpiryPolicy.factoryOf(Duration.ONE_DAY)));
+                .expiry(asked ? new SingletonFactory<>(new CustomPolicy()) : CreatedExpiryPolicy.factoryOf(Duration.ONE_DAY)));
         if (present) {
             cache.put("k", 1);
             writer.order.clear();

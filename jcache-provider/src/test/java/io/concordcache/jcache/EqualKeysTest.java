@@ -108,15 +108,15 @@ class EqualKeysTest extends JCacheFixture {
     }
 
     /** Puts the key as a 0.1 application would. */
-    private void putBefore(Bytes key, String value, Expiry life) {
+    private void putLegacy(Bytes key, String value, Expiry life) {
         Mutation put = new Mutation.Put(Bytes.wrap(before.marshal(value)), life);
         assertThat(store.execute(new Command.Write(cacheId, key, Condition.ANY, put))
                         .held())
                 .isTrue();
     }
 
-    private void putBefore(Object key, String value) {
-        putBefore(Bytes.wrap(before.marshal(key)), value, Expiry.ETERNAL);
+    private void putLegacy(Object key, String value) {
+        putLegacy(Bytes.wrap(before.marshal(key)), value, Expiry.ETERNAL);
     }
 
     private @Nullable Object getBefore(Object key) {
@@ -124,7 +124,7 @@ class EqualKeysTest extends JCacheFixture {
         return entry == null ? null : before.unmarshal(entry.value().unwrap());
     }
 
-    private void removeBefore(Object key) {
+    private void removeLegacy(Object key) {
         assertThat(store.execute(new Command.Write(
                                 cacheId, Bytes.wrap(before.marshal(key)), Condition.ANY, Mutation.REMOVE))
                         .held())
@@ -154,14 +154,14 @@ class EqualKeysTest extends JCacheFixture {
     }
 
     @Test
-    void whatWasStoredIsFoundByEveryEqualKey() {
-        putBefore(IMMUTABLE_LIST, "list", Expiry.ETERNAL);
+    void legacyEntriesAreFoundByEveryEqualKey() {
+        putLegacy(IMMUTABLE_LIST, "list", Expiry.ETERNAL);
         for (Object key : List.of(List.of(1L), new ArrayList<>(List.of(1L)), new LinkedList<>(List.of(1L)))) {
             assertThat(cache.get(key)).as("%s", key.getClass()).isEqualTo("list");
             assertThat(cache.containsKey(key)).isTrue();
         }
         for (Stay stored : List.of(Stay.ofOneDate(), Stay.ofTwoDates())) {
-            putBefore(stored, "stay");
+            putLegacy(stored, "stay");
             assertThat(cache.get(Stay.ofOneDate())).isEqualTo("stay");
             assertThat(cache.get(Stay.ofTwoDates())).isEqualTo("stay");
             assertThat(cache.remove(Stay.ofTwoDates())).isTrue();
@@ -174,7 +174,7 @@ class EqualKeysTest extends JCacheFixture {
      * remains.
      */
     @Test
-    void everyOperationKnowsWhatWasStored() {
+    void everyOperationFindsLegacyEntries() {
         Stay key = Stay.ofOneDate();
         Map<String, Consumer<Cache<Object, String>>> changing = new HashMap<>();
         changing.put("put", all -> all.put(key, "new"));
@@ -196,7 +196,7 @@ class EqualKeysTest extends JCacheFixture {
                         }))
                         .isEqualTo("old"));
         changing.forEach((operation, change) -> {
-            putBefore(Stay.ofTwoDates(), "old");
+            putLegacy(Stay.ofTwoDates(), "old");
             assertThat(cache.putIfAbsent(key, "never"))
                     .as("putIfAbsent before %s", operation)
                     .isFalse();
@@ -226,7 +226,7 @@ class EqualKeysTest extends JCacheFixture {
                     return entry;
                 }));
         removing.forEach((operation, remove) -> {
-            putBefore(Stay.ofTwoDates(), "old");
+            putLegacy(Stay.ofTwoDates(), "old");
             remove.accept(cache);
             assertThat(cache.get(Stay.ofTwoDates())).as(operation).isNull();
             assertThat(getBefore(Stay.ofTwoDates()))
@@ -238,10 +238,10 @@ class EqualKeysTest extends JCacheFixture {
 
     /** 0.1 treated them as two entries. */
     @Test
-    void ofTwoEntriesOfEqualKeysTheNewerIsLeft() {
+    void theNewerOfTwoEntriesWithEqualKeysIsKept() {
         for (boolean arrayListLast : new boolean[] {true, false}) {
-            putBefore(arrayListLast ? IMMUTABLE_LIST : ARRAY_LIST, "old", Expiry.ETERNAL);
-            putBefore(arrayListLast ? ARRAY_LIST : IMMUTABLE_LIST, "new", Expiry.ETERNAL);
+            putLegacy(arrayListLast ? IMMUTABLE_LIST : ARRAY_LIST, "old", Expiry.ETERNAL);
+            putLegacy(arrayListLast ? ARRAY_LIST : IMMUTABLE_LIST, "new", Expiry.ETERNAL);
             assertThat(values()).hasSize(1);
             assertThat(cache.get(List.of(1L))).isEqualTo("new");
             assertThat(values()).containsExactly("new");
@@ -253,21 +253,21 @@ class EqualKeysTest extends JCacheFixture {
 
     /** Sets had more encodings than can be derived from a key; a node remembers those that it has seen. */
     @Test
-    void entriesOfRareFormsAreMetOnceAndRemoved() {
+    void entriesWithRareEncodingsAreSeenOnceAndRemoved() {
         Set<String> roomy = new LinkedHashSet<>(1_000);
         roomy.addAll(List.of("b", "a"));
-        putBefore(roomy, "roomy");
-        putBefore(new TreeSet<>(roomy), "tree");
+        putLegacy(roomy, "roomy");
+        putLegacy(new TreeSet<>(roomy), "tree");
         assertThat(values()).hasSize(1);
         assertThat(cache.get(Set.of("a", "b"))).isEqualTo("tree");
-        putBefore(roomy, "again");
+        putLegacy(roomy, "again");
         cache.removeAll();
         assertThat(store.size(cacheId)).isZero();
     }
 
     @Test
-    void whatWasStoredEndsInTime() {
-        putBefore(IMMUTABLE_LIST, "old", Expiry.after(1));
+    void legacyEntriesExpire() {
+        putLegacy(IMMUTABLE_LIST, "old", Expiry.after(1));
         await().until(() -> cache.get(new ArrayList<>(List.of(1L))) == null);
         cache.put(List.of(1L), "new");
         assertThat(cache.get(new ArrayList<>(List.of(1L)))).isEqualTo("new");
@@ -278,16 +278,16 @@ class EqualKeysTest extends JCacheFixture {
     @Test
     void applicationsOfBothReleasesSeeTheNewestValue() {
         Stay key = Stay.ofTwoDates();
-        putBefore(key, "1, of 0.1");
+        putLegacy(key, "1, of 0.1");
         cache.put(key, "2, of this");
         assertThat(getBefore(key)).isEqualTo("2, of this");
-        putBefore(key, "3, of 0.1");
+        putLegacy(key, "3, of 0.1");
         assertThat(cache.get(key)).isEqualTo("3, of 0.1");
-        removeBefore(key);
+        removeLegacy(key);
         assertThat(cache.get(key)).isNull();
         cache.put(Stay.ofOneDate(), "4, of this"); // the canonical form
         assertThat(getBefore(Stay.ofOneDate())).isEqualTo("4, of this");
-        putBefore(key, "5, of 0.1");
+        putLegacy(key, "5, of 0.1");
         assertThat(cache.get(Stay.ofOneDate())).isEqualTo("5, of 0.1");
         assertThat(cache.remove(key)).isTrue();
         assertThat(store.size(cacheId)).isZero();
@@ -303,7 +303,7 @@ class EqualKeysTest extends JCacheFixture {
         for (Object key : List.of(Stay.ofTwoDates(), Stay.ofOneDate(), List.of(1L), new ArrayList<>(List.of(1L)))) {
             cache.put(key, "new");
             assertThat(getBefore(key)).isEqualTo("new");
-            removeBefore(key);
+            removeLegacy(key);
             assertThat(cache.get(key)).isNull();
         }
         cache.put(Stay.ofTwoDates(), "new");
@@ -313,7 +313,7 @@ class EqualKeysTest extends JCacheFixture {
 
     @Test
     void aTimeToLiveIsKept() {
-        putBefore(IMMUTABLE_LIST, "old", Expiry.after(3_600_000));
+        putLegacy(IMMUTABLE_LIST, "old", Expiry.after(3_600_000));
         assertThat(((ConcordCache<Object, String>) cache).remainingTtl(new ArrayList<>(List.of(1L))))
                 .hasValueSatisfying(left -> assertThat(left).isLessThanOrEqualTo(Duration.ofHours(1)));
     }

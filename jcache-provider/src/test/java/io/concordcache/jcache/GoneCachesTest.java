@@ -65,12 +65,12 @@ class GoneCachesTest {
     }
 
     @Test
-    void aCacheThatAClientDestroyedIsNoneForTheServer() {
+    void aCacheDestroyedByAClientIsGoneOnTheServer() {
         destroysAndLooks(client(""), server);
     }
 
     @Test
-    void aCacheThatTheServerDestroyedIsNoneForAClient() {
+    void aCacheDestroyedByTheServerIsGoneOnAClient() {
         destroysAndLooks(server, client(""));
     }
 
@@ -85,7 +85,7 @@ class GoneCachesTest {
     }
 
     @Test
-    void cachesOfClientsOutliveAServerThatKeepsNothing() {
+    void clientCachesSurviveAnEmptyServerRestart() {
         CacheManager client = client("");
         Cache<String, Integer> read = create(client, "read");
         Cache<String, Integer> written = create(client, "written");
@@ -108,7 +108,7 @@ class GoneCachesTest {
 
     @Test
     @Tag("slow")
-    void sessionsOfClientsOutliveAServerThatKeepsNothing() {
+    void clientSessionsSurviveAnEmptyServerRestart() {
         CacheManager client = client("?caches.default.read-level=session");
         Cache<String, Integer> cache = create(client, "session");
         for (int i = 0; i < 100; i++) {

@@ -74,7 +74,7 @@ class GuardedLoadsTest extends RolesFixture {
 
     @ParameterizedTest
     @MethodSource("rolesAndWays")
-    void aLoadBesideAWriteIsRefusedAndTheNextIsStored(Role role, Way way) throws Exception {
+    void aLoadConcurrentWithAWriteIsRefusedAndTheNextIsStored(Role role, Way way) throws Exception {
         open(role, readThrough());
         for (Map.Entry<String, Runnable> write : writes().entrySet()) {
             database.afterRead.set(() -> {
@@ -276,7 +276,7 @@ class GuardedLoadsTest extends RolesFixture {
     }
 
     @Test
-    void aLoaderOfTheCallerFailsAsOneOfTheCacheDoes() {
+    void aPerCallLoaderFailsLikeAConfiguredOne() {
         open(Role.SINGLE, JCacheFixture.types());
 
         assertThat(here.get("none", database::load)).isNull();

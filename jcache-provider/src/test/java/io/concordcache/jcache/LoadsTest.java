@@ -156,7 +156,7 @@ class LoadsTest extends JCacheFixture {
     }
 
     @Test
-    void slowLoadsTakeTurnsOverTheCluster(@TempDir Path directory) throws Exception {
+    void slowLoadsAreSerializedAcrossTheCluster(@TempDir Path directory) throws Exception {
         String address;
         try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             address = "127.0.0.1:" + free.getLocalPort();
@@ -202,7 +202,7 @@ class LoadsTest extends JCacheFixture {
     }
 
     @Test
-    void aSlowLoadHoldsUpNoOtherKeyAndNoWrite() throws Exception {
+    void aSlowLoadBlocksNoOtherKeyAndNoWrite() throws Exception {
         CountDownLatch written = new CountDownLatch(1);
         CountDownLatch loading = new CountDownLatch(1);
         CacheLoader<String, Integer> loader = new CacheLoader<>() {

@@ -63,7 +63,7 @@ class LostMajorityTest {
     }
 
     @Test
-    void itsCachesGoOnEmpty() {
+    void cachesAreRecreatedEmpty() {
         List<CacheManager> managers = started(1, 2, 3);
         var types = ConcordConfiguration.builder(String.class, Integer.class).build();
         Cache<String, Integer> read = managers.get(2).createCache("read", types);

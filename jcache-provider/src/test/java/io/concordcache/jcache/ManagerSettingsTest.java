@@ -53,7 +53,7 @@ class ManagerSettingsTest {
     }
 
     @Test
-    void theUriThatAManagerTellsFindsIt() throws Exception {
+    void aManagerIsFoundByTheUriItReports() throws Exception {
         CacheManager manager = provider.getCacheManager(WITH_SETTINGS, null);
         assertThat(provider.getCacheManager(manager.getURI(), manager.getClassLoader()))
                 .isSameAs(manager);
@@ -71,7 +71,7 @@ class ManagerSettingsTest {
     }
 
     @Test
-    void defaultsOfPropertiesCountAndThoseOfOthersAreKept() {
+    void propertyDefaultsApplyAndForeignPropertiesAreKept() {
         Properties defaults = new Properties();
         defaults.setProperty("cluster.name", "below");
         defaults.setProperty("my.app.region", "eu");
@@ -88,7 +88,7 @@ class ManagerSettingsTest {
     }
 
     @Test
-    void managersOfFrameworksAreApartAndShareOnlyWhatCannotBeHadTwice(@TempDir Path directory) {
+    void frameworkManagersShareOnlyExclusiveStores(@TempDir Path directory) {
         try (ConcordCacheManager first = opened("concord:local");
                 ConcordCacheManager second = opened("concord:local")) {
             assertThat(second.store()).isNotSameAs(first.store());

@@ -47,7 +47,7 @@ class NearCacheTest extends JCacheFixture {
     // Savings
 
     @Test
-    void theStoreShowsWhatItsUsersCountUntilTheyClose() {
+    void theStoreReportsTheStatisticsOfOpenCaches() {
         Cache<String, String> cache = strings(ofStrings());
         cache.put("k", "value");
         for (int i = 0; i < 5; i++) {
@@ -82,7 +82,7 @@ class NearCacheTest extends JCacheFixture {
     }
 
     @Test
-    void withoutItEachReaderDecodes() {
+    void withoutANearCacheEachReadDecodes() {
         Cache<String, String> cache = strings(ofStrings().withoutNearCache());
         cache.put("k", "value");
         assertThat(cache.get("k")).isEqualTo("value").isNotSameAs(cache.get("k"));
@@ -109,7 +109,7 @@ class NearCacheTest extends JCacheFixture {
     }
 
     @Test
-    void keepsNothingOfWhatIsGone() {
+    void keepsNoRemovedEntries() {
         Cache<String, String> cache = strings(ofStrings());
         cache.put("k", "value");
         assertThat(cache.get("k")).isEqualTo("value");
@@ -121,7 +121,7 @@ class NearCacheTest extends JCacheFixture {
     // Transparency
 
     @Test
-    void aChangeOfWhateverKindIsSeenAtOnce() {
+    void everyKindOfChangeIsSeenImmediately() {
         Cache<String, String> cache = strings(ofStrings());
         Cache<String, String> other = managerOfOtherLoader().getCache(name, String.class, String.class);
         List<Runnable> changes = List.of(

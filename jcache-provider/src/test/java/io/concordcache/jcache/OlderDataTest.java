@@ -31,7 +31,7 @@ import org.springframework.data.domain.Sort;
  * Data stored by an older commit, in a directory and in a backup of it, is readable by the current code.
  *
  * <p>{@code older/9c78921.zip} was created with the classes of that commit, {@link OlderEntries}, and a program that
- * put {@link OlderEntries#all} and the entries that {@link #checkWhatEnds} expects into a store with
+ * put {@link OlderEntries#all} and the entries that {@link #checkExpiringEntries} expects into a store with
  * {@code durability=disk&snapshot.entries=50}, called {@code Backup.take} and exited. Never regenerate it.
  *
  * <p>{@code older/09af6111.zip} was written the same way by release 0.2.0, with {@code snapshot.entries=120} and the
@@ -93,7 +93,7 @@ class OlderDataTest {
         }
     }
 
-    private static void checkWhatEnds(CacheManager manager) {
+    private static void checkExpiringEntries(CacheManager manager) {
         ConcordCache<String, Integer> ending =
                 (ConcordCache<String, Integer>) manager.<String, Integer>getCache("ending");
         assertThat(ending.get("long")).isEqualTo(1);
@@ -112,11 +112,11 @@ class OlderDataTest {
 
     @ParameterizedTest
     @MethodSource("commits")
-    void aDirectoryIsWhole(String commit) throws IOException {
+    void aDirectoryKeepsAllEntries(String commit) throws IOException {
         unpack(commit);
         CacheManager first = start();
         checkAll(first);
-        checkWhatEnds(first);
+        checkExpiringEntries(first);
         for (OlderEntries.Filled filled : OlderEntries.all()) {
             Map.Entry<Object, Object> any =
                     filled.entries().entrySet().iterator().next();
@@ -128,19 +128,19 @@ class OlderDataTest {
 
     @ParameterizedTest
     @MethodSource("commits")
-    void aBackupIsWhole(String commit) throws IOException {
+    void aBackupKeepsAllEntries(String commit) throws IOException {
         unpack(commit);
         ConcordCacheManager manager = open("concord:local?cluster.name=restored");
         assertThat(Backup.restore(manager.store(), temporary.resolve("backup"), restored -> {})
                         .leftOut())
                 .isEmpty();
         checkAll(manager);
-        checkWhatEnds(manager);
+        checkExpiringEntries(manager);
     }
 
     @ParameterizedTest
     @MethodSource("commits")
-    void keysThatWereMadeOtherwiseFindTheSame(String commit) throws IOException {
+    void differentlyConstructedKeysFindTheSameEntries(String commit) throws IOException {
         unpack(commit);
         CacheManager manager = start();
         List<String> wrong = new ArrayList<>();

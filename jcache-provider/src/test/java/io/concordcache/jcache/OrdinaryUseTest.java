@@ -119,7 +119,7 @@ class OrdinaryUseTest extends JCacheFixture {
     }
 
     @Test
-    void keysThatExistOnceAreNotWarnedOf() {
+    void singletonKeysCauseNoWarning() {
         List<String> warnings = new CopyOnWriteArrayList<>();
         Handler handler = new StreamHandler() {
             @Override
@@ -233,7 +233,7 @@ class OrdinaryUseTest extends JCacheFixture {
     }
 
     @Test
-    void anHourThatComesTwice() {
+    void repeatedHourAtTheEndOfDaylightSavingTime() {
         Cache<Object, Object> cache = anything();
         ZonedDateTime summer = ZonedDateTime.of(2026, 10, 25, 2, 30, 0, 0, ZoneId.of("Europe/Berlin"));
         ZonedDateTime winter = summer.withLaterOffsetAtOverlap();

@@ -3,7 +3,7 @@ package io.concordcache.jcache;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.concordcache.jcache.operation.Binding;
+import io.concordcache.jcache.operation.EntryCodec;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Condition;
@@ -120,7 +120,7 @@ class OtherVersionTest extends JCacheFixture {
     }
 
     @Test
-    void isAMissForEveryOperationAndWrittenAnew() throws Throwable {
+    void isAMissForEveryOperationAndCanBeRewritten() throws Throwable {
         for (Executable call : List.<Executable>of(
                 () -> assertThat(cache.get("k")).isNull(),
                 () -> assertThat(cache.getAll(Set.of("k"))).isEmpty(),
@@ -140,7 +140,7 @@ class OtherVersionTest extends JCacheFixture {
     }
 
     @Test
-    void soIsAValueWhoseClassHadAnotherName() throws Throwable {
+    void aValueOfARenamedClassIsAMiss() throws Throwable {
         put("k", ofOldName(new Quote(1)));
         isOneMiss(() -> assertThat(cache.get("k")).isNull());
         cache.put("k", new Quote(2));
@@ -148,7 +148,7 @@ class OtherVersionTest extends JCacheFixture {
     }
 
     @Test
-    void anIteratorPassesIt() {
+    void isSkippedByIterators() {
         cache.put("a", new Quote(1));
         putOlder("k");
         cache.put("z", new Quote(2));
@@ -158,7 +158,7 @@ class OtherVersionTest extends JCacheFixture {
     }
 
     @Test
-    void isNoPresentValueForConditions() {
+    void isAbsentForConditionalWrites() {
         putOlder("k");
         assertThat(cache.replace("k", new Quote(1), new Quote(2))).isFalse();
         assertThat(cache.remove("k", new Quote(1))).isFalse();
@@ -183,7 +183,7 @@ class OtherVersionTest extends JCacheFixture {
     }
 
     @Test
-    void isLoadedAnewAndStored() {
+    void isReloadedAndStored() {
         cache = create(
                 ConcordConfiguration.builder(String.class, Quote.class)
                         .readThrough(new SingletonFactory<>(new Loader())),
@@ -197,9 +197,9 @@ class OtherVersionTest extends JCacheFixture {
     }
 
     @Test
-    void isWarnedOfOnce() {
+    void causesOneWarning() {
         List<String> logged;
-        try (LogLines lines = new LogLines(Binding.class.getName())) {
+        try (LogLines lines = new LogLines(EntryCodec.class.getName())) {
             putOlder("k");
             putOlder("l");
             assertThat(cache.get("k")).isNull();

@@ -137,13 +137,13 @@ class RateLimitsTest {
     }
 
     @Test
-    void threeMembersGiveAwayWhatThereIs() throws Exception {
+    void threeMembersGrantExactlyTheCapacity() throws Exception {
         join(takeOnAll());
         assertAllTaken();
     }
 
     @Test
-    void noTokenIsGivenAwayTwiceWhenTheLeaderEnds() throws Exception {
+    void noTokenIsGrantedTwiceOnFailover() throws Exception {
         List<Future<?>> running = takeOnAll();
         await().until(() -> taken.get() > TOKENS / 4);
         String leader = managers.get(0).unwrap(ClusterAdmin.class).status().leader();
@@ -156,7 +156,7 @@ class RateLimitsTest {
 
     /** Processors pipelined into one log entry are still separate writes for every observer. */
     @Test
-    void listenersHearOfEachWriteOfAHotKey() throws Exception {
+    void listenersReceiveEachWriteOfAHotKey() throws Exception {
         start();
         List<Cache<String, Integer>> caches = managers.stream()
                 .map(manager -> manager.createCache(

@@ -60,7 +60,7 @@ class RefreshAheadTest extends RolesFixture {
 
     @ParameterizedTest
     @EnumSource
-    void aFailureKeepsTheValueAndALaterHitTriesAgain(Role role) {
+    void aFailureKeepsTheValueAndALaterHitRetries(Role role) {
         open(role, readThrough().refreshAfter(AGE));
         here.put("k", 0);
         database.afterRead.set(() -> {

@@ -89,7 +89,7 @@ class SlowListenerTest {
     }
 
     @Test
-    void oneOperationAboveTheLimitIsHeardWholeAndSoIsTheNext() {
+    void anOperationAboveTheLimitAndTheNextAreFullyDelivered() {
         Cache<Integer, String> cache = cache("large");
         RolesFixture.Gate gate = new RolesFixture.Gate();
         List<Integer> heard = listen(cache, false, gate);

@@ -85,7 +85,7 @@ class StandaloneTest extends JCacheFixture {
 
     /** {@code CacheStatisticsMXBean.getAverageGetTime}: the time to load is not included. */
     @Test
-    void theAverageTimeOfAReadIsWithoutLoading() throws Exception {
+    void averageGetTimeExcludesLoading() throws Exception {
         TimedLoader loader = new TimedLoader();
         Cache<String, Integer> cache = create(types().statistics(true).readThrough(new SingletonFactory<>(loader)));
         long started = System.nanoTime();

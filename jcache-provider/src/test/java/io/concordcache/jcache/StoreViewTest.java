@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 class StoreViewTest {
     /** One thread checks whether the cache still exists, and another recreates it before the response arrives. */
     @Test
-    void aCacheThatIsMadeAgainMeanwhileIsNotGone() {
+    void aConcurrentlyRecreatedCacheIsNotGone() {
         AtomicReference<Runnable> meanwhile = new AtomicReference<>(() -> {});
         try (LocalStore store = new LocalStore(System::currentTimeMillis)) {
             CacheStore ofClient = (CacheStore) Proxy.newProxyInstance(

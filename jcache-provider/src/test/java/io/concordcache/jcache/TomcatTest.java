@@ -89,7 +89,7 @@ class TomcatTest {
     }
 
     @Test
-    void eachHasCachesOfItsOwn() throws Exception {
+    void eachApplicationHasItsOwnCaches() throws Exception {
         deploy("/shop");
         deploy("/store");
         assertThat(store("/shop", "tea")).isEqualTo("none");
@@ -102,7 +102,7 @@ class TomcatTest {
      * deployment.
      */
     @Test
-    void oneIsDeployedAnewUnderLoad() throws Exception {
+    void redeploysUnderLoad() throws Exception {
         Context old = deploy("/first");
         WeakReference<ClassLoader> loader = new WeakReference<>(old.getLoader().getClassLoader());
         List<String> wrong = new CopyOnWriteArrayList<>();

@@ -155,7 +155,7 @@ class UserCodeTest extends JCacheFixture {
 
     @ParameterizedTest
     @MethodSource("anything")
-    void anAsynchronousListenerThatThrowsSilencesNobody(Thrown thrown) {
+    void anAsynchronousListenerFailureStopsNoOtherListener(Thrown thrown) {
         Broken broken = new Broken(thrown);
         Recorder recorder = new Recorder();
         Cache<String, Integer> cache = create(types());
@@ -170,7 +170,7 @@ class UserCodeTest extends JCacheFixture {
 
     @ParameterizedTest
     @MethodSource("anything")
-    void aSynchronousListenerThatThrowsIsToldToTheCallerAndSilencesNobody(Thrown thrown) {
+    void aSynchronousListenerFailureReachesTheCallerAndStopsNoOtherListener(Thrown thrown) {
         Recorder recorder = new Recorder();
         Cache<String, Integer> cache = create(types());
         listen(cache, new Broken(thrown), true);
@@ -204,7 +204,7 @@ class UserCodeTest extends JCacheFixture {
 
     @ParameterizedTest
     @MethodSource("anything")
-    void whatALoaderThrowsComesAsTheStandardSays(Thrown thrown) {
+    void aLoaderFailureIsWrappedAsSpecified(Thrown thrown) {
         Cache<String, Integer> cache = create(types().readThrough(new SingletonFactory<>(new Broken(thrown))));
         assertLoaderFailure(thrown, () -> cache.get("a"));
         assertLoaderFailure(thrown, () -> cache.getAll(Set.of("a", "b")));
@@ -222,7 +222,7 @@ class UserCodeTest extends JCacheFixture {
 
     @ParameterizedTest
     @MethodSource("anything")
-    void whatAWriterThrowsLeavesTheCache(Thrown thrown) {
+    void aWriterFailureLeavesTheCacheUnchanged(Thrown thrown) {
         Cache<String, Integer> cache = create(types().writeThrough(new SingletonFactory<>(new Broken(thrown))));
         for (Consumer<Cache<String, Integer>> call : List.<Consumer<Cache<String, Integer>>>of(
                 c -> c.put("a", 1), c -> c.putIfAbsent("a", 1), c -> c.remove("a"), c -> c.removeAll(Set.of("a")))) {
@@ -237,7 +237,7 @@ class UserCodeTest extends JCacheFixture {
 
     @ParameterizedTest
     @MethodSource("anything")
-    void whatAProcessorThrowsLeavesTheEntry(Thrown thrown) {
+    void aProcessorFailureLeavesTheEntryUnchanged(Thrown thrown) {
         Cache<String, Integer> cache = create(types());
         cache.put("a", 1);
         assertThatThrownBy(() -> cache.invoke("a", (entry, none) -> {
@@ -269,7 +269,7 @@ class UserCodeTest extends JCacheFixture {
     // VM errors
 
     @Test
-    void anErrorOfTheMachineIsPassedOnByTheCaller() {
+    void aVmErrorPropagatesToTheCaller() {
         Cache<String, Integer> cache = create(types().readThrough(new SingletonFactory<>(new Broken(FATAL)))
                 .writeThrough(new SingletonFactory<>(new Broken(FATAL))));
         assertThatThrownBy(() -> cache.get("a")).isInstanceOf(InternalError.class);
@@ -295,7 +295,7 @@ class UserCodeTest extends JCacheFixture {
     }
 
     @Test
-    void anErrorOfTheMachineInAListenerSilencesNobody() {
+    void aVmErrorInAListenerStopsNoOtherListener() {
         Recorder synchronous = new Recorder();
         Recorder asynchronous = new Recorder();
         Cache<String, Integer> cache = create(types());
@@ -351,7 +351,7 @@ class UserCodeTest extends JCacheFixture {
     }
 
     @Test
-    void allPartsAreClosedThoughOneFails() {
+    void allCallbacksAreClosedEvenIfOneFails() {
         Cache<String, Integer> cache = create(types());
         List<Part> parts = List.of(new Part(true), new Part(false));
         for (Part part : parts) {
@@ -398,7 +398,7 @@ class UserCodeTest extends JCacheFixture {
     }
 
     @Test
-    void whatWasMadeForACacheThatCannotBeMadeIsClosed() {
+    void callbacksAreClosedIfCacheCreationFails() {
         Part loader = new Part(false);
         Part listener = new Part(false);
         MutableCacheEntryListenerConfiguration<String, Integer> filtered = new MutableCacheEntryListenerConfiguration<>(
@@ -412,7 +412,7 @@ class UserCodeTest extends JCacheFixture {
 
     @Test
     @SuppressWarnings("unchecked") // the JSR-107 API uses a raw type here
-    void aListenerThatCannotBeMadeIsNotRegistered() {
+    void aListenerWhoseFactoryFailsIsNotRegistered() {
         Part listener = new Part(false);
         Cache<String, Integer> cache = create(types());
         assertThatThrownBy(() -> cache.registerCacheEntryListener(new MutableCacheEntryListenerConfiguration<>(

@@ -297,7 +297,7 @@ class ValuesByDefaultTest {
     }
 
     @Test
-    void nullIsNoValueStill() {
+    void nullValuesAreStillRejected() {
         assertThat(cache(At.ALONE, Object.class, Object.class).get("missing")).isNull();
     }
 }

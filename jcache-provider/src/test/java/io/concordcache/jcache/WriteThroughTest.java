@@ -66,7 +66,7 @@ class WriteThroughTest extends RolesFixture {
 
     @ParameterizedTest
     @EnumSource
-    void incrementsOnTwoNodesAreExactBesideClears(Role role) throws Exception {
+    void incrementsOnTwoNodesAreExactDespiteConcurrentClears(Role role) throws Exception {
         openWithWriter(role);
         List<Call<Long>> callers = Stream.of(here, there)
                 .map(cache -> new Call<>(() -> IntStream.range(0, 50)

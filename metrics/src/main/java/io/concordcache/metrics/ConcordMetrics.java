@@ -114,7 +114,7 @@ public final class ConcordMetrics implements MeterBinder, AutoCloseable {
     public void refresh() {
         Sample now = take();
         synchronized (bindings) {
-            bindings.forEach(binding -> binding.follow(now));
+            bindings.forEach(binding -> binding.syncMeters(now));
         }
     }
 
@@ -168,14 +168,14 @@ public final class ConcordMetrics implements MeterBinder, AutoCloseable {
             this.registry = registry;
             MemberMetrics member = store.metrics().member();
             synchronized (TAG_LOCK) {
-                tags = member == null ? free("", CLIENT) : free(member.cluster(), member.id());
+                tags = member == null ? uniqueTags("", CLIENT) : uniqueTags(member.cluster(), member.id());
                 bindCommit();
             }
             if (member != null) {
                 bindMember();
             }
             own.addAll(MemoryMeters.register(store.memory(), member != null, tags, registry));
-            observing = store.observe(new Times(
+            observing = store.observe(new LatencyRecorder(
                     timers("concord.write", "Latency of writes requested by this process"),
                     timers("concord.append", "Latency of log entries appended by this member as the leader"),
                     this::used));
@@ -201,7 +201,7 @@ public final class ConcordMetrics implements MeterBinder, AutoCloseable {
          * Returns tags that no other store uses in this registry. Clients have the same tag keys as members, as
          * Prometheus requires.
          */
-        private Tags free(String cluster, String id) {
+        private Tags uniqueTags(String cluster, String id) {
             Tags free = Tags.of(CLUSTER, cluster, MEMBER, id);
             for (int number = 2; registry.find(COMMANDS).tags(free).meter() != null; number++) {
                 free = Tags.of(CLUSTER, cluster, MEMBER, id + "-" + number);
@@ -366,17 +366,17 @@ public final class ConcordMetrics implements MeterBinder, AutoCloseable {
         }
 
         /** Registers meters for new caches and Ratis metrics, and removes obsolete ones. */
-        void follow(Sample now) {
+        void syncMeters(Sample now) {
             calls.forEach((cache, timers) -> {
                 if (!now.caches.containsKey(cache) && calls.remove(cache, timers)) {
                     timers.values().forEach(registry::remove);
                 }
             });
-            follow(cacheMeters, now.caches.keySet(), name -> bindCache(Objects.requireNonNull(now.caches.get(name))));
-            follow(engineMeters, now.engine.keySet(), this::bindEngine);
+            syncMeters(cacheMeters, now.caches.keySet(), name -> bindCache(Objects.requireNonNull(now.caches.get(name))));
+            syncMeters(engineMeters, now.engine.keySet(), this::bindEngine);
         }
 
-        private <K> void follow(Map<K, List<Meter>> bound, Set<K> there, Function<K, List<Meter>> bind) {
+        private <K> void syncMeters(Map<K, List<Meter>> bound, Set<K> there, Function<K, List<Meter>> bind) {
             for (Iterator<Map.Entry<K, List<Meter>>> all = bound.entrySet().iterator(); all.hasNext(); ) {
                 Map.Entry<K, List<Meter>> each = all.next();
                 if (!there.contains(each.getKey())) {
@@ -483,7 +483,7 @@ public final class ConcordMetrics implements MeterBinder, AutoCloseable {
         }
     }
 
-    private record Times(
+    private record LatencyRecorder(
             Map<StoreObserver.Result, Timer> writes,
             Map<StoreObserver.Result, Timer> appends,
             Function<String, Map<StoreObserver.Use, Timer>> calls)

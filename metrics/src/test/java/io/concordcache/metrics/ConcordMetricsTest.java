@@ -12,7 +12,7 @@ import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.core.Mutation;
 import io.concordcache.raft.local.LocalStore;
 import io.concordcache.raft.member.MemberStore;
-import io.concordcache.raft.node.Nodes;
+import io.concordcache.raft.node.NodeRegistry;
 import io.concordcache.raft.settings.MemberSettings;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.CacheUse;
@@ -79,7 +79,7 @@ class ConcordMetricsTest {
     }
 
     @Test
-    void tellsOfTheMemberAndItsWrites() {
+    void reportsTheMemberAndItsWrites() {
         metrics.bindTo(registry);
         long cache = store.execute(new Command.CreateCache(CacheDefinition.named("orders")))
                 .afterVersion();
@@ -111,7 +111,7 @@ class ConcordMetricsTest {
     }
 
     @Test
-    void tellsOfRefusedWrites() {
+    void reportsRejectedWrites() {
         metrics.bindTo(registry);
         long cache = store.execute(new Command.CreateCache(CacheDefinition.named("orders")))
                 .afterVersion();
@@ -127,7 +127,7 @@ class ConcordMetricsTest {
     }
 
     @Test
-    void tellsOfCachesThatComeAndGo() {
+    void tracksCreatedAndDestroyedCaches() {
         metrics.bindTo(registry);
         long cache = store.execute(new Command.CreateCache(CacheDefinition.named("orders")))
                 .afterVersion();
@@ -150,7 +150,7 @@ class ConcordMetricsTest {
     }
 
     @Test
-    void addsUpWhatUsersCount() {
+    void sumsTheStatisticsOfCacheInstances() {
         long cache = store.execute(new Command.CreateCache(CacheDefinition.named("orders")))
                 .afterVersion();
         assertThat(cache).isPositive();
@@ -172,7 +172,7 @@ class ConcordMetricsTest {
     }
 
     @Test
-    void aCacheThatIsUsedHasMetersBeforeAnybodyLooks() {
+    void aUsedCacheHasMetersBeforeTheFirstScrape() {
         metrics.bindTo(registry);
         long cache = store.execute(new Command.CreateCache(CacheDefinition.named("orders")))
                 .afterVersion();
@@ -211,10 +211,10 @@ class ConcordMetricsTest {
     }
 
     @Test
-    void tellsWhatRatisCounts(@TempDir Path directory) {
+    void reportsRatisMetrics(@TempDir Path directory) {
         // Members with the same cluster name in one JVM share Ratis' metrics, and closing one removes them.
         URI other = URI.create("concord:local?cluster.name=other&durability=fsync&directory=" + directory);
-        try (CacheStore onDisk = Nodes.store(new SettingsLoader(Map.of(), Map.of())
+        try (CacheStore onDisk = NodeRegistry.openPrivateStore(new SettingsLoader(Map.of(), Map.of())
                         .load(other, getClass().getClassLoader(), null)
                         .node());
                 ConcordMetrics ofDisk = new ConcordMetrics(onDisk)) {
@@ -287,7 +287,7 @@ class ConcordMetricsTest {
     }
 
     @Test
-    void aMemberAloneIsHealthyUntilItIsClosed() {
+    void aSingleNodeIsHealthyUntilItIsClosed() {
         long cache = store.execute(new Command.CreateCache(CacheDefinition.named("orders")))
                 .afterVersion();
         put(cache, "a", "1");

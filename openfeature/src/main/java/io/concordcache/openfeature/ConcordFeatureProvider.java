@@ -159,7 +159,7 @@ public final class ConcordFeatureProvider extends EventProvider {
             if (value == null) {
                 return failed(
                         ErrorCode.TYPE_MISMATCH,
-                        "flag '" + key + "' is " + Flag.kind(found) + ", but was requested as another type",
+                        "flag '" + key + "' is " + Flag.describe(found) + ", but was requested as another type",
                         defaultValue);
             }
             String reason = stale ? STALE : resolved.reason().toString();
@@ -198,7 +198,7 @@ public final class ConcordFeatureProvider extends EventProvider {
     public ProviderEvaluation<Integer> getIntegerEvaluation(
             String key, Integer defaultValue, @Nullable EvaluationContext context) {
         return evaluate(key, defaultValue, context, found -> {
-            Long whole = Flag.whole(found);
+            Long whole = Flag.toLongExact(found);
             return whole != null && whole.intValue() == whole ? (Integer) whole.intValue() : null;
         });
     }
@@ -207,7 +207,7 @@ public final class ConcordFeatureProvider extends EventProvider {
     @Override
     public ProviderEvaluation<Long> getLongEvaluation(
             String key, Long defaultValue, @Nullable EvaluationContext context) {
-        return evaluate(key, defaultValue, context, Flag::whole);
+        return evaluate(key, defaultValue, context, Flag::toLongExact);
     }
 
     @Override

@@ -144,7 +144,7 @@ record Flag(
             return new Value(is);
         }
         if (plain instanceof Number number) {
-            Long whole = whole(number);
+            Long whole = toLongExact(number);
             return whole == null
                     ? new Value(number.doubleValue())
                     : whole.intValue() == whole ? new Value(whole.intValue()) : new Value(whole);
@@ -153,7 +153,7 @@ record Flag(
     }
 
     /** Returns the value as a long if it is an integer that fits 64 bits; otherwise null. */
-    static @Nullable Long whole(Object value) {
+    static @Nullable Long toLongExact(Object value) {
         if (value instanceof Long || value instanceof Integer || value instanceof Short || value instanceof Byte) {
             return ((Number) value).longValue();
         }
@@ -168,7 +168,7 @@ record Flag(
     }
 
     /** Describes a value for error messages. */
-    static String kind(@Nullable Object value) {
+    static String describe(@Nullable Object value) {
         return value instanceof Boolean
                 ? "a boolean"
                 : value instanceof Number

@@ -110,7 +110,7 @@ final class FlagCache implements AutoCloseable {
             }
             flags.missedChanges.set(true);
         }
-        if (flags.whyStale() != null) {
+        if (flags.staleReason() != null) {
             flags.refreshLater(); // not now: the SDK sets the state READY when the initialization returns
         }
         return flags;
@@ -263,7 +263,7 @@ final class FlagCache implements AutoCloseable {
         return (last != null ? last : new KnownFlags.State(cache().get(key, ReadLevel.EVENTUAL), 0)).flag(key);
     }
 
-    private @Nullable String whyStale() {
+    private @Nullable String staleReason() {
         String outage = store.outage();
         return outage != null || wasOpened() ? outage : "the cache '" + handle.name() + "' is not open yet";
     }
@@ -316,7 +316,7 @@ final class FlagCache implements AutoCloseable {
     }
 
     private void reportState() {
-        String why = whyStale();
+        String why = staleReason();
         if (why != null && !reportedStale) {
             events.stale(why);
         } else if (why == null && reportedStale) {

@@ -27,7 +27,7 @@ final class Targeting {
     /** Evaluates to null for an attribute that the context lacks. */
     private interface Expression {
         @Nullable
-        Object in(@Nullable EvaluationContext context);
+        Object evaluate(@Nullable EvaluationContext context);
     }
 
     private final Expression rule;
@@ -43,7 +43,7 @@ final class Targeting {
     /** Returns the selected variant, or null if the rule selects none. */
     @Nullable
     String variant(@Nullable EvaluationContext context) {
-        Object result = rule.in(context);
+        Object result = rule.evaluate(context);
         return result == null ? null : Operands.text(result);
     }
 
@@ -79,7 +79,7 @@ final class Targeting {
 
     private static List<@Nullable Object> values(List<Expression> all, @Nullable EvaluationContext context) {
         List<@Nullable Object> values = new ArrayList<>();
-        all.forEach(each -> values.add(each.in(context)));
+        all.forEach(each -> values.add(each.evaluate(context)));
         return values;
     }
 
@@ -102,7 +102,7 @@ final class Targeting {
             case "in" -> context -> Operands.isIn(argument(arguments, 0, context), argument(arguments, 1, context));
             case "cat" ->
                 context -> arguments.stream()
-                        .map(each -> Operands.text(each.in(context)))
+                        .map(each -> Operands.text(each.evaluate(context)))
                         .collect(Collectors.joining());
             case "starts_with" -> texts(arguments, String::startsWith);
             case "ends_with" -> texts(arguments, String::endsWith);
@@ -115,7 +115,7 @@ final class Targeting {
 
     private static @Nullable Object argument(
             List<Expression> arguments, int index, @Nullable EvaluationContext context) {
-        return index < arguments.size() ? arguments.get(index).in(context) : null;
+        return index < arguments.size() ? arguments.get(index).evaluate(context) : null;
     }
 
     private static Expression attribute(String flag, List<Expression> arguments) {
@@ -163,8 +163,8 @@ final class Targeting {
     private static @Nullable Object choose(List<Expression> arguments, @Nullable EvaluationContext context) {
         int i = 0;
         while (i + 1 < arguments.size()) {
-            if (Operands.isTruthy(arguments.get(i).in(context))) {
-                return arguments.get(i + 1).in(context);
+            if (Operands.isTruthy(arguments.get(i).evaluate(context))) {
+                return arguments.get(i + 1).evaluate(context);
             }
             i += 2;
         }
@@ -176,7 +176,7 @@ final class Targeting {
         return context -> {
             Object value = null;
             for (Expression each : arguments) {
-                value = each.in(context);
+                value = each.evaluate(context);
                 if (decides.test(value)) {
                     break;
                 }
@@ -243,7 +243,7 @@ final class Targeting {
         List<Bucket> buckets =
                 definitions.stream().map(each -> bucket(flag, each)).toList();
         return context -> {
-            Object subject = by != null ? by.in(context) : context == null ? null : context.getTargetingKey();
+            Object subject = by != null ? by.evaluate(context) : context == null ? null : context.getTargetingKey();
             return subject == null ? null : select(buckets, mixed((flag + subject).hashCode()), context);
         };
     }
@@ -273,8 +273,8 @@ final class Targeting {
         long[] weights = new long[buckets.size()];
         long total = 0;
         for (int i = 0; i < weights.length; i++) {
-            Object value = buckets.get(i).weight.in(context);
-            Long weight = value == null ? null : Flag.whole(value);
+            Object value = buckets.get(i).weight.evaluate(context);
+            Long weight = value == null ? null : Flag.toLongExact(value);
             if (weight == null || weight > Integer.MAX_VALUE) {
                 return null;
             }
@@ -285,7 +285,7 @@ final class Targeting {
         for (int i = 0; i < weights.length; i++) {
             place -= weights[i];
             if (place < 0) {
-                return buckets.get(i).variant.in(context);
+                return buckets.get(i).variant.evaluate(context);
             }
         }
         return null;

@@ -212,7 +212,7 @@ class ConcordFeatureProviderTest {
     }
 
     @Test
-    void aDisabledFlagIsWhatTheCallerSays() {
+    void aDisabledFlagReturnsTheCallersDefault() {
         FlagEvaluationDetails<?> details = details("Boolean", "disabled-flag", "false");
         assertThat(details.getValue()).isEqualTo(false);
         assertThat(details.getReason()).isEqualTo("DISABLED");
@@ -242,7 +242,7 @@ class ConcordFeatureProviderTest {
                 "dark | String | dark",
                 "\"10\" | String | 10"
             })
-    void aTextIsAFlag(String text, String type, String value) {
+    void aPlainStringIsAFlag(String text, String type, String value) {
         flags.put("plain", text);
         FlagEvaluationDetails<?> details = details(type, "plain", "0");
         assertThat(details.getValue()).hasToString(value);
@@ -272,7 +272,7 @@ class ConcordFeatureProviderTest {
                 "{'variants': {'on': true}, 'defaultVariant': {}}",
                 "['on'",
             })
-    void whatIsNoFlagIsAParseError(String text) {
+    void anInvalidFlagIsAParseError(String text) {
         flags.put("broken", json(text));
         FlagEvaluationDetails<?> details = details("Boolean", "broken", "true");
         assertThat(details.getValue()).isEqualTo(true);
@@ -314,7 +314,7 @@ class ConcordFeatureProviderTest {
     }
 
     @Test
-    void sharesAreAsLargeAsTheySayAndStayTheSame() {
+    void fractionalRolloutsMatchTheirWeightsAndAreStable() {
         flags.put(
                 "shares",
                 json("{'variants': {'on': true, 'off': false}, 'defaultVariant': 'off', 'targeting': {'fractional':"
@@ -332,7 +332,7 @@ class ConcordFeatureProviderTest {
     }
 
     @Test
-    void aChangeIsToldAndSeen() {
+    void aChangeIsReportedAndVisible() {
         List<String> changed = new CopyOnWriteArrayList<>();
         client().onProviderConfigurationChanged(event -> changed.addAll(event.getFlagsChanged()));
         flags.put("changing-flag", "foo");
@@ -358,7 +358,7 @@ class ConcordFeatureProviderTest {
     }
 
     @Test
-    void afterItsEndAProviderAnswersWithDefaults() {
+    void returnsDefaultsAfterShutdown() {
         ConcordFeatureProvider provider = new ConcordFeatureProvider(manager);
         assertThat(provider.getMetadata().getName()).isEqualTo("concord");
         assertThat(provider.getBooleanEvaluation("boolean-flag", false, null).getErrorCode())

@@ -81,7 +81,7 @@ class ThreeInstancesTest {
     }
 
     @Test
-    void theNextCheckOfEachInstanceSeesAChange() throws IOException {
+    void theNextEvaluationOnEachInstanceSeesAChange() throws IOException {
         start("20s");
         List<Client> clients = managers.stream().map(this::client).toList();
         for (int i = 0; i < 100; i++) {
@@ -93,7 +93,7 @@ class ThreeInstancesTest {
     }
 
     @Test
-    void flagsKeepTheirValuesWhileTheClusterDoesNotAnswer() throws IOException {
+    void flagsKeepTheirValuesWhileTheClusterIsUnavailable() throws IOException {
         start("2s");
         Client client = client(managers.get(0));
         Cache<String, Object> flags = managers.get(0).getCache("flags");

@@ -26,14 +26,14 @@ final class BackupCommands {
             footerHeading = "%nExamples:%n",
             footer = {"  concord backup monday.concord.gz", "  concord backup monday.concord.gz --servers a:7800,b:7800"
             })
-    static final class Take extends StoreCommand {
+    static final class TakeBackup extends StoreCommand {
         @Parameters(paramLabel = "FILE", description = "the file; must not exist")
         private Path file;
 
         @Override
         int run(ClientStore store) {
             try (Progress progress = Progress.ofBytes("backup")) {
-                Backup.Contents contents = Backup.take(store, file, progress::at);
+                Backup.Contents contents = Backup.take(store, file, progress::stepTo);
                 progress.close();
                 show(target, contents);
                 return 0;
@@ -55,7 +55,7 @@ final class BackupCommands {
         private CommandSpec spec;
 
         @Mixin
-        private Target target;
+        private ConnectionOptions target;
 
         @Parameters(paramLabel = "FILE", description = "the backup")
         private Path file;
@@ -76,10 +76,10 @@ final class BackupCommands {
             try (ClientStore store = target.connect();
                     Progress progress = Progress.of("restore", contents.totalEntries())) {
                 Backup.Restored restored =
-                        replace ? Backup.replace(store, file, progress::at) : Backup.restore(store, file, progress::at);
+                        replace ? Backup.replace(store, file, progress::stepTo) : Backup.restore(store, file, progress::stepTo);
                 progress.close();
                 target.output()
-                        .one(Output.row(
+                        .printRecord(RecordPrinter.row(
                                 "caches",
                                 restored.caches(),
                                 "entries",
@@ -102,10 +102,10 @@ final class BackupCommands {
         }
     }
 
-    private static void show(Target target, Backup.Contents contents) {
+    private static void show(ConnectionOptions target, Backup.Contents contents) {
         List<Map<String, @Nullable Object>> rows = new ArrayList<>();
         contents.entries()
-                .forEach((cache, entries) -> rows.add(Output.row(
+                .forEach((cache, entries) -> rows.add(RecordPrinter.row(
                         "cluster",
                         contents.cluster(),
                         "taken",
@@ -114,6 +114,6 @@ final class BackupCommands {
                         cache,
                         "entries",
                         entries)));
-        target.output().many(rows, "no caches");
+        target.output().printRecords(rows, "no caches");
     }
 }

@@ -34,7 +34,7 @@ final class BenchCommand implements Callable<Integer> {
     private static final String CACHE = "concord-bench";
 
     @Mixin
-    private Target target;
+    private ConnectionOptions target;
 
     @Option(names = "--threads", defaultValue = "16", description = "concurrent callers (${DEFAULT-VALUE})")
     private int threads;
@@ -65,7 +65,7 @@ final class BenchCommand implements Callable<Integer> {
                 long[] all = run(store, cache);
                 Arrays.sort(all);
                 target.output()
-                        .one(Output.row(
+                        .printRecord(RecordPrinter.row(
                                 "threads",
                                 threads,
                                 "seconds",

@@ -11,7 +11,7 @@ abstract class CacheCommand extends StoreCommand {
 
     @Override
     final int run(ClientStore store) {
-        run(store, Target.cache(store, cacheName));
+        run(store, ConnectionOptions.cache(store, cacheName));
         return 0;
     }
 

@@ -35,7 +35,7 @@ final class CacheCommands {
             description = "Lists, describes, creates, alters, clears and destroys caches.",
             footerHeading = "%nExamples:%n",
             footer = {"  concord cache list", "  concord cache describe orders"})
-    static final class Caches extends ClusterCommands.Group {}
+    static final class Caches extends ClusterCommands.CommandGroup {}
 
     private static @Nullable Object bound(long limit) {
         return limit == CacheDefinition.UNBOUNDED ? "unlimited" : limit;
@@ -51,13 +51,13 @@ final class CacheCommands {
         int run(ClientStore store) {
             List<Map<String, @Nullable Object>> rows = new ArrayList<>();
             for (CacheInfo info : store.caches()) {
-                rows.add(Output.row(
+                rows.add(RecordPrinter.row(
                         "cache", info.definition().name(),
                         "entries", store.size(info.id()),
                         "max-entries", bound(info.definition().maxEntries()),
                         "max-bytes", bound(info.definition().maxBytes())));
             }
-            target.output().many(rows, "no caches");
+            target.output().printRecords(rows, "no caches");
             return 0;
         }
     }
@@ -71,7 +71,7 @@ final class CacheCommands {
         @Override
         void run(ClientStore store, CacheInfo cache) {
             ExpiryRule expiry = cache.definition().expiry();
-            Map<String, @Nullable Object> row = Output.row(
+            Map<String, @Nullable Object> row = RecordPrinter.row(
                     "cache", cacheName,
                     "created", Instant.ofEpochMilli(Stamp.millis(cache.id())).toString(),
                     "max-entries", bound(cache.definition().maxEntries()),
@@ -84,7 +84,7 @@ final class CacheCommands {
             if (by != null) {
                 row.put("changed-by", by);
             }
-            target.output().one(row);
+            target.output().printRecord(row);
         }
     }
 
@@ -238,7 +238,7 @@ final class CacheCommands {
 
         @Override
         public Integer call() {
-            confirmation.ask("destroy the cache '" + cacheName + "' and all its entries");
+            confirmation.confirm("destroy the cache '" + cacheName + "' and all its entries");
             return super.call();
         }
 
@@ -260,7 +260,7 @@ final class CacheCommands {
 
         @Override
         public Integer call() {
-            confirmation.ask("remove all entries of the cache '" + cacheName + "'");
+            confirmation.confirm("remove all entries of the cache '" + cacheName + "'");
             return super.call();
         }
 

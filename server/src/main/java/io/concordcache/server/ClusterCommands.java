@@ -25,7 +25,7 @@ final class ClusterCommands {
     private ClusterCommands() {}
 
     /** A command that only groups subcommands. */
-    abstract static class Group implements Runnable {
+    abstract static class CommandGroup implements Runnable {
         @Spec
         private CommandSpec spec;
 
@@ -52,7 +52,7 @@ final class ClusterCommands {
             List<Map<String, @Nullable Object>> rows = new ArrayList<>();
             for (MemberStatus member : status.members()) {
                 LeasedClients clients = member.clients();
-                Map<String, @Nullable Object> row = Output.row(
+                Map<String, @Nullable Object> row = RecordPrinter.row(
                         "member", member.member().name(),
                         "address", member.member().address(),
                         "role", member.role().name().toLowerCase(java.util.Locale.ROOT),
@@ -74,10 +74,10 @@ final class ClusterCommands {
                 rows.add(row);
             }
             target.output()
-                    .many(
+                    .printRecords(
                             rows,
                             "no members",
-                            Output.row(
+                            RecordPrinter.row(
                                     "cluster-id",
                                     status.id(),
                                     "feature-level",
@@ -101,7 +101,7 @@ final class ClusterCommands {
             description = "Lists, adds and removes members.",
             footerHeading = "%nExamples:%n",
             footer = {"  concord members list", "  concord members add d=10.0.0.4:7800"})
-    static final class Members extends Group {}
+    static final class Members extends CommandGroup {}
 
     @Command(
             name = "list",
@@ -114,12 +114,12 @@ final class ClusterCommands {
             ClusterStatus status = server.admin().status();
             List<Map<String, @Nullable Object>> rows = new ArrayList<>();
             for (MemberStatus member : status.members()) {
-                rows.add(Output.row(
+                rows.add(RecordPrinter.row(
                         "member", member.member().name(),
                         "address", member.member().address(),
                         "leads", member.member().id().equals(status.leader())));
             }
-            target.output().many(rows, "no members");
+            target.output().printRecords(rows, "no members");
             return 0;
         }
     }
@@ -155,7 +155,7 @@ final class ClusterCommands {
 
         @Override
         public Integer call() {
-            confirmation.ask("remove the member '" + id + "'");
+            confirmation.confirm("remove the member '" + id + "'");
             return super.call();
         }
 
@@ -183,7 +183,7 @@ final class ClusterCommands {
 
         @Override
         public Integer call() {
-            confirmation.ask(
+            confirmation.confirm(
                     "continue without the unreachable members; if they are still running, there will be two clusters");
             return super.call();
         }
@@ -197,7 +197,7 @@ final class ClusterCommands {
     }
 
     /** Without a leader the member may not have replayed its log yet, so its level is only a lower bound. */
-    private static @Nullable Object featureLevel(ClusterStatus status, Output output) {
+    private static @Nullable Object featureLevel(ClusterStatus status, RecordPrinter output) {
         if (status.leader() != null || status.featureLevel() >= FeatureLevel.LATEST) {
             return status.featureLevel();
         }
@@ -215,7 +215,7 @@ final class ClusterCommands {
             description = "Completes a rolling upgrade.",
             footerHeading = "%nExamples:%n",
             footer = "  concord upgrade finalize --yes")
-    static final class Upgrade extends Group {}
+    static final class Upgrade extends CommandGroup {}
 
     @Command(
             name = "finalize",
@@ -231,7 +231,7 @@ final class ClusterCommands {
 
         @Override
         public Integer call() {
-            confirmation.ask("raise the feature level; no member can be rolled back to an older release afterwards");
+            confirmation.confirm("raise the feature level; no member can be rolled back to an older release afterwards");
             return super.call();
         }
 
@@ -248,7 +248,7 @@ final class ClusterCommands {
             description = "Transfers leadership.",
             footerHeading = "%nExamples:%n",
             footer = {"  concord leader transfer", "  concord leader transfer b:7800"})
-    static final class Leader extends Group {}
+    static final class Leader extends CommandGroup {}
 
     @Command(
             name = "transfer",

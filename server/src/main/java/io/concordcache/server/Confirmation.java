@@ -10,7 +10,7 @@ final class Confirmation {
 
     /** Prompts on the terminal; without a terminal, requires {@code --yes}. */
     @SuppressWarnings("SystemConsoleNull") // from JDK 22 on a console may exist without a terminal; it reads null
-    void ask(String what) {
+    void confirm(String what) {
         if (yes) {
             return;
         }

@@ -26,7 +26,7 @@ final class EntryCommands {
     private EntryCommands() {}
 
     /** A command that operates on one key of a cache. */
-    abstract static class OneKey extends CacheCommand {
+    abstract static class KeyCommand extends CacheCommand {
         @Option(
                 names = "--key-type",
                 description =
@@ -53,7 +53,7 @@ final class EntryCommands {
     }
 
     private static Map<String, @Nullable Object> row(ClientStore store, Bytes key, Entry entry) {
-        return Output.row(
+        return RecordPrinter.row(
                 "key", EntryText.shown(key),
                 "value", EntryText.shown(entry.value()),
                 "version", entry.version(),
@@ -65,14 +65,14 @@ final class EntryCommands {
             description = "Shows an entry.",
             footerHeading = "%nExamples:%n",
             footer = {"  concord get orders order-17", "  concord get --key-type long visits 42 --output json"})
-    static final class Get extends OneKey {
+    static final class Get extends KeyCommand {
         @Override
         void run(ClientStore store, CacheInfo cache) {
             Entry entry = store.get(cache.id(), key(cache), ReadLevel.LINEARIZABLE);
             if (entry == null) {
                 throw notFound();
             }
-            target.output().one(row(store, key(cache), entry));
+            target.output().printRecord(row(store, key(cache), entry));
         }
     }
 
@@ -81,7 +81,7 @@ final class EntryCommands {
             description = "Stores a string, or a value of the cache's value type such as Long or Boolean.",
             footerHeading = "%nExamples:%n",
             footer = {"  concord put orders order-17 shipped", "  concord put orders order-17 shipped --ttl 10m"})
-    static final class Put extends OneKey {
+    static final class Put extends KeyCommand {
         @Parameters(index = "2", paramLabel = "VALUE")
         private String value;
 
@@ -103,7 +103,7 @@ final class EntryCommands {
             description = "Removes an entry.",
             footerHeading = "%nExamples:%n",
             footer = "  concord remove orders order-17")
-    static final class Remove extends OneKey {
+    static final class Remove extends KeyCommand {
         @Override
         void run(ClientStore store, CacheInfo cache) {
             Outcome outcome = new CacheUpdater(store, cache).write(key(cache), Condition.PRESENT, Mutation.REMOVE);
@@ -119,7 +119,7 @@ final class EntryCommands {
             description = "Shows or sets the remaining TTL of an entry.",
             footerHeading = "%nExamples:%n",
             footer = {"  concord ttl orders order-17", "  concord ttl orders order-17 --set 10m"})
-    static final class Ttl extends OneKey {
+    static final class Ttl extends KeyCommand {
         @Option(names = "--set", description = "the new TTL, such as 10m")
         private @Nullable Duration timeToLive;
 
@@ -165,7 +165,7 @@ final class EntryCommands {
                     rows.add(row(store, keys.get(i), entry));
                 }
             }
-            target.output().many(rows, "no entries");
+            target.output().printRecords(rows, "no entries");
         }
     }
 }

@@ -42,7 +42,7 @@ record EntryLine(Bytes key, Bytes value, @Nullable Long millisLeft) {
     }
 
     private static void write(JsonWriter out, Bytes bytes) throws IOException {
-        Object known = known(bytes);
+        Object known = asSimpleValue(bytes);
         if (known instanceof String text) {
             out.value(text);
             return;
@@ -59,7 +59,7 @@ record EntryLine(Bytes key, Bytes value, @Nullable Long millisLeft) {
     }
 
     /** Returns the String, Long or Integer that marshals to exactly these bytes, or null. */
-    private static @Nullable Object known(Bytes bytes) {
+    private static @Nullable Object asSimpleValue(Bytes bytes) {
         Object value = EntryText.read(bytes);
         if (value instanceof String || value instanceof Long || value instanceof Integer) {
             return EntryText.value(value).equals(bytes) ? value : null;

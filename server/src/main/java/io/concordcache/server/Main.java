@@ -41,7 +41,7 @@ import picocli.CommandLine.Command;
             "  concord status",
             "  concord cache create orders --max-entries 100000 --ttl 30m"
         })
-public final class Main extends ClusterCommands.Group {
+public final class Main extends ClusterCommands.CommandGroup {
     private static final String SERVER = "server";
     /** A strong reference, because the JDK holds loggers weakly and would lose the level. */
     private static final Logger STORES = Logger.getLogger("io.concordcache");
@@ -94,7 +94,7 @@ public final class Main extends ClusterCommands.Group {
                 .addSubcommand(new EntryCommands.Remove())
                 .addSubcommand(new EntryCommands.Ttl())
                 .addSubcommand(new EntryCommands.Scan())
-                .addSubcommand(new BackupCommands.Take())
+                .addSubcommand(new BackupCommands.TakeBackup())
                 .addSubcommand(new BackupCommands.Restore())
                 .addSubcommand(new TransferCommands.Export())
                 .addSubcommand(new TransferCommands.Import())

@@ -12,13 +12,13 @@ final class MemoryColumns {
     private MemoryColumns() {}
 
     static Map<String, @Nullable Object> table(@Nullable MemoryUse use) {
-        return Output.row(
+        return RecordPrinter.row(
                 "memory", use == null ? null : fraction(use.usedBytes(), use.maxBytes()),
                 "data", use == null ? null : fraction(use.dataBytes(), use.dataLimitBytes()));
     }
 
     static Map<String, @Nullable Object> json(@Nullable MemoryUse use) {
-        return Output.row(
+        return RecordPrinter.row(
                 "memory-bytes", use == null ? null : use.usedBytes(),
                 "memory-max-bytes", use == null ? null : use.maxBytes(),
                 "data-bytes", use == null ? null : use.dataBytes(),

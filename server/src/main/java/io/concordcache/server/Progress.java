@@ -41,7 +41,7 @@ final class Progress implements AutoCloseable {
         return System.console() != null;
     }
 
-    void at(long done) {
+    void stepTo(long done) {
         if (bar != null) {
             bar.stepTo(done);
         }

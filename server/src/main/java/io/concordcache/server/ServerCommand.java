@@ -9,7 +9,7 @@ import io.concordcache.raft.member.MemberStore;
 import io.concordcache.raft.settings.ClusterSettings;
 import io.concordcache.raft.store.ClusterStatus;
 import io.concordcache.raft.store.Member;
-import io.concordcache.raft.tls.Security;
+import io.concordcache.raft.tls.SecuritySettings;
 import io.concordcache.raft.tls.TlsSettings;
 import java.net.InetSocketAddress;
 import java.util.LinkedHashMap;
@@ -49,7 +49,7 @@ final class ServerCommand implements Callable<Integer> {
     private CommandSpec spec;
 
     @Mixin
-    private SettingsFile file = new SettingsFile();
+    private ConfigFileOption file = new ConfigFileOption();
 
     /** Creates the command with an option for each setting. */
     static CommandLine commandLine() {
@@ -62,7 +62,7 @@ final class ServerCommand implements Callable<Integer> {
                                                 ? Boolean.class
                                                 : option.isList() ? String[].class : String.class)
                                 .paramLabel(option.label())
-                                .description(option.about().replace("%", "%%"))
+                                .description(option.description().replace("%", "%%"))
                                 .build()));
         return command;
     }
@@ -81,7 +81,7 @@ final class ServerCommand implements Callable<Integer> {
 
     private ServerSettings settings() {
         Map<String, String> given = given();
-        SettingsFile.checkOptions(spec, given);
+        ConfigFileOption.checkOptions(spec, given);
         return ServerSettings.load(SettingsLoader.ofThisProcess(), file.path(), given);
     }
 
@@ -89,7 +89,7 @@ final class ServerCommand implements Callable<Integer> {
     public Integer call() throws InterruptedException {
         ServerSettings settings = settings();
         AdminSettings adminSettings = adminSettings(settings);
-        letTracingConfigureItself();
+        enableTracingAutoconfiguration();
         ClusterSettings cluster = Objects.requireNonNull(settings.member().cluster());
         Member self = cluster.self();
         String clusterName = settings.member().clusterName();
@@ -99,7 +99,7 @@ final class ServerCommand implements Callable<Integer> {
         if (store != null) {
             ClusterStatus status = store.admin().status();
             System.out.println(
-                    cluster.joining() && !cluster.takesIn()
+                    cluster.joining() && !cluster.hasDynamicMembership()
                             ? self + " waits to be added to cluster '" + clusterName + "': concord members add " + self
                             : "serving cluster '" + clusterName + "' as " + self + ": "
                                     + status.members().size() + " member"
@@ -116,7 +116,7 @@ final class ServerCommand implements Callable<Integer> {
     /**
      * Enables autoconfiguration of an OpenTelemetry SDK on the class path, unless the user has configured otherwise.
      */
-    private static void letTracingConfigureItself() {
+    private static void enableTracingAutoconfiguration() {
         if (System.getenv("OTEL_JAVA_GLOBAL_AUTOCONFIGURE_ENABLED") == null) {
             System.getProperties().putIfAbsent("otel.java.global-autoconfigure.enabled", "true");
         }
@@ -127,7 +127,7 @@ final class ServerCommand implements Callable<Integer> {
         if (admin == null) {
             return null;
         }
-        Security security = settings.member().security();
+        SecuritySettings security = settings.member().security();
         TlsSettings tls = security.tls();
         return AdminSettings.of(
                 new InetSocketAddress(admin.host(), admin.port()),
@@ -140,7 +140,7 @@ final class ServerCommand implements Callable<Integer> {
                                 tls.keystorePasswordFile(),
                                 tls.keystorePassword(),
                                 tls.trust(),
-                                settings.adminDemandsCertificate()),
+                                settings.adminRequiresCertificate()),
                 security.accessFile());
     }
 }

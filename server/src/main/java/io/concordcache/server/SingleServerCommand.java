@@ -3,7 +3,7 @@ package io.concordcache.server;
 import io.concordcache.raft.client.AdminClient;
 
 /** A command that one server can execute by itself, so that it works without a quorum. */
-abstract class SingleServerCommand extends TargetCommand {
+abstract class SingleServerCommand extends ClientCommand {
     @Override
     public Integer call() {
         try (AdminClient server = target.connectToServer()) {

@@ -3,7 +3,7 @@ package io.concordcache.server;
 import io.concordcache.raft.client.ClientStore;
 
 /** A command that needs a cluster with a quorum. */
-abstract class StoreCommand extends TargetCommand {
+abstract class StoreCommand extends ClientCommand {
     @Override
     public Integer call() {
         try (ClientStore store = target.connect()) {

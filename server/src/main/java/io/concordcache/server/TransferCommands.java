@@ -64,7 +64,7 @@ final class TransferCommands {
                 Iterator<Bytes> keys = store.keys(id, ReadLevel.LINEARIZABLE);
                 while (keys.hasNext()) {
                     count += write(store, id, next(keys), out);
-                    progress.at(count);
+                    progress.stepTo(count);
                 }
             } catch (FileAlreadyExistsException e) {
                 throw new IllegalArgumentException(file + " already exists; choose another name or remove it", e);
@@ -135,9 +135,9 @@ final class TransferCommands {
         @Override
         int run(ClientStore store) {
             try (BufferedReader text = TextFile.open(file)) {
-                CacheInfo cache = Target.cache(store, cacheName);
+                CacheInfo cache = ConnectionOptions.cache(store, cacheName);
                 Map<Bytes, Command.Write> batch = new LinkedHashMap<>();
-                EntryTexts texts = new EntryTexts(text);
+                JsonObjectSplitter texts = new JsonObjectSplitter(text);
                 for (EntryLine entry = next(texts, cache); entry != null; entry = next(texts, cache)) {
                     Mutation put = new Mutation.Put(entry.value(), expiry(entry, cache.definition()));
                     batch.put(entry.key(), new Command.Write(cache.id(), entry.key(), Condition.ANY, put));
@@ -179,11 +179,11 @@ final class TransferCommands {
         private void warnOfField(String name, int line) {
             if (unknownFields.size() < MAX_FIELD_WARNINGS && unknownFields.add(name)) {
                 target.printError("warning: " + file + ", line " + line + ": ignoring the unknown field "
-                        + Output.quote(name) + "; the known fields are key, value and ttl-ms");
+                        + RecordPrinter.quote(name) + "; the known fields are key, value and ttl-ms");
             }
         }
 
-        private @Nullable EntryLine next(EntryTexts texts, CacheInfo cache) throws IOException {
+        private @Nullable EntryLine next(JsonObjectSplitter texts, CacheInfo cache) throws IOException {
             try {
                 String text = texts.next();
                 return text == null ? null : EntryLine.read(text, cache.definition(), keyType, field -> warnOfField(field, texts.line()));

@@ -6,8 +6,8 @@ import io.concordcache.raft.member.MemberStore;
 import io.concordcache.raft.settings.ClusterSettings;
 import io.concordcache.raft.settings.MemberSettings;
 import io.concordcache.raft.store.Member;
-import io.concordcache.raft.tls.Authority;
-import io.concordcache.raft.tls.Security;
+import io.concordcache.raft.tls.TestCa;
+import io.concordcache.raft.tls.SecuritySettings;
 import io.concordcache.raft.tls.TlsSettings;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -48,7 +48,7 @@ class AccessCommandsTest {
         try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             member = new Member("one", "127.0.0.1", free.getLocalPort());
         }
-        Authority authority = new Authority("authority");
+        TestCa authority = new TestCa("authority");
         client = authority.write(directory.resolve("client"), authority.issue("client"));
         String hash = HexFormat.of()
                 .formatHex(MessageDigest.getInstance("SHA-256").digest(TOKEN.getBytes(StandardCharsets.UTF_8)));
@@ -56,7 +56,7 @@ class AccessCommandsTest {
         Files.write(access, List.of("token ops read,write,admin orders*", "sha256 ops " + hash));
         server = MemberStore.start(MemberSettings.memory()
                 .with(new ClusterSettings(member, List.of(member), false))
-                .with(Security.of(authority.write(directory.resolve("one"), authority.issue("one", "127.0.0.1")))
+                .with(SecuritySettings.of(authority.write(directory.resolve("one"), authority.issue("one", "127.0.0.1")))
                         .withAccess(access)));
     }
 
@@ -101,7 +101,7 @@ class AccessCommandsTest {
     }
 
     @Test
-    void whoHasNoneIsRefusedInOneLine() throws Exception {
+    void aCallerWithoutARoleGetsAOneLineError() throws Exception {
         assertThat(run("cache list")).isEqualTo(1);
         assertThat(err.toString()).contains("CN=client has no role").hasLineCount(1);
         assertThat(run("cache list --token-file " + file("other", TOKEN + TOKEN)))

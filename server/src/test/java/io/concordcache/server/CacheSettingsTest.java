@@ -96,7 +96,7 @@ class CacheSettingsTest {
     }
 
     @Test
-    void theServersSettingsCountForClientsAndCommands() {
+    void serverSettingsApplyToClientsAndCommands() {
         assertThat(minutesToLive(application("").createCache("tokens-a", new MutableConfiguration<>())))
                 .isEqualTo(60);
         run("cache create tokens-b --max-bytes 100000");
@@ -136,7 +136,7 @@ class CacheSettingsTest {
                 .contains("time-to-live-from cache alter", "max-entries 7", "max-entries-from application");
     }
 
-    private static void createAsTheReleaseBefore(String name) {
+    private static void createAsPreviousRelease(String name) {
         Map<String, String> attributes =
                 CacheProperty.attributesWithoutOrigins(CacheText.definition(name, null, null, null));
         server.execute(new Command.CreateCache(
@@ -144,12 +144,12 @@ class CacheSettingsTest {
     }
 
     @Test
-    void anOlderCacheGetsSettingsThatDropNoEntry() {
-        createAsTheReleaseBefore("tokens-old");
+    void anOlderCacheGetsOnlySettingsThatEvictNothing() {
+        createAsPreviousRelease("tokens-old");
         assertThat(minutesToLive(application("").getCache("tokens-old"))).isEqualTo(60);
         assertThat(server.cache("tokens-old").definition().maxEntries()).isEqualTo(50_000);
 
-        createAsTheReleaseBefore("small-old");
+        createAsPreviousRelease("small-old");
         try (LogLines log = new LogLines(DefinitionRequest.class.getName())) {
             application("").createCache("small-old", new MutableConfiguration<>());
             application("&caches.default.max-entries=6").getCache("small-old");
@@ -162,7 +162,7 @@ class CacheSettingsTest {
 
     @Test
     void aServersBoundNeverUndoesAnAlteredOne() {
-        createAsTheReleaseBefore("altered-old");
+        createAsPreviousRelease("altered-old");
         run("cache alter altered-old --max-entries 500000");
         application("").getCache("altered-old");
         application("&caches.default.max-entries=20000").getCache("altered-old");
@@ -170,7 +170,7 @@ class CacheSettingsTest {
     }
 
     @Test
-    void aReadersDefaultsLeaveWhatTheOwnerHasSet() {
+    void aReadersDefaultsDoNotOverrideTheOwner() {
         application("&caches.owned.max-entries=1000").createCache("owned", new MutableConfiguration<>());
         run("cache create coded");
         application("")

@@ -294,7 +294,7 @@ class CommandsTest {
     }
 
     @Test
-    void measures() {
+    void runsABenchmark() {
         assertThat(run("bench --seconds 1 --threads 2 --output json")).isZero();
         assertThat(out()).containsPattern("\"per-second\": [1-9]");
         assertThat(run("cache describe concord-bench")).isEqualTo(3);
@@ -321,7 +321,7 @@ class CommandsTest {
                 "server --admin 192.0.2.1:7900 | 1 | needs TLS (--tls) and an access file (--access-file)",
                 "bench --threads 0 | 1 | must be positive",
             })
-    void saysWhatIsWrong(String line, int code, String message) {
+    void reportsErrors(String line, int code, String message) {
         assertThat(run(line)).isEqualTo(code);
         assertThat(err.toString()).contains(message).doesNotContain("\tat ");
     }
@@ -333,7 +333,7 @@ class CommandsTest {
     }
 
     @Test
-    void everyCommandHelpsWithExamples() {
+    void everyCommandHasHelpWithExamples() {
         assertHelp(Main.commandLine(), "");
     }
 
@@ -347,14 +347,14 @@ class CommandsTest {
     }
 
     @Test
-    void completesInShells() {
+    void generatesShellCompletion() {
         assertThat(run("generate-completion")).isZero();
         assertThat(out()).contains("complete -F", "leader", "scan");
     }
 
     @Test
     void escapesJson() {
-        assertThat(Output.quote("a\"b\\c\nd")).isEqualTo("\"a\\\"b\\\\c\\nd\"");
-        assertThat(Output.quote("<\ud83d\ude00\ud83d>")).isEqualTo("\"<\\ud83d\\ude00\\ud83d>\"");
+        assertThat(RecordPrinter.quote("a\"b\\c\nd")).isEqualTo("\"a\\\"b\\\\c\\nd\"");
+        assertThat(RecordPrinter.quote("<\ud83d\ude00\ud83d>")).isEqualTo("\"<\\ud83d\\ude00\\ud83d>\"");
     }
 }

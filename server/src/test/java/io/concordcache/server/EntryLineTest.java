@@ -27,7 +27,7 @@ class EntryLineTest {
     }
 
     @Test
-    void whatIsWrittenIsReadTheSame() {
+    void entriesRoundTrip() {
         List<Object> values = List.of(
                 "",
                 "text",
@@ -52,7 +52,7 @@ class EntryLineTest {
     }
 
     @Test
-    void textsAndNumbersCanBeReadByPeople() {
+    void stringsAndNumbersAreHumanReadable() {
         assertThat(EntryLine.write(bytes("k"), bytes(42L), 60_000L))
                 .isEqualTo("{\"key\":\"k\",\"value\":{\"long\":42},\"ttl-ms\":60000}");
     }
@@ -80,7 +80,7 @@ class EntryLineTest {
                 "{\"key\":\"k\",\"value\":\"v\",\"ttl-ms\":0} | ttl-ms must be positive",
                 "{\"key\":17,\"value\":\"v\"} | add --key-type"
             })
-    void whatIsNoEntryIsNamed(String line, String error) {
+    void explainsInvalidEntries(String line, String error) {
         assertThatThrownBy(() -> read(line))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining(error)
@@ -96,7 +96,7 @@ class EntryLineTest {
     }
 
     private static List<EntryLine> entries(String text) throws IOException {
-        EntryTexts texts = new EntryTexts(new StringReader(text));
+        JsonObjectSplitter texts = new JsonObjectSplitter(new StringReader(text));
         List<EntryLine> entries = new ArrayList<>();
         for (String each = texts.next(); each != null; each = texts.next()) {
             entries.add(read(each));
@@ -115,7 +115,7 @@ class EntryLineTest {
                 "[{A}]\n[{B}]",
                 "{\n  A\n}\n{\n  B\n}\n"
             })
-    void objectsStandInLinesOrInAnArray(String form) throws IOException {
+    void readsJsonLinesAndArrays(String form) throws IOException {
         String text = form.replace("A", "\"key\": \"{a}\\\"\", \"value\": {\"long\": 1}")
                 .replace("B", "\"key\":\"b\",\"value\":\"]\"");
         assertThat(entries(text))
@@ -134,8 +134,8 @@ class EntryLineTest {
                 "[{A}#{A}] | 2 | a comma is missing",
                 "[{A},#{A} | 2 | its ] is missing",
             })
-    void whatIsWrongBetweenObjectsIsToldWithItsLine(String form, int line, String error) {
-        EntryTexts texts = new EntryTexts(new StringReader(
+    void reportsSyntaxErrorsWithTheirLine(String form, int line, String error) {
+        JsonObjectSplitter texts = new JsonObjectSplitter(new StringReader(
                 form.replace("A", "\"key\":\"k\",\"value\":\"v\"").replace("#", "\n")));
         assertThatThrownBy(() -> {
                     for (String each = texts.next(); each != null; each = texts.next()) {

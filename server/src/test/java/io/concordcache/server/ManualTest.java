@@ -2,11 +2,11 @@ package io.concordcache.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.concordcache.raft.access.Access;
+import io.concordcache.raft.access.AccessFileWatcher;
 import io.concordcache.raft.config.ServerSettings;
 import io.concordcache.raft.config.SettingsLoader;
 import io.concordcache.raft.settings.MemberSettings;
-import io.concordcache.raft.tls.Authority;
+import io.concordcache.raft.tls.TestCa;
 import io.concordcache.raft.tls.TlsSettings;
 import java.io.IOException;
 import java.net.URI;
@@ -62,7 +62,7 @@ class ManualTest {
     }
 
     @Test
-    void eachCommandIsUnderstood() throws IOException {
+    void eachCommandParses() throws IOException {
         List<String> commands = found(COMMAND, 1).stream()
                 .filter(command -> !command.equals("cache alter")) // a name, not a command
                 .toList();
@@ -74,7 +74,7 @@ class ManualTest {
     }
 
     @Test
-    void eachUriOfAMemberIsUnderstood() throws IOException {
+    void eachMemberUriParses() throws IOException {
         assertThat(found(STORE, 0))
                 .isNotEmpty()
                 .allSatisfy(uri -> assertThat(new SettingsLoader(Map.of(), Map.of())
@@ -85,7 +85,7 @@ class ManualTest {
 
     @Test
     void theFilesOfTheSecurityPageProtectAServer(@TempDir Path directory) throws Exception {
-        Authority authority = new Authority("authority");
+        TestCa authority = new TestCa("authority");
         TlsSettings tls = authority.write(directory, authority.issue("a", "127.0.0.1"));
         Path access = Files.writeString(directory.resolve("access"), block("SECURITY.md", "text", "# WHO"));
         String yaml = block("SECURITY.md", "yaml", "tls:")
@@ -98,7 +98,7 @@ class ManualTest {
                 .member();
         assertThat(Objects.requireNonNull(member.security().tls()).hasCertificate())
                 .isTrue();
-        assertThat(Access.open(Objects.requireNonNull(member.security().accessFile())))
+        assertThat(AccessFileWatcher.open(Objects.requireNonNull(member.security().accessFile())))
                 .isNotNull();
     }
 }

@@ -3,7 +3,7 @@ package io.concordcache.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.concordcache.raft.tls.Authority;
+import io.concordcache.raft.tls.TestCa;
 import io.concordcache.raft.tls.TlsSettings;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -47,7 +47,7 @@ class ProtectedServerTest {
 
     @BeforeAll
     static void startServer() throws Exception {
-        Authority authority = new Authority("authority");
+        TestCa authority = new TestCa("authority");
         ops = authority.write(directory.resolve("ops"), authority.issue("ops"));
         TlsSettings own = authority.write(directory.resolve("a"), authority.issue("a", "a", "127.0.0.1"));
         Files.copy(Path.of(String.valueOf(own.certificate())), directory.resolve("a.pem"));
@@ -92,7 +92,7 @@ class ProtectedServerTest {
     }
 
     @AfterAll
-    static void endServer() throws Exception {
+    static void stopServer() throws Exception {
         if (server != null) {
             server.destroy();
             try {
@@ -170,7 +170,7 @@ class ProtectedServerTest {
     }
 
     @Test
-    void healthIsToldAsTheManualShows() throws Exception {
+    void healthMatchesTheManual() throws Exception {
         String sample = ManualTest.block(ADMIN, "json", "{\"healthy\"").strip();
         // The manual's member follows b, but this one is the leader.
         String leads = sample.replace("\"role\":\"follower\",\"leader\":\"b\"", "\"role\":\"leader\",\"leader\":\"a\"");

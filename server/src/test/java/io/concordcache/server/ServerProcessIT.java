@@ -57,14 +57,14 @@ class ServerProcessIT {
         return builder.start();
     }
 
-    private record Said(int code, String out, String err) {}
+    private record CommandResult(int code, String out, String err) {}
 
-    private Said run(String line) throws Exception {
+    private CommandResult run(String line) throws Exception {
         Process process = start(List.of(line.split(" ")));
         String out = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         String err = new String(process.getErrorStream().readAllBytes(), StandardCharsets.UTF_8);
         assertThat(process.waitFor(60, TimeUnit.SECONDS)).isTrue();
-        return new Said(process.exitValue(), out, err);
+        return new CommandResult(process.exitValue(), out, err);
     }
 
     private static List<Integer> freePorts(int count) throws IOException {
@@ -93,7 +93,7 @@ class ServerProcessIT {
     }
 
     @AfterEach
-    void endServers() throws Exception {
+    void stopServers() throws Exception {
         for (Process server : servers.values()) {
             server.destroyForcibly().waitFor(10, TimeUnit.SECONDS);
         }
@@ -129,7 +129,7 @@ class ServerProcessIT {
         startServer(leader, members);
         assertThat(servers.get(leader).inputReader().readLine()).startsWith("serving");
         await().atMost(PATIENCE).until(() -> {
-            Said transfer = run("leader transfer " + leader + " --servers " + members);
+            CommandResult transfer = run("leader transfer " + leader + " --servers " + members);
             if (transfer.code() != 0) { // it has just started, and may lag
                 assertThat(transfer.err()).startsWith("concord: ").hasLineCount(1);
             }
@@ -147,19 +147,19 @@ class ServerProcessIT {
     @Test
     @DisplayName("Rows 32 and 45: starts by the script that cannot be")
     @Tag("slow")
-    void badStartsAreOneClearLine() throws Exception {
-        Said even = run("server --members a:1,b:2 --member a:1");
+    void startFailuresPrintOneLine() throws Exception {
+        CommandResult even = run("server --members a:1,b:2 --member a:1");
         assertThat(even.code()).isEqualTo(1);
         assertThat(even.err())
                 .startsWith("concord: a cluster starts with an odd number of members")
                 .hasLineCount(1);
-        Said nobody = run("server --members a:1,b:2,c:3 --member d:1 --directory " + temporary.resolve("x"));
+        CommandResult nobody = run("server --members a:1,b:2,c:3 --member d:1 --directory " + temporary.resolve("x"));
         assertThat(nobody.err())
                 .contains(
                         "member is 'd:1', but the members are", "(members: option --members; member: option --member)")
                 .hasLineCount(1);
         Path file = Files.writeString(temporary.resolve("file"), "x");
-        Said inTheWay = run("server --listen 127.0.0.1:" + freePorts(1).get(0) + " --directory " + file);
+        CommandResult inTheWay = run("server --listen 127.0.0.1:" + freePorts(1).get(0) + " --directory " + file);
         assertThat(inTheWay.code()).isEqualTo(1);
         assertThat(inTheWay.err()).contains("a file of that name exists").hasLineCount(1);
     }
@@ -184,7 +184,7 @@ class ServerProcessIT {
     @Test
     void runsThroughASymbolicLinkFromAPathWithSpaces() throws Exception {
         Path home = installCopy();
-        Said version = run("--version");
+        CommandResult version = run("--version");
         assertThat(version.code()).as(version.err()).isZero();
         assertThat(home.resolve("lib").resolve(version.out().strip().replace(" ", "-server-") + ".jar"))
                 .as("the jar of the version that it reports")
@@ -210,7 +210,7 @@ class ServerProcessIT {
         assertThat(member.waitFor()).isEqualTo(1);
         assertThat(temporary.resolve("b")).doesNotExist();
 
-        Said client = run("status --servers " + address);
+        CommandResult client = run("status --servers " + address);
         assertThat(client.code()).isZero();
         assertThat(client.err()).contains("ratis-common 3.1.3");
     }
@@ -219,7 +219,7 @@ class ServerProcessIT {
     @EnabledOnOs(OS.LINUX)
     @Tag("slow")
     @Covers("Quick starts")
-    void serversStartFromAnArchiveOfTheirClasses() throws Exception {
+    void serversStartFromACdsArchive() throws Exception {
         javaOptions = "-Xmx200m"; // other options turn the archive off
         Path folder = Path.of(CONCORD).resolveSibling("../cache").normalize();
         for (int i = 0; i < 2; i++) { // the second start builds it, unless another test has

@@ -193,7 +193,7 @@ class StartScriptTest {
     }
 
     @Test
-    void theSecondStartMakesTheArchiveThatOthersUse() throws Exception {
+    void theSecondStartBuildsTheArchiveForLaterStarts() throws Exception {
         runFirst();
         assertThat(calls()).isEmpty();
         assertThat(run()).doesNotContain(ARCHIVE);
@@ -209,7 +209,7 @@ class StartScriptTest {
     }
 
     @Test
-    void anotherJvmAndOtherJarsHaveTheirOwn() throws Exception {
+    void eachJvmAndSetOfJarsHasItsOwnArchive() throws Exception {
         makeArchive(1);
         Files.writeString(jdk.resolve("lib/modules"), "17.0.1");
         makeArchive(2);
@@ -219,7 +219,7 @@ class StartScriptTest {
     }
 
     @Test
-    void startsAtOnceMakeOne() throws Exception {
+    void concurrentStartsBuildOneArchive() throws Exception {
         runFirst();
         List<Process> starts = new ArrayList<>();
         for (int i = 0; i < 8; i++) {
@@ -233,7 +233,7 @@ class StartScriptTest {
     }
 
     @Test
-    void whatFailsIsLeftAloneForADay() throws Exception {
+    void aFailedBuildIsNotRetriedForADay() throws Exception {
         Files.writeString(jdk.resolve("fails"), "");
         runFirst();
         run();
@@ -245,7 +245,7 @@ class StartScriptTest {
     }
 
     @Test
-    void optionsThatAnArchiveMayNotFitLeaveItOut() throws Exception {
+    void incompatibleJvmOptionsDisableTheArchive() throws Exception {
         makeArchive(1);
         assertThat(said(start("-Xms1g -Xmx16384m -Da=b", List.of()))).contains(ARCHIVE);
         for (String options : List.of("-Xshare:auto", "-XX:+UseZGC", "-Xmx40g", "-Xmx40960m", "-javaagent:a.jar")) {
@@ -255,7 +255,7 @@ class StartScriptTest {
     }
 
     @Test
-    void whoMayNotWriteBesideTheProgramKeepsItInTheirOwnFolder() throws Exception {
+    void aReadOnlyInstallationUsesTheUserCache() throws Exception {
         List<String> other = asSomebodyElse();
         said(start("", other));
         await().until(() -> files(own.resolve("concord"), ".wanted").size() == 1);
@@ -266,7 +266,7 @@ class StartScriptTest {
     }
 
     @Test
-    void whoMayWriteNowhereStartsAsEver() throws Exception {
+    void startsWithoutAnyWritableDirectory() throws Exception {
         List<String> other = asSomebodyElse();
         allow(own, "r-xr-xr-x");
         for (int i = 0; i < 3; i++) {
@@ -276,7 +276,7 @@ class StartScriptTest {
     }
 
     @Test
-    void onlyWhatEndsSoonDoesWithoutTheBestCode() throws Exception {
+    void onlyShortCommandsDisableTheOptimizingCompiler() throws Exception {
         String soon = "-XX:TieredStopAtLevel=1";
         assertThat(said(start("-XX:TieredStopAtLevel=4", List.of(), "status")))
                 .containsSubsequence(soon, "-XX:TieredStopAtLevel=4"); // the last option wins

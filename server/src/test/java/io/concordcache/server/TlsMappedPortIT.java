@@ -16,8 +16,8 @@ import io.concordcache.raft.member.MemberStore;
 import io.concordcache.raft.settings.MemberSettings;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.ReadLevel;
-import io.concordcache.raft.tls.Authority;
-import io.concordcache.raft.tls.Security;
+import io.concordcache.raft.tls.TestCa;
+import io.concordcache.raft.tls.SecuritySettings;
 import io.concordcache.raft.tls.TlsSettings;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -46,7 +46,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 @Tag("long")
 class TlsMappedPortIT {
-    private static final Authority AUTHORITY = new Authority("authority");
+    private static final TestCa AUTHORITY = new TestCa("authority");
     private static final String ADVERTISED = "localhost";
     private static final String CERTIFIED = "gateway.test";
     private static final String UNCERTIFIED = "other.test";
@@ -115,7 +115,7 @@ class TlsMappedPortIT {
 
     private static MemberSettings secured(MemberSettings settings) {
         TlsSettings tls = certificate(settings.cluster().self().id(), ADVERTISED, CERTIFIED);
-        return settings.with(Security.of(tls).withAccess(directory.resolve("access")));
+        return settings.with(SecuritySettings.of(tls).withAccess(directory.resolve("access")));
     }
 
     private static synchronized TlsSettings certificate(String name, String... hosts) {

@@ -61,7 +61,7 @@ class TracingProcessIT {
     }
 
     @Test
-    void theTraceOfAClientGoesOnInTheServer() throws Exception {
+    void aClientTraceContinuesInTheServer() throws Exception {
         int port;
         try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             port = socket.getLocalPort();

@@ -18,8 +18,8 @@ import org.springframework.core.env.ConfigurableEnvironment;
 @ConditionalOnClass(JCacheManagerCustomizer.class)
 class Boot3Caches {
     @Bean
-    static StoreStart concordStoreStart(ConfigurableEnvironment environment) {
-        return new StoreStart(environment, JCachePropertiesCustomizer.class);
+    static EarlyStoreStarter concordStoreStart(ConfigurableEnvironment environment) {
+        return new EarlyStoreStarter(environment, JCachePropertiesCustomizer.class);
     }
 
     @Bean
@@ -41,6 +41,6 @@ class Boot3Caches {
 
     @Bean
     CacheManagerCustomizer<JCacheCacheManager> concordCachesAtFirstUse(CacheSetup setup) {
-        return setup::madeByBoot;
+        return setup::registerBootManager;
     }
 }

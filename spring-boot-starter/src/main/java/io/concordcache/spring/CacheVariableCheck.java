@@ -14,12 +14,12 @@ import org.slf4j.Logger;
 final class CacheVariableCheck {
     private static final Logger LOG = Log.of(CacheVariableCheck.class);
 
-    private final Map<String, CacheProperty> variables;
+    private final Map<String, CachePropertyName> variables;
     private final ConcordSettings settings;
     private final Set<String> reported = ConcurrentHashMap.newKeySet();
 
     /** @param variables the cache settings in the environment, by the names of their variables */
-    CacheVariableCheck(Map<String, CacheProperty> variables, ConcordSettings settings) {
+    CacheVariableCheck(Map<String, CachePropertyName> variables, ConcordSettings settings) {
         this.variables = variables;
         this.settings = settings;
     }
@@ -27,8 +27,8 @@ final class CacheVariableCheck {
     /** Logs once for each variable that misses this cache. */
     void check(String cache) {
         variables.forEach((variable, property) -> {
-            String key = new CacheProperty(cache, property.setting()).key();
-            if (CacheProperty.uniform(cache).equals(CacheProperty.uniform(property.cache()))
+            String key = new CachePropertyName(cache, property.setting()).key();
+            if (CachePropertyName.uniform(cache).equals(CachePropertyName.uniform(property.cache()))
                     && settings.origin(key).isEmpty()
                     && reported.add(key)) {
                 LOG.warn(

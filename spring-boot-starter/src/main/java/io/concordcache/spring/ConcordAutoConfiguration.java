@@ -42,13 +42,13 @@ public class ConcordAutoConfiguration {
     public ConcordAutoConfiguration() {}
 
     @Bean
-    ConcordSettings concordSettings(StoreStart start, JCacheCustomizers customizers) {
+    ConcordSettings concordSettings(EarlyStoreStarter start, JCacheCustomizers customizers) {
         return start.settings(customizers::customize);
     }
 
     @Bean
     ConcordCacheManager concordCacheManager(
-            StoreStart start, ConcordSettings settings, CacheSetup setup, JCacheCustomizers customizers) {
+            EarlyStoreStarter start, ConcordSettings settings, CacheSetup setup, JCacheCustomizers customizers) {
         ConcordCacheManager manager = start.manager(settings);
         try {
             if (settings.node() instanceof ClientSettings client && client.startWithoutServers()) {

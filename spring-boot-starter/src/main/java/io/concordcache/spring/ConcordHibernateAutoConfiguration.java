@@ -30,12 +30,12 @@ public class ConcordHibernateAutoConfiguration {
 
     /** Customizes Hibernate's properties. Spring Boot 3 and 4 have this interface in different packages. */
     @FunctionalInterface
-    interface Cache {
+    interface PropertiesCustomizer {
         void customize(Map<String, Object> properties);
     }
 
     @Bean
-    Cache concordHibernateCache(
+    PropertiesCustomizer concordHibernateCache(
             Environment environment,
             ObjectProvider<ConcordCacheManager> managers,
             ObjectProvider<ConcordSettings> settings) {
@@ -64,7 +64,7 @@ public class ConcordHibernateAutoConfiguration {
     static class Boot3 {
         @Bean
         org.springframework.boot.autoconfigure.orm.jpa.HibernatePropertiesCustomizer concordHibernateCustomizer(
-                Cache cache) {
+                PropertiesCustomizer cache) {
             return cache::customize;
         }
     }
@@ -75,7 +75,7 @@ public class ConcordHibernateAutoConfiguration {
     static class Boot4 {
         @Bean
         org.springframework.boot.hibernate.autoconfigure.HibernatePropertiesCustomizer concordHibernateCustomizer(
-                Cache cache) {
+                PropertiesCustomizer cache) {
             return cache::customize;
         }
     }

@@ -75,12 +75,12 @@ final class ConcordProperties {
      * @throws ConfigurationException if a property is unknown or invalid, or if properties contradict each other
      */
     ConcordSettings settings(ClassLoader loader, Consumer<Properties> customizer) {
-        NODE_SETTINGS.forEach(this::takeOfNode);
+        NODE_SETTINGS.forEach(this::readNodeSetting);
         for (ConfigurationPropertySource source : sources) {
             if (source.getUnderlyingSource() instanceof SystemEnvironmentPropertySource) {
-                variableNames(source).forEach(name -> takeVariable(source, name));
+                variableNames(source).forEach(name -> readVariable(source, name));
             } else {
-                writtenNames(source).forEach(name -> takeProperty(source, name));
+                writtenNames(source).forEach(name -> readProperty(source, name));
             }
         }
         customizer.accept(found);
@@ -90,11 +90,11 @@ final class ConcordProperties {
     }
 
     /** The cache settings among the environment variables, by the names of the variables. */
-    Map<String, CacheProperty> cacheVariables() {
-        Map<String, CacheProperty> variables = new TreeMap<>();
+    Map<String, CachePropertyName> cacheVariables() {
+        Map<String, CachePropertyName> variables = new TreeMap<>();
         for (ConfigurationPropertySource source : sources) {
             variableNames(source).forEach(name -> {
-                CacheProperty property = CacheProperty.parse(joined(name, "."));
+                CachePropertyName property = CachePropertyName.parse(joined(name, "."));
                 if (property != null) {
                     variables.put(joined(name, "_").toUpperCase(Locale.ROOT), property);
                 }
@@ -130,12 +130,12 @@ final class ConcordProperties {
                 : Stream.empty();
     }
 
-    private void takeProperty(ConfigurationPropertySource source, String name) {
-        CacheProperty property = CacheProperty.parse(name);
+    private void readProperty(ConfigurationPropertySource source, String name) {
+        CachePropertyName property = CachePropertyName.parse(name);
         ConfigurationPropertyName parsed = ConfigurationPropertyName.adapt(name, '.');
         if (property != null && source.getUnderlyingSource() instanceof PropertySource<?> written) {
             boolean hasPunctuation = !name.contains("[") && !property.cache().matches("[\\w.-]*");
-            takeOfCache(property, written.getProperty(name), PropertySourceOrigin.get(written, name), hasPunctuation);
+            readCacheSetting(property, written.getProperty(name), PropertySourceOrigin.get(written, name), hasPunctuation);
         } else if (isKnown(parsed)) {
             checkList(parsed);
         } else {
@@ -147,17 +147,17 @@ final class ConcordProperties {
      * A variable has neither case nor punctuation, so it applies to every spelling of its cache's name that a property
      * uses.
      */
-    private void takeVariable(ConfigurationPropertySource source, ConfigurationPropertyName name) {
+    private void readVariable(ConfigurationPropertySource source, ConfigurationPropertyName name) {
         ConfigurationProperty variable = source.getConfigurationProperty(name);
         if (variable == null) {
             return;
         }
-        CacheProperty property = CacheProperty.parse(joined(name, "."));
+        CachePropertyName property = CachePropertyName.parse(joined(name, "."));
         if (property != null) {
             Stream.concat(Stream.of(property.cache()), cacheNames())
-                    .filter(cache -> CacheProperty.uniform(cache).equals(CacheProperty.uniform(property.cache())))
-                    .forEach(cache -> takeOfCache(
-                            new CacheProperty(cache, property.setting()),
+                    .filter(cache -> CachePropertyName.uniform(cache).equals(CachePropertyName.uniform(property.cache())))
+                    .forEach(cache -> readCacheSetting(
+                            new CachePropertyName(cache, property.setting()),
                             variable.getValue(),
                             variable.getOrigin(),
                             !cache.equals(property.cache())));
@@ -179,14 +179,14 @@ final class ConcordProperties {
                 binder.bind("spring.cache.cache-names", Bindable.listOf(String.class)).orElse(List.of()).stream(),
                 sources.stream()
                         .flatMap(ConcordProperties::writtenNames)
-                        .map(CacheProperty::parse)
+                        .map(CachePropertyName::parse)
                         .filter(Objects::nonNull)
-                        .map(CacheProperty::cache));
+                        .map(CachePropertyName::cache));
     }
 
     /** The first source that has the property wins. */
-    private void takeOfCache(
-            CacheProperty property, @Nullable Object value, @Nullable Origin origin, boolean isNewlyEffective) {
+    private void readCacheSetting(
+            CachePropertyName property, @Nullable Object value, @Nullable Origin origin, boolean isNewlyEffective) {
         if (value != null && !found.containsKey(PREFIX + property.key())) {
             if (isNewlyEffective) {
                 newlyEffective.add(property.key());
@@ -221,7 +221,7 @@ final class ConcordProperties {
                 || STARTER_KEYS.stream().anyMatch(each -> ROOT.append(each).equals(whole));
     }
 
-    private void takeOfNode(ConfigurationPropertyName name, KnownSetting setting) {
+    private void readNodeSetting(ConfigurationPropertyName name, KnownSetting setting) {
         // Most keys are unset, and the binder is slow to find that out. The first source decides between a string and a
         // list.
         ConfigurationProperty first = properties(name).findFirst().orElse(null);

@@ -27,7 +27,7 @@ class ActuatorTest {
     }
 
     @Test
-    void healthTellsOfTheStore() {
+    void healthReportsTheStore() {
         application.run(context -> {
             Object indicator = context.getBean("concordHealthIndicator");
             assertThat(health(indicator)).contains("UP", "lag=0");

@@ -55,7 +55,7 @@ class CachesTest {
     }
 
     @Test
-    void listedCachesAreThereAndNoOthersCome() {
+    void onlyListedCachesAreCreated() {
         application
                 .withPropertyValues("spring.cache.cache-names=quotes,carts", "concord.caches.carts.max-entries=7")
                 .run(context -> {
@@ -68,7 +68,7 @@ class CachesTest {
     }
 
     @Test
-    void theStoreEndsWithTheContext() {
+    void theStoreClosesWithTheContext() {
         ConcordCacheManager[] manager = new ConcordCacheManager[1];
         application.run(context -> {
             manager[0] = concord(context);
@@ -78,7 +78,7 @@ class CachesTest {
     }
 
     @Test
-    void contextsInOneJvmAreApart() {
+    void contextsInOneJvmAreIsolated() {
         application.run(first -> {
             first.getBean(Quotes.class).quote("tea");
             application.withPropertyValues("concord.cluster.name=second").run(second -> {
@@ -191,7 +191,7 @@ class CachesTest {
     }
 
     @Test
-    void propertiesOfSpringCount() {
+    void springPropertiesApply() {
         application
                 .withPropertyValues("spring.cache.type=simple")
                 .run(context ->

@@ -39,7 +39,7 @@ class MetadataTest {
         String value = setting.defaultValue();
         boolean isPlain = type.endsWith("Boolean") || type.endsWith("Long");
         String written = value == null || value.isEmpty() ? null : isPlain ? value : json(value);
-        String about = setting.about().replace("`", "");
+        String about = setting.description().replace("`", "");
         add(name, type, about + " Allowed: " + setting.allowed().replace("`", "") + ".", written);
         if (setting.unit().equals("word")) {
             hints.add(Stream.of(setting.allowed().split(",? or |, "))

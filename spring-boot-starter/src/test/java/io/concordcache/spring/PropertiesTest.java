@@ -83,7 +83,7 @@ class PropertiesTest {
     }
 
     @Test
-    void variablesComeFirstAndThoseOfOthersAreLeftAlone() throws IOException {
+    void variablesWinAndForeignOnesAreIgnored() throws IOException {
         Map<String, Object> variables = new HashMap<>(Map.of(
                 "CONCORD_OPERATION_TIMEOUT", "7s",
                 "CONCORD_CLUSTERNAME", "no setting: it would be CONCORD_CLUSTER_NAME",

@@ -96,7 +96,7 @@ class SessionsTest {
     }
 
     @Test
-    void springSessionIsEnoughAndPropertiesOfSpringBootCount() {
+    void springSessionSufficesAndBootPropertiesApply() {
         application
                 .withPropertyValues("spring.session.timeout=90", "server.servlet.session.timeout=1h")
                 .run(context -> {
@@ -236,7 +236,7 @@ class SessionsTest {
     }
 
     @Test
-    void othersComeFirst() {
+    void otherRepositoriesTakePrecedence() {
         application
                 .withUserConfiguration(OwnRepository.class)
                 .run(context -> assertThat(context)

@@ -33,12 +33,12 @@ public final class ConcordTracing implements Tracing {
     static final AttributeKey<Long> LOG_INDEX = AttributeKey.longKey("concord.log.index");
 
     private static final String CONCORD = "concord";
-    private static final ContextKey<Called> CALLED = ContextKey.named("concord-call");
+    private static final ContextKey<CurrentCall> CALLED = ContextKey.named("concord-call");
 
     private final Tracer tracer;
 
     /** The current cache call of a thread. */
-    private record Called(Span span, boolean many) {}
+    private record CurrentCall(Span span, boolean many) {}
 
     private ConcordTracing(Tracer tracer) {
         this.tracer = tracer;
@@ -51,7 +51,7 @@ public final class ConcordTracing implements Tracing {
         return new ConcordTracing(openTelemetry.getTracer("io.concordcache"));
     }
 
-    private record At(Context context) implements Place {
+    private record ContextPlace(Context context) implements Place {
         Span span() {
             return Span.fromContext(context);
         }
@@ -65,7 +65,7 @@ public final class ConcordTracing implements Tracing {
     @Override
     public @Nullable Place here() {
         Context here = Context.current();
-        return Span.fromContext(here).getSpanContext().isSampled() ? new At(here) : null;
+        return Span.fromContext(here).getSpanContext().isSampled() ? new ContextPlace(here) : null;
     }
 
     @Override
@@ -84,13 +84,13 @@ public final class ConcordTracing implements Tracing {
                 .setAttribute(OPERATION, operation)
                 .setAttribute(COLLECTION, cache)
                 .startSpan();
-        Called called = new Called(span, operation.endsWith("All"));
+        CurrentCall called = new CurrentCall(span, operation.endsWith("All"));
         return new OpenSpan(span, Context.current().with(span).with(CALLED, called));
     }
 
     @Override
     public void found(int hits, int misses) {
-        Called called = Context.current().get(CALLED);
+        CurrentCall called = Context.current().get(CALLED);
         if (called != null && called.many) {
             called.span.setAttribute(HITS, hits).setAttribute(MISSES, misses);
         } else if (called != null) {
@@ -100,12 +100,12 @@ public final class ConcordTracing implements Tracing {
 
     @Override
     public Tracing.Step commit(List<Place> callers, int commands) {
-        Context parent = ((At) callers.get(0)).context;
+        Context parent = ((ContextPlace) callers.get(0)).context;
         SpanBuilder builder =
                 span("concord.commit", SpanKind.INTERNAL).setParent(parent).setAttribute(COMMANDS, commands);
         SpanContext of = Span.fromContext(parent).getSpanContext();
         callers.stream()
-                .map(caller -> ((At) caller).span().getSpanContext())
+                .map(caller -> ((ContextPlace) caller).span().getSpanContext())
                 .filter(caller -> !caller.equals(of))
                 .distinct()
                 .forEach(builder::addLink);

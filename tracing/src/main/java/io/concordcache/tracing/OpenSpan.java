@@ -45,7 +45,7 @@ record OpenSpan(Span span, Context context) implements Tracing.Step {
 
     /** Records only the store's own messages, because others may contain keys and values. */
     private void failed(Throwable failure) {
-        StoreException known = ofTheStore(failure);
+        StoreException known = storeCause(failure);
         if (known == null) {
             Throwable cause = Causes.of(failure);
             span.setStatus(StatusCode.ERROR)
@@ -58,7 +58,7 @@ record OpenSpan(Span span, Context context) implements Tracing.Step {
                 .setAttribute(ERROR_TYPE, status);
     }
 
-    private static @Nullable StoreException ofTheStore(Throwable failure) {
+    private static @Nullable StoreException storeCause(Throwable failure) {
         Throwable cause = failure;
         for (int depth = 0; depth < MAX_CAUSES && cause != null; depth++) {
             if (cause instanceof StoreException known) {

@@ -44,7 +44,7 @@ class ClusterTracingIT {
     /** Three members, and "client". */
     private static final Map<String, Process> PROCESSES = new TreeMap<>();
 
-    private record Process(CacheManager manager, ConcordCache<String, String> cache, Recorded recorded) {}
+    private record Process(CacheManager manager, ConcordCache<String, String> cache, SpanRecorder recorded) {}
 
     @BeforeAll
     static void start() throws IOException {
@@ -91,7 +91,7 @@ class ClusterTracingIT {
 
     @SuppressWarnings("unchecked")
     private static Process process(CacheManager manager) {
-        Recorded recorded = Recorded.all();
+        SpanRecorder recorded = SpanRecorder.all();
         manager.unwrap(StoreHolder.class).store().trace(recorded.tracing());
         ConcordCache<String, String> cache = manager.createCache(
                         "orders", new MutableConfiguration<String, String>().setTypes(String.class, String.class))
@@ -149,7 +149,7 @@ class ClusterTracingIT {
     }
 
     @Test
-    void aWriteOfAClientGoesOnAtTheLeader() {
+    void aClientWriteTraceContinuesOnTheLeader() {
         eventually(() -> {
             Process client = PROCESSES.get("client");
             client.cache.put("a", "1");
@@ -163,7 +163,7 @@ class ClusterTracingIT {
     }
 
     @Test
-    void aWriteOfAFollowerGoesOnAtTheLeader() {
+    void aFollowerWriteTraceContinuesOnTheLeader() {
         eventually(() -> {
             Process follower = follower();
             follower.cache.put("b", "1");
@@ -172,7 +172,7 @@ class ClusterTracingIT {
     }
 
     @Test
-    void theLeaderAsksNobodyToWrite() {
+    void aLeaderWriteHasNoRequestSpan() {
         eventually(() -> {
             Process leads = PROCESSES.get(leader());
             leads.cache.put("c", "1");
@@ -205,7 +205,7 @@ class ClusterTracingIT {
     }
 
     @Test
-    void aReadThatACopyAnswersIsNotTold() {
+    void aNearCacheHitIsNotTraced() {
         Process client = PROCESSES.get("client");
         client.cache.put("e", "1");
         await().atMost(Duration.ofSeconds(60)).until(() -> {
@@ -232,7 +232,7 @@ class ClusterTracingIT {
     }
 
     @Test
-    void whatNobodyTracesBelongsToNoTrace() {
+    void untracedCallsJoinNoTrace() {
         eventually(() -> {
             for (Process process : PROCESSES.values()) {
                 assertThat(process.manager.unwrap(ClusterAdmin.class).status().members())

@@ -46,7 +46,7 @@ import org.junit.jupiter.api.Timeout;
 /** The spans of a single node. */
 @Timeout(300)
 class ConcordTracingTest {
-    private final Recorded recorded = Recorded.all();
+    private final SpanRecorder recorded = SpanRecorder.all();
     private final ConcordCachingProvider provider = new ConcordCachingProvider();
     private final CacheManager manager = provider.getCacheManager();
 
@@ -92,7 +92,7 @@ class ConcordTracingTest {
     }
 
     @Test
-    void readsSayWhetherTheyHitAndNearHitsSayNothing() {
+    void readsRecordHitsAndNearHitsAreNotTraced() {
         ConcordCache<String, String> cache = open(recorded.tracing());
         assertThat(cache.get("a")).isNull();
         assertThat(recorded.one("cache.get").getAttributes().get(ConcordTracing.HIT))
@@ -191,7 +191,7 @@ class ConcordTracingTest {
     }
 
     @Test
-    void refusalsSayWhyInTheWordsOfTheStore() {
+    void rejectionsRecordTheStoresMessage() {
         ConcordCache<String, String> cache = open(recorded.tracing());
         String large = "x".repeat(MemberSettings.memory().limits().keyBytes() + 1);
         assertThatThrownBy(() -> cache.put(large, "1")).isInstanceOf(CacheRejectedException.class);
@@ -204,7 +204,7 @@ class ConcordTracingTest {
     }
 
     @Test
-    void failuresOfOthersAreNamedButNotQuoted() {
+    void otherFailuresRecordTheirTypeButNoMessage() {
         ConcordCache<String, String> cache = open(recorded.tracing());
         assertThatThrownBy(() -> cache.invoke("a", (entry, arguments) -> {
                     throw new IllegalArgumentException("a-value is wrong");
@@ -218,7 +218,7 @@ class ConcordTracingTest {
     }
 
     @Test
-    void anUnknownOutcomeIsToldAsOne() {
+    void anUnknownOutcomeIsRecorded() {
         Tracing.Step put = recorded.tracing().call("put", "orders");
         put.end(new ExecutionException(new OutcomeUnknownException("no answer from the log")));
         assertThat(recorded.one("cache.put").getAttributes().get(OpenSpan.STATUS))
@@ -226,7 +226,7 @@ class ConcordTracingTest {
     }
 
     @Test
-    void callsThatTheEndOfTheStoreMeetsEndAsTheirCallersHear() {
+    void spansMatchCallOutcomesWhenTheStoreCloses() {
         ConcordCache<String, String> cache = open(recorded.tracing());
         List<CompletableFuture<RuntimeException>> writers = Stream.generate(() ->
                         CompletableFuture.supplyAsync(() -> firstFailure(cache), task -> new Thread(task).start()))
@@ -257,8 +257,8 @@ class ConcordTracingTest {
     }
 
     @Test
-    void aTraceThatIsNotSampledIsNotTold() {
-        try (Recorded none = Recorded.by(Sampler.alwaysOff())) {
+    void anUnsampledTraceIsNotRecorded() {
+        try (SpanRecorder none = SpanRecorder.by(Sampler.alwaysOff())) {
             ConcordCache<String, String> cache = open(none.tracing());
             cache.put("a", "1");
             assertThat(cache.get("a")).isEqualTo("1");
@@ -267,7 +267,7 @@ class ConcordTracingTest {
     }
 
     @Test
-    void withoutTracingCachesAreAsEver() {
+    void cachesAreUnchangedWithoutTracing() {
         assertThat(manager.unwrap(StoreHolder.class).store().tracing()).isNull();
         ConcordCache<String, String> cache = open(null);
         assertThat(cache.getClass()).isEqualTo(ConcordCache.class);
@@ -276,7 +276,7 @@ class ConcordTracingTest {
     }
 
     @Test
-    void contextsThatComeFromOutsideMayBeAnything() {
+    void toleratesInvalidRemoteContexts() {
         ConcordTracing tracing = recorded.tracing();
         String trace = "00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-0";
         for (String nothing : List.of("", " ", "x", trace, trace + "0", trace + "1".repeat(2000), "a b c")) {

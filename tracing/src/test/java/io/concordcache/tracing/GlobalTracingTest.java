@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Timeout;
 /** A store discovers the global OpenTelemetry instance. */
 @Timeout(120)
 class GlobalTracingTest {
-    private final Recorded recorded = Recorded.all();
+    private final SpanRecorder recorded = SpanRecorder.all();
     private final ConcordCachingProvider provider = new ConcordCachingProvider();
 
     @AfterEach
@@ -25,7 +25,7 @@ class GlobalTracingTest {
     }
 
     @Test
-    void aStoreTellsTheOpenTelemetryOfTheProcess() {
+    void aStoreReportsToTheGlobalInstance() {
         GlobalOpenTelemetry.set(recorded.openTelemetry());
         CacheManager manager = provider.getCacheManager();
         manager.createCache("orders", new MutableConfiguration<String, String>())
@@ -38,7 +38,7 @@ class GlobalTracingTest {
      * If queried too early, the API would install a no-op instance and reject the one that the application sets later.
      */
     @Test
-    void aStoreSetsNoneByLookingForOne() {
+    void theLookupInstallsNoGlobalInstance() {
         CacheManager manager = provider.getCacheManager();
         assertThat(manager.unwrap(StoreHolder.class).store().tracing()).isNull();
         GlobalOpenTelemetry.set(recorded.openTelemetry());

@@ -40,7 +40,7 @@ class SnippetTest {
 
     @Test
     void theSnippetMakesSpans() {
-        try (Recorded recorded = Recorded.all()) {
+        try (SpanRecorder recorded = SpanRecorder.all()) {
             run(recorded.openTelemetry());
             assertThat(recorded.one("cache.put").getAttributes().get(ConcordTracing.COLLECTION))
                     .isEqualTo("greetings");

@@ -149,12 +149,12 @@ abstract class ConsoleFixture {
     }
 
     @AfterEach
-    void nothingWentWrongInThePage() {
+    void assertNoPageErrors() {
         context.close();
         assertThat(complaints).isEmpty();
     }
 
-    void sign(String token) {
+    void signIn(String token) {
         Locator dialog = page.locator("#ask-token");
         within(dialog).isVisible();
         dialog.locator("input").fill(token);
@@ -204,7 +204,7 @@ abstract class ConsoleFixture {
     }
 
     /** Only the leader measures log latency. */
-    void leadHere() {
+    void makeThisMemberLeader() {
         within(page.locator("#member-rows .role-leader")).hasCount(1);
         Locator first = row("member-rows", members.get(0).address());
         if (!first.locator(".role-leader").isVisible()) {

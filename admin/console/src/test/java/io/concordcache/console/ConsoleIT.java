@@ -17,7 +17,7 @@ import io.concordcache.raft.store.EntryReader;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.NearBounds;
 import io.concordcache.raft.store.ReadLevel;
-import io.concordcache.raft.tls.Authority;
+import io.concordcache.raft.tls.TestCa;
 import io.concordcache.raft.tls.TlsSettings;
 import java.time.Duration;
 import java.util.List;
@@ -31,7 +31,7 @@ class ConsoleIT extends ConsoleFixture {
     void showsTheClusterAndItsCaches() {
         long id = cache("orders", 20);
         assertThat(id).isPositive();
-        sign("boss-token");
+        signIn("boss-token");
         within(page.locator("#health")).hasText(Pattern.compile("healthy, leader [abc] for .*"));
         within(page.locator("#state")).isHidden();
         within(page.locator("#member-rows tr")).hasCount(3);
@@ -47,10 +47,10 @@ class ConsoleIT extends ConsoleFixture {
     }
 
     @Test
-    void theChartsFollowWhatIsDone() {
-        sign("boss-token");
+    void theChartsReflectLoad() {
+        signIn("boss-token");
         button(row("member-rows", members.get(0).address()), "Remove").waitFor();
-        leadHere();
+        makeThisMemberLeader();
         page.waitForCondition(
                 () -> {
                     long id = cache("busy", 40);
@@ -65,20 +65,20 @@ class ConsoleIT extends ConsoleFixture {
     }
 
     @Test
-    void showsHowManyReadsHit() {
+    void showsTheHitRatio() {
         long id = cache("ratios", 1);
         assertThat(id).isPositive();
         readAsClient("ratios", 3, 1);
-        sign("boss-token");
+        signIn("boss-token");
         within(row("cache-rows", "ratios")).containsText("75.0 %");
         within(row("cache-rows", "ratios")).containsText(Pattern.compile("\\d B"));
         within(row("cache-rows", "ratios")).containsText("100,000");
     }
 
     @Test
-    void showsWhatClientsHold() {
+    void showsClientNearCaches() {
         long id = cache("held", 1);
-        sign("boss-token");
+        signIn("boss-token");
         Locator served = row("member-rows", members.get(1).address());
         try (ClientStore client = ClientStore.connect(ClientSettings.of("concord", List.of(members.get(1))));
                 EntryReader reader = client.reader(id, new NearBounds(10, Duration.ofSeconds(1)))) {
@@ -94,7 +94,7 @@ class ConsoleIT extends ConsoleFixture {
     }
 
     @Test
-    void aWrongTokenIsSaidToBeSoAndAskedForAgain() {
+    void promptsAgainAfterAnInvalidToken() {
         Locator why = page.locator("#ask-token-why");
         within(why).hasText("This server requires a token.");
         page.locator("#ask-token input").fill("wrong");
@@ -103,7 +103,7 @@ class ConsoleIT extends ConsoleFixture {
         page.keyboard().press("Escape");
         within(page.locator("#state")).containsText("requires a valid token");
         page.locator("#token").click();
-        sign("boss-token");
+        signIn("boss-token");
         within(page.locator("#me")).hasText("token anna");
         within(page.locator("#member-rows tr")).hasCount(3);
         within(page.locator("#state")).isHidden();
@@ -111,7 +111,7 @@ class ConsoleIT extends ConsoleFixture {
 
     @Test
     void asksForATokenOverTls() throws Exception {
-        Authority authority = new Authority("console");
+        TestCa authority = new TestCa("console");
         TlsSettings files = authority.write(directory.resolve("tls"), authority.issue("a", "localhost", "127.0.0.1"));
         TlsSettings tls = new TlsSettings(files.certificate(), files.key(), null, null, null, files.trust(), false);
         try (AdminServer secured = AdminServer.start(cluster.store("a"), AdminSettings.of(anyPort(), tls, access))) {
@@ -119,17 +119,17 @@ class ConsoleIT extends ConsoleFixture {
             open(secured.url(), ColorScheme.LIGHT, 1280, 900);
             within(page.locator("#ask-token")).isVisible();
             within(page.locator("#member-rows tr")).hasCount(0);
-            sign("look-token");
+            signIn("look-token");
             within(page.locator("#member-rows tr")).hasCount(3);
             context.close();
         }
     }
 
     @Test
-    void whoMayOnlyLookSeesNoButtons() {
+    void aReadOnlyUserSeesNoButtons() {
         long id = cache("orders", 1);
         assertThat(id).isPositive();
-        sign("look-token");
+        signIn("look-token");
         within(page.locator("#me")).hasText("token rita");
         within(page.locator("#cache-rows tr").first()).isVisible();
         within(page.getByRole(AriaRole.BUTTON, new Page.GetByRoleOptions().setName("Clear")))
@@ -141,7 +141,7 @@ class ConsoleIT extends ConsoleFixture {
     void looksEntriesUpAndChangesThem() {
         long id = cache("sessions", 60);
         assertThat(id).isPositive();
-        sign("boss-token");
+        signIn("boss-token");
         page.locator("#look-up [name=cache]").selectOption("sessions");
         page.locator("#look-up [name=key]").fill("sessions-7");
         page.keyboard().press("Enter");
@@ -169,10 +169,10 @@ class ConsoleIT extends ConsoleFixture {
     }
 
     @Test
-    void clearsACacheOnlyAfterAQuestion() {
+    void clearsACacheOnlyAfterConfirmation() {
         long id = cache("prices", 5);
         assertThat(id).isPositive();
-        sign("boss-token");
+        signIn("boss-token");
         Locator clear = button(row("cache-rows", "prices"), "Clear");
         clear.focus();
         page.keyboard().press("Enter");
@@ -186,8 +186,8 @@ class ConsoleIT extends ConsoleFixture {
     }
 
     @Test
-    void handsOverTheLead() {
-        sign("boss-token");
+    void transfersLeadership() {
+        signIn("boss-token");
         within(page.locator("#member-rows .role-leader")).hasCount(1);
         Locator heir = page.locator("#member-rows tr:has(.role-follower)").first();
         String id = heir.locator("td").first().textContent();
@@ -199,9 +199,9 @@ class ConsoleIT extends ConsoleFixture {
     }
 
     @Test
-    void takesMembersInAndEndsMemberships() throws Exception {
+    void addsAndRemovesMembers() throws Exception {
         Member newcomer = LocalCluster.freeMembers("d").get(0);
-        sign("boss-token");
+        signIn("boss-token");
         within(page.locator("#member-rows tr")).hasCount(3);
         try (MemberStore joining = MemberStore.start(cluster.settings(newcomer, true))) {
             assertThat(joining.metrics().member()).isNotNull();
@@ -220,14 +220,14 @@ class ConsoleIT extends ConsoleFixture {
     }
 
     @Test
-    void saysWhatIsWrongAndWhenItIsOver() throws Exception {
+    void reportsOutagesAndRecovery() throws Exception {
         List<Member> all = LocalCluster.freeMembers("a", "b", "c");
         LocalCluster own = LocalCluster.start(all);
         AdminServer port = AdminServer.start(own.store("a"), AdminSettings.of(anyPort(), null, access));
         try {
             open(port.url(), ColorScheme.LIGHT, 1280, 900);
             Locator state = page.locator("#state");
-            sign("boss-token");
+            signIn("boss-token");
             within(page.locator("#health")).hasText(Pattern.compile("healthy, leader .*"));
 
             own.stop("c");
@@ -271,7 +271,7 @@ class ConsoleIT extends ConsoleFixture {
     }
 
     @Test
-    void needsNoPointer() {
+    void isKeyboardAccessible() {
         long id = cache("keys", 5);
         assertThat(id).isPositive();
         within(page.locator("#ask-token")).isVisible();
@@ -303,9 +303,9 @@ class ConsoleIT extends ConsoleFixture {
     }
 
     @Test
-    void followsTheSchemeAndTheSwitch() {
+    void followsTheColorSchemeAndItsToggle() {
         open(ColorScheme.DARK, 1280, 900);
-        sign("boss-token");
+        signIn("boss-token");
         within(page.locator("html")).hasAttribute("data-theme", "dark");
         within(page.locator("body")).hasCSS("background-color", "rgb(18, 22, 28)");
         page.locator("#theme").click();
@@ -318,7 +318,7 @@ class ConsoleIT extends ConsoleFixture {
         long id = cache("orders", 3);
         assertThat(id).isPositive();
         open(ColorScheme.LIGHT, 360, 740);
-        sign("boss-token");
+        signIn("boss-token");
         within(row("cache-rows", "orders").first()).isVisible();
         page.locator("#look-up [name=cache]").selectOption("orders");
         page.locator("#browse").click();
@@ -329,7 +329,7 @@ class ConsoleIT extends ConsoleFixture {
     }
 
     @Test
-    void triesCallsFromTheDescription() {
+    void sendsRequestsFromTheApiExplorer() {
         page.navigate(server.url() + "api");
         page.locator("#token").fill("boss-token");
         Locator status = page.locator("details:has(summary:text-matches('^GET /v1/status '))");

@@ -30,8 +30,8 @@ class PicturesIT extends ConsoleFixture {
                 new Look("console-dark", ColorScheme.DARK, 1280, 1000),
                 new Look("console-narrow", ColorScheme.LIGHT, 390, 1400))) {
             open(look.scheme, look.width, look.height);
-            sign("boss-token");
-            leadHere();
+            signIn("boss-token");
+            makeThisMemberLeader();
             page.locator("#look-up [name=cache]").selectOption("orders");
             for (int i = 0; i < ROUNDS; i++) {
                 long id = cache("orders", 60 + 20L * (i % 4));

@@ -13,7 +13,7 @@ public final class SessionRepositories {
         ClassLoader loader = SessionRepositories.class.getClassLoader();
         return new ConcordSessionRepository(
                 () -> store,
-                new AttributeBytes(FilterMode.DEFAULT, List.of(), loader),
+                new AttributeCodec(FilterMode.DEFAULT, List.of(), loader),
                 SessionSettings.of(new StandardEnvironment(), null),
                 loader,
                 event -> {});

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 /** Tests which reads are hits after each kind of change, for each {@link org.hibernate.cache.spi.access.AccessType}. */
 class AccessContractTest extends Contract {
     @Test
-    void whatIsInsertedIsAHit() {
+    void anInsertedEntityIsAHit() {
         write(session -> {
             book(session, 1, null);
             session.persist(new Currency("EUR", "euro"));
@@ -28,7 +28,7 @@ class AccessContractTest extends Contract {
     }
 
     @Test
-    void whatIsUpdatedIsAHitWithItsNewState() {
+    void anUpdatedEntityIsAHitWithItsNewState() {
         write(session -> {
             book(session, 1, null);
             session.persist(new Stock(1, 10));
@@ -47,7 +47,7 @@ class AccessContractTest extends Contract {
     }
 
     @Test
-    void whatIsUpdatedNonstrictlyIsLoadedOnce() {
+    void anUpdatedNonstrictEntityIsLoadedOnce() {
         write(session -> session.persist(new Remark(1, "before")));
         write(session -> session.find(Remark.class, 1L).text = "after");
         assertStatements(1, () -> {
@@ -66,7 +66,7 @@ class AccessContractTest extends Contract {
     }
 
     @Test
-    void whatIsRemovedIsGone() {
+    void aRemovedEntityIsGone() {
         write(session -> {
             book(session, 1, null);
             session.persist(new Currency("EUR", "euro"));
@@ -88,7 +88,7 @@ class AccessContractTest extends Contract {
     }
 
     @Test
-    void whatIsNotCommittedIsForNobodyElse() {
+    void uncommittedChangesAreInvisibleToOtherSessions() {
         write(session -> book(session, 1, null));
         write(session -> {
             session.find(Book.class, 1L).title = "not yet";
@@ -99,7 +99,7 @@ class AccessContractTest extends Contract {
     }
 
     @Test
-    void whatIsRolledBackWasNeverThere() {
+    void rolledBackChangesAreNotCached() {
         write(session -> book(session, 1, null, "a"));
         read(session -> {
             session.beginTransaction();
@@ -121,7 +121,7 @@ class AccessContractTest extends Contract {
     }
 
     @Test
-    void aBulkStatementEvictsWhatItMayHaveChanged() {
+    void aBulkStatementEvictsAffectedEntities() {
         write(session -> {
             book(session, 1, null);
             session.persist(new Author(1, "Ann"));
@@ -135,7 +135,7 @@ class AccessContractTest extends Contract {
     }
 
     @Test
-    void aNativeStatementEvictsWhatItNamesOrAll() {
+    void aNativeStatementEvictsItsQuerySpacesOrEverything() {
         write(session -> {
             book(session, 1, null);
             session.persist(new Author(1, "Ann"));
@@ -163,7 +163,7 @@ class AccessContractTest extends Contract {
     }
 
     @Test
-    void whatACachedEntityRefersToIsAHitToo() {
+    void associationsOfACachedEntityAreHits() {
         write(session -> {
             Author author = new Author(1, "Ann");
             session.persist(author);
@@ -194,7 +194,7 @@ class AccessContractTest extends Contract {
 
     @Test
     @SuppressWarnings("deprecation") // Hibernate 6.6 has no alternative
-    void aNaturalIdLeadsToWhoHasItNow() {
+    void aNaturalIdResolvesToItsCurrentOwner() {
         write(session -> book(session, 1, null));
         assertHits(() ->
                 read(session -> assertThat(session.bySimpleNaturalId(Book.class).load("isbn-1").id)
@@ -218,7 +218,7 @@ class AccessContractTest extends Contract {
     }
 
     @Test
-    void aRefreshReadsTheDatabaseAndSoDoWhoComesNext() {
+    void laterSessionsSeeTheRefreshedState() {
         write(session -> book(session, 1, null));
         write(session -> changeOutside(session, "outside"));
         assertThat(title(1)).isEqualTo("title 1");
@@ -231,7 +231,7 @@ class AccessContractTest extends Contract {
     }
 
     @Test
-    void whatIsInsertedAndRefreshedIsAsTheDatabaseHasIt() {
+    void insertThenRefreshYieldsTheDatabaseState() {
         write(session -> {
             Book book = book(session, 1, null);
             session.flush();
@@ -242,7 +242,7 @@ class AccessContractTest extends Contract {
     }
 
     @Test
-    void whatIsMergedIsAHitAsItWasMerged() {
+    void aMergedEntityIsAHitWithItsMergedState() {
         write(session -> book(session, 1, null));
         Book detached = factory.fromSession(session -> session.find(Book.class, 1L));
         detached.title = "merged";
@@ -252,7 +252,7 @@ class AccessContractTest extends Contract {
 
     @Test
     @SuppressWarnings("removal") // Hibernate 6.6 has no alternative
-    void manyAreReadWithWhatIsMissingOnly() {
+    void aMultiLoadFetchesOnlyTheMisses() {
         write(session -> {
             for (long id = 1; id <= 4; id++) {
                 book(session, id, null);
@@ -269,14 +269,14 @@ class AccessContractTest extends Contract {
     }
 
     @Test
-    void whatIsRemovedByAReferenceIsNotLoaded() {
+    void removingAReferenceDoesNotLoadTheEntity() {
         write(session -> session.persist(new Remark(1, "text")));
         assertStatements(1, () -> write(session -> session.remove(session.getReference(Remark.class, 1L))));
         read(session -> assertThat(session.find(Remark.class, 1L)).isNull());
     }
 
     @Test
-    void anEntityIsCalledBackOnceWhenItIsRemoved() {
+    void theRemoveCallbackRunsOnce() {
         write(session -> book(session, 1, null));
         int before = Book.REMOVED.get();
         write(session -> session.remove(session.find(Book.class, 1L)));
@@ -294,7 +294,7 @@ class AccessContractTest extends Contract {
     }
 
     @Test
-    void whoEvictsFromTheSessionLeavesTheCacheAlone() {
+    void evictingFromTheSessionKeepsTheCacheEntry() {
         write(session -> book(session, 1, null));
         assertHits(() -> read(session -> {
             session.evict(session.find(Book.class, 1L));

@@ -41,7 +41,7 @@ class CacheContractTest extends Contract {
     }
 
     @Test
-    void itSaysWhatItHas() {
+    void containsReportsCachedEntries() {
         assertThat(has(Book.class, 1)).isTrue();
         assertThat(has(Book.class, 3)).isFalse();
         assertThat(has(Plain.class, 1)).isFalse();
@@ -52,7 +52,7 @@ class CacheContractTest extends Contract {
     }
 
     @Test
-    void oneIsEvicted() {
+    void evictsOneEntry() {
         cache.evict(Book.class, 1L);
         assertThat(has(Book.class, 1)).isFalse();
         assertThat(has(Book.class, 2)).isTrue();
@@ -64,7 +64,7 @@ class CacheContractTest extends Contract {
     }
 
     @Test
-    void allOfAKindAreEvicted() {
+    void evictsAllEntriesOfAType() {
         cache.evict(Book.class);
         assertThat(has(Book.class, 1)).isFalse();
         assertThat(has(Author.class, 1)).isTrue();
@@ -76,7 +76,7 @@ class CacheContractTest extends Contract {
     }
 
     @Test
-    void allIsEvicted() {
+    void evictsEverything() {
         cache.evictAll();
         assertThat(has(Book.class, 1)).isFalse();
         assertThat(has(Author.class, 1)).isFalse();
@@ -111,7 +111,7 @@ class CacheContractTest extends Contract {
     }
 
     @Test
-    void eachModeReadsAndWritesWhatItSays() {
+    void eachCacheModeReadsAndWritesAsDocumented() {
         changeOutside();
         assertThat(titleIn(CacheMode.NORMAL)).isEqualTo("title 1");
         assertThat(titleIn(CacheMode.GET)).isEqualTo("title 1");
@@ -173,7 +173,7 @@ class CacheContractTest extends Contract {
     }
 
     @Test
-    void theModesOfJakartaPersistenceDoTheSame() {
+    void jpaCacheModesBehaveTheSame() {
         changeOutside();
         read(session -> assertThat(find(session, CacheRetrieveMode.USE, CacheStoreMode.USE))
                 .isEqualTo("title 1"));
@@ -186,7 +186,7 @@ class CacheContractTest extends Contract {
     }
 
     @Test
-    void aSessionThatIgnoresTheCacheStillTellsItWhatItChanges() {
+    void aSessionThatIgnoresTheCacheStillInvalidatesIt() {
         write(session -> {
             session.setCacheMode(CacheMode.IGNORE);
             session.find(Book.class, 1L).title = "new";

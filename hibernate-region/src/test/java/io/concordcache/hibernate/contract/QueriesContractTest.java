@@ -60,7 +60,7 @@ class QueriesContractTest extends Contract {
     }
 
     @Test
-    void parametersAndPagesAreOfTheQuestion() {
+    void parametersAndPagingArePartOfTheKey() {
         Function<Session, Query<String>> first =
                 session -> session.createQuery("select title from Book where id >= :from order by id", String.class)
                         .setParameter("from", 1L)
@@ -95,7 +95,7 @@ class QueriesContractTest extends Contract {
     }
 
     @Test
-    void whatIsFetchedWithAResultIsThere() {
+    void fetchedAssociationsAreInTheCachedResult() {
         Function<Session, Query<Author>> authors =
                 session -> session.createQuery("from Author a join fetch a.books", Author.class);
         result(authors);
@@ -134,7 +134,7 @@ class QueriesContractTest extends Contract {
     }
 
     @Test
-    void modesAreHeededByQueries() {
+    void queriesHonourCacheModes() {
         result(QueriesContractTest::titles);
         write(session -> session.doWork(connection -> {
             try (var statement = connection.createStatement()) {
@@ -161,7 +161,7 @@ class QueriesContractTest extends Contract {
     }
 
     @Test
-    void whatIsRolledBackIsInNoResult() {
+    void rolledBackChangesAreInNoResult() {
         result(QueriesContractTest::titles);
         read(session -> {
             session.beginTransaction();

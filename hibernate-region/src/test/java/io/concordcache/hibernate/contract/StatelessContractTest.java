@@ -23,13 +23,13 @@ class StatelessContractTest extends Contract {
     }
 
     @Test
-    void itReadsFromTheCache() {
+    void readsFromTheCache() {
         assertHits(() -> stateless(
                 session -> assertThat(session.get(Book.class, 1L).title).isEqualTo("title 1")));
     }
 
     @Test
-    void whatItChangesIsReadAsItIs() {
+    void committedChangesAreVisible() {
         stateless(session -> {
             Book book = session.get(Book.class, 1L);
             book.title = "new";
@@ -43,7 +43,7 @@ class StatelessContractTest extends Contract {
     }
 
     @Test
-    void whatItRollsBackWasNeverThere() {
+    void rolledBackChangesAreNotCached() {
         try (StatelessSession session = factory.openStatelessSession()) {
             session.beginTransaction();
             Book book = session.get(Book.class, 1L);

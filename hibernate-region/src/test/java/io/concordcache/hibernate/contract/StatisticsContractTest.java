@@ -25,7 +25,7 @@ class StatisticsContractTest extends Contract {
     }
 
     @Test
-    void whatIsInsertedIsPutAndThenHit() {
+    void anInsertIsAPutFollowedByHits() {
         write(session -> book(session, 1, null));
         assertCounts(region(Book.class), 0, 0, 1);
         title(1);
@@ -61,7 +61,7 @@ class StatisticsContractTest extends Contract {
     }
 
     @Test
-    void whatIsNotThereIsAMiss() {
+    void anAbsentEntityIsAMiss() {
         read(session -> assertThat(session.find(Book.class, 7L)).isNull());
         read(session -> assertThat(session.find(Book.class, 7L)).isNull());
         assertCounts(region(Book.class), 0, 2, 0);
@@ -153,7 +153,7 @@ class StatisticsContractTest extends Contract {
     }
 
     @Test
-    void timesOfTablesAreCounted() {
+    void tableTimestampsAreCounted() {
         assumeQueryCache();
         given(session -> book(session, 1, null));
         read(StatisticsContractTest::cached);
@@ -167,7 +167,7 @@ class StatisticsContractTest extends Contract {
     }
 
     /** Records the cache events that a session reports. */
-    private static final class Told implements SessionEventListener {
+    private static final class RecordingListener implements SessionEventListener {
         private static final long serialVersionUID = 1;
 
         private final List<String> events = new ArrayList<>();
@@ -194,15 +194,15 @@ class StatisticsContractTest extends Contract {
     }
 
     @Test
-    void sessionsTellTheirListeners() {
+    void sessionsNotifyTheirListeners() {
         given(session -> session.persist(new Author(1, "Ann")));
-        Told first = new Told();
+        RecordingListener first = new RecordingListener();
         read(session -> {
             session.addEventListeners(first);
             session.find(Author.class, 1L);
         });
         assertThat(first.events).containsExactly("get", "/miss", "put", "/put");
-        Told second = new Told();
+        RecordingListener second = new RecordingListener();
         read(session -> {
             session.addEventListeners(second);
             session.find(Author.class, 1L);

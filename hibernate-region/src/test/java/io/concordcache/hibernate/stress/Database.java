@@ -17,7 +17,7 @@ enum Database {
 
         @Override
         List<String> command(String address, Path directory) {
-            return Applications.java(List.of(), "h2", "9092");
+            return StressCluster.java(List.of(), "h2", "9092");
         }
 
         @Override

@@ -7,17 +7,17 @@ import java.util.List;
  *
  * @param row 0 if no single row is concerned
  * @param from the start of a read; for a write, a moment between the row change and the commit
- * @param to the end of a read; for {@link What#COMMITTED}, a moment between the commit and the release of the soft
+ * @param to the end of a read; for {@link Kind#COMMITTED}, a moment between the commit and the release of the soft
  *     locks
  */
-record Observation(What what, long row, long from, long to, List<String> words) {
+record Observation(Kind what, long row, long from, long to, List<String> words) {
     /** Denotes an absent value. */
     static final String NONE = "-";
 
-    /** In {@link What#BEGUN}, denotes an unchanged value. */
+    /** In {@link Kind#BEGUN}, denotes an unchanged value. */
     static final String SAME = "=";
 
-    enum What {
+    enum Kind {
         /** A change is about to commit. Words: transaction name, the row's sequence number, content, name, marks. */
         BEGUN,
         /** The named transaction has committed. */
@@ -38,7 +38,7 @@ record Observation(What what, long row, long from, long to, List<String> words) 
         words = List.copyOf(words);
     }
 
-    Observation(What what, long row, long from, long to, String... words) {
+    Observation(Kind what, long row, long from, long to, String... words) {
         this(what, row, from, to, List.of(words));
     }
 
@@ -53,7 +53,7 @@ record Observation(What what, long row, long from, long to, List<String> words) 
         }
         String[] words = line.split(" ");
         return new Observation(
-                What.valueOf(words[0]),
+                Kind.valueOf(words[0]),
                 Long.parseLong(words[1]),
                 Long.parseLong(words[2]),
                 Long.parseLong(words[3]),

@@ -13,7 +13,7 @@ import java.util.stream.Stream;
  * lighter than in {@link StressIT}.
  */
 public final class Stress {
-    private static final int ROWS = Applications.ROWS;
+    private static final int ROWS = StressCluster.ROWS;
     private static final int THREADS = 2;
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
@@ -37,12 +37,12 @@ public final class Stress {
 
     /** Returns the command that creates the tables in the database on a host, and exits. */
     public static List<String> tables(String host) {
-        return Applications.java(List.of(), "tables", Database.H2.url(host), String.valueOf(ROWS));
+        return StressCluster.java(List.of(), "tables", Database.H2.url(host), String.valueOf(ROWS));
     }
 
     /** Returns the command that starts an application, which appends its observations to {@code notes}. */
     public static List<String> application(URI store, String host, Path notes, long seed) {
-        return Applications.java(
+        return StressCluster.java(
                 List.of(),
                 "application",
                 store.toString(),
@@ -57,12 +57,12 @@ public final class Stress {
 
     /** Checks the logs of all applications, and returns one line for each read that did not match the database. */
     public static List<String> stale(List<Path> notes) {
-        return Verdict.of(() -> notes.stream().flatMap(Notes::read), ROWS);
+        return HistoryChecker.findViolations(() -> notes.stream().flatMap(ObservationLog::read), ROWS);
     }
 
     /** Replays one application's log. */
     public static void read(Path notes, Reader reader) {
-        try (Stream<Observation> all = Notes.read(notes)) {
+        try (Stream<Observation> all = ObservationLog.read(notes)) {
             all.forEach(each -> {
                 switch (each.what()) {
                     case BEGUN -> {}

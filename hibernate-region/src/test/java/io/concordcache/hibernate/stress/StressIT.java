@@ -3,7 +3,7 @@ package io.concordcache.hibernate.stress;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordcache.hibernate.stress.FaultyStore.Canary;
-import io.concordcache.hibernate.stress.Observation.What;
+import io.concordcache.hibernate.stress.Observation.Kind;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -51,45 +51,45 @@ class StressIT {
     @ParameterizedTest
     @MethodSource("databases")
     @Tag("long")
-    void nothingOldIsRead(Database database) throws Exception {
+    void noReadIsStale(Database database) throws Exception {
         assertThat(database.isInstalled())
                 .as(database + ", requested by -Dstress.database, is installed (package postgresql)")
                 .isTrue();
-        Applications applications = open(database, Canary.NONE);
+        StressCluster applications = open(database, Canary.NONE);
         try (applications) {
             long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(SECONDS);
             while (System.nanoTime() - end < 0) {
-                applications.suffer();
-                applications.live(random.nextInt(MAX_FAULT_FREE_MILLIS), Map.of());
+                applications.injectFaults();
+                applications.runFor(random.nextInt(MAX_FAULT_FREE_MILLIS), Map.of());
             }
         }
-        Map<What, Long> counts = counts(applications);
+        Map<Kind, Long> counts = counts(applications);
         String said = database + ", seed " + seed + ", faults " + applications.faults() + ", " + counts + ", hits, misses and query hits of the surviving processes " + statistics(applications);
         System.out.println(said);
-        assertThat(Verdict.of(applications::notes, Applications.ROWS))
+        assertThat(HistoryChecker.findViolations(applications::notes, StressCluster.ROWS))
                 .as(said + "; reproduce with -Dstress.seed=" + seed)
                 .isEmpty();
-        assertThat(counts.get(What.COMMITTED)).as("commits").isGreaterThan(SECONDS / 2);
-        assertThat(counts.get(What.ROW)).as("reads").isGreaterThan(10 * SECONDS);
+        assertThat(counts.get(Kind.COMMITTED)).as("commits").isGreaterThan(SECONDS / 2);
+        assertThat(counts.get(Kind.ROW)).as("reads").isGreaterThan(10 * SECONDS);
     }
 
     @ParameterizedTest
     @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "NONE")
-    void aGuardThatIsLeftOutIsMissed(Canary canary) throws Exception {
-        Applications applications = open(Database.H2, canary);
+    void aDisabledSafeguardIsDetected(Canary canary) throws Exception {
+        StressCluster applications = open(Database.H2, canary);
         List<String> wrong = List.of();
         try (applications) {
             long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(CANARY_SECONDS);
             while (wrong.isEmpty() && System.nanoTime() - end < 0) {
-                applications.live(CANARY_PERIOD_MILLIS, Map.of());
-                wrong = applications.verdict();
+                applications.runFor(CANARY_PERIOD_MILLIS, Map.of());
+                wrong = applications.invalidReads();
             }
         }
         System.out.println(canary + ": " + wrong.size() + " wrong, " + counts(applications));
         assertThat(wrong).isNotEmpty();
     }
 
-    private Applications open(Database database, Canary canary) throws Exception {
+    private StressCluster open(Database database, Canary canary) throws Exception {
         Path logs = Path.of("target", "stress", database + "-" + canary).toAbsolutePath();
         Files.createDirectories(logs);
         try (Stream<Path> old = Files.list(logs)) {
@@ -97,21 +97,21 @@ class StressIT {
                 Files.delete(each);
             }
         }
-        return new Applications(database, directory, databaseDirectory, logs, canary, random);
+        return new StressCluster(database, directory, databaseDirectory, logs, canary, random);
     }
 
-    private static Map<What, Long> counts(Applications applications) {
-        Map<What, Long> counts = new TreeMap<>();
+    private static Map<Kind, Long> counts(StressCluster applications) {
+        Map<Kind, Long> counts = new TreeMap<>();
         try (Stream<Observation> all = applications.notes()) {
             all.forEach(each -> counts.merge(each.what(), 1L, Long::sum));
         }
         return counts;
     }
 
-    private static List<Long> statistics(Applications applications) throws IOException {
+    private static List<Long> statistics(StressCluster applications) throws IOException {
         long[] sums = new long[3];
         try (Stream<Observation> all = applications.notes()) {
-            all.filter(each -> each.what() == What.STATISTICS).forEach(each -> {
+            all.filter(each -> each.what() == Kind.STATISTICS).forEach(each -> {
                 for (int i = 0; i < sums.length; i++) {
                     sums[i] += Long.parseLong(each.words().get(i));
                 }

@@ -1,9 +1,9 @@
 package io.concordcache.hibernate.stress;
 
-import io.concordcache.hibernate.stress.Observation.What;
+import io.concordcache.hibernate.stress.Observation.Kind;
 import io.concordcache.raft.cluster.Skew;
 import io.concordcache.raft.config.SettingsLoader;
-import io.concordcache.raft.node.Nodes;
+import io.concordcache.raft.node.NodeRegistry;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.StartException;
 import java.io.BufferedReader;
@@ -42,7 +42,7 @@ final class StressMain {
                 application(
                         URI.create(args[1]),
                         args[2],
-                        new Notes(Path.of(args[3])),
+                        new ObservationLog(Path.of(args[3])),
                         Integer.parseInt(args[4]),
                         FaultyStore.Canary.valueOf(args[5]),
                         Long.parseLong(args[6]),
@@ -85,7 +85,7 @@ final class StressMain {
     private static void application(
             URI store,
             String database,
-            Notes notes,
+            ObservationLog notes,
             int rows,
             FaultyStore.Canary canary,
             long seed,
@@ -105,14 +105,14 @@ final class StressMain {
         System.out.println("up " + System.currentTimeMillis());
         for (int i = 0; i < threads; i++) {
             Thread thread = new Thread(
-                    new Application(factory, notes, rows, new Random(seed + i), pauseNanos), "application-" + i);
+                    new StressWorker(factory, notes, rows, new Random(seed + i), pauseNanos), "application-" + i);
             thread.setDaemon(true);
             thread.start();
         }
         readCommands();
         Statistics seen = factory.getStatistics();
         notes.read(
-                What.STATISTICS,
+                Kind.STATISTICS,
                 0,
                 0,
                 String.valueOf(seen.getSecondLevelCacheHitCount()),
@@ -128,7 +128,7 @@ final class StressMain {
         long deadline = System.nanoTime() + START_NANOS;
         while (true) {
             try {
-                return Nodes.open(
+                return NodeRegistry.open(
                                 uri,
                                 SettingsLoader.ofThisProcess()
                                         .load(uri, StressMain.class.getClassLoader(), null)
@@ -150,7 +150,7 @@ final class StressMain {
                 switch (words[0]) {
                     case "clock" -> Skew.set(Long.parseLong(words[1]));
                     case "failing" -> FaultyStore.setFailing(Integer.parseInt(words[1]));
-                    case "die" -> Attempt.DEATH.set(Attempt.Point.valueOf(words[1]));
+                    case "die" -> WriteAttempt.DEATH.set(WriteAttempt.Point.valueOf(words[1]));
                     default -> throw new IllegalArgumentException(line);
                 }
             }

@@ -41,10 +41,10 @@ public class CacheAnnotationsExtension implements Extension {
     void bind(
             @Observes @WithAnnotations({CacheResult.class, CachePut.class, CacheRemove.class, CacheRemoveAll.class})
                     ProcessAnnotatedType<?> event) {
-        Set<String> affected = MethodRules.affected(ReflectedClass.of(event.getAnnotatedType()));
+        Set<String> affected = MethodRules.affected(AnnotatedTypeReader.of(event.getAnnotatedType()));
         if (!affected.isEmpty()) {
             event.configureAnnotatedType()
-                    .filterMethods(method -> ReflectedClass.isOfClass(method.getJavaMember())
+                    .filterMethods(method -> AnnotatedTypeReader.isDeclaredByClass(method.getJavaMember())
                             && affected.contains(MethodNames.of(method.getJavaMember())))
                     .forEach(method -> method.add(CacheIntercepted.Literal.INSTANCE));
         }
@@ -52,10 +52,10 @@ public class CacheAnnotationsExtension implements Extension {
 
     /** Validates managed beans only, since the container never intercepts other classes. */
     void check(@Observes ProcessManagedBean<?> event) {
-        ClassModel type = ReflectedClass.of(event.getAnnotatedBeanClass());
+        ClassModel type = AnnotatedTypeReader.of(event.getAnnotatedBeanClass());
         problems.addAll(MethodRules.check(type));
         for (String ignored :
-                ReflectedClass.ignored(event.getAnnotatedBeanClass().getJavaClass())) {
+                AnnotatedTypeReader.ignoredAnnotationWarnings(event.getAnnotatedBeanClass().getJavaClass())) {
             LOG.log(System.Logger.Level.WARNING, ignored);
         }
     }

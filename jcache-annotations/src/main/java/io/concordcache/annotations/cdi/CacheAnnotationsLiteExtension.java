@@ -40,9 +40,9 @@ public class CacheAnnotationsLiteExtension implements BuildCompatibleExtension {
             withSubtypes = true,
             withAnnotations = {CacheResult.class, CachePut.class, CacheRemove.class, CacheRemoveAll.class})
     public void bind(ClassConfig type) {
-        Set<String> affected = MethodRules.affected(ModelledClass.of(type.info()));
+        Set<String> affected = MethodRules.affected(LangModelClassReader.of(type.info()));
         for (MethodConfig method : type.methods()) {
-            if (ModelledClass.isOfClass(method.info()) && affected.contains(ModelledClass.id(method.info()))) {
+            if (LangModelClassReader.isDeclaredByClass(method.info()) && affected.contains(LangModelClassReader.id(method.info()))) {
                 method.addAnnotation(CacheIntercepted.class);
             }
         }
@@ -52,7 +52,7 @@ public class CacheAnnotationsLiteExtension implements BuildCompatibleExtension {
     @Registration(types = Object.class)
     public void check(BeanInfo bean, Messages messages) {
         if (bean.isClassBean()) {
-            for (String problem : MethodRules.check(ModelledClass.of(bean.declaringClass()))) {
+            for (String problem : MethodRules.check(LangModelClassReader.of(bean.declaringClass()))) {
                 if (reported.add(problem)) {
                     messages.error(problem, bean);
                 }

@@ -236,7 +236,7 @@ abstract class AnnotationsContract {
     }
 
     @Test
-    void skipGetLooksForNoExceptionButCachesIt() {
+    void skipGetIgnoresCachedExceptionsButCachesNewOnes() {
         Shop.Failing failing = start(Shop.Failing.class);
         assertThat(thrownBy(() -> failing.always("k", new IOException("1")))).hasMessage("1");
         assertThat(thrownBy(() -> failing.always("k", new IOException("2")))).hasMessage("2");
@@ -368,7 +368,7 @@ abstract class AnnotationsContract {
     // Classes
 
     @Test
-    void anAnnotationOfTheClassIsForItsPublicMethodsWithoutTheirOwn() {
+    void aClassAnnotationAppliesToUnannotatedPublicMethods() {
         Shop.WholeClass whole = start(Shop.WholeClass.class);
         assertThat(whole.first("a")).isEqualTo("a1");
         assertThat(whole.second("a")).isEqualTo("a1");
@@ -379,7 +379,7 @@ abstract class AnnotationsContract {
     }
 
     @Test
-    void eachSubclassBringsItsDefaults() {
+    void eachSubclassUsesItsOwnDefaults() {
         Shop.Derived derived = start(Shop.Derived.class, Shop.OtherDerived.class);
         Shop.OtherDerived otherDerived =
                 started.get(0).select(Shop.OtherDerived.class).get();
@@ -434,7 +434,7 @@ abstract class AnnotationsContract {
     }
 
     @Test
-    void resolverFactoriesAreBeansOrPlainClassesAndAskedOnce() {
+    void resolverFactoriesAreBeansOrPlainClassesAndCalledOnce() {
         Shop.PlainResolvers.ASKED.clear();
         Shop.To.manager = manager;
         Shop.Custom custom = start(Shop.Custom.class, Shop.BeanResolvers.class);
@@ -460,7 +460,7 @@ abstract class AnnotationsContract {
     }
 
     @Test
-    void whatReturnsNullIsNamed() {
+    void aComponentThatReturnsNullIsNamed() {
         Shop.Custom custom = start(Shop.Custom.class);
         assertThatThrownBy(() -> custom.nullGenerator("a"))
                 .isInstanceOf(CacheException.class)
@@ -471,7 +471,7 @@ abstract class AnnotationsContract {
     }
 
     @Test
-    void aClassThatCannotBeMadeIsNamed() {
+    void aClassThatCannotBeInstantiatedIsNamed() {
         Shop.Custom custom = start(Shop.Custom.class);
         assertThatThrownBy(() -> custom.beanGenerator("a", 1))
                 .isInstanceOf(CacheException.class)
@@ -525,7 +525,7 @@ abstract class AnnotationsContract {
     }
 
     @Test
-    void aFutureIsCachedThoughNobodyAsksForIt() {
+    void aFutureIsCachedWithoutACallToGet() {
         Shop.Later later = start(Shop.Later.class);
         later.future("k");
         assertThat(shop.containsKey(key("k"))).isFalse();
@@ -543,7 +543,7 @@ abstract class AnnotationsContract {
     }
 
     @Test
-    void anAsynchronousMethodHasReturnedWhenItsResultIsThere() {
+    void afterInvocationWaitsForTheAsynchronousResult() {
         Shop.Later later = start(Shop.Later.class);
         shop.put(key("k"), "old");
         CompletionStage<String> removal = later.remove("k");

@@ -330,7 +330,7 @@ class BadInputTest {
     /** A class that is not a bean is never intercepted. */
     @ParameterizedTest
     @EnumSource
-    void aClassThatIsNoBeanIsNotChecked(Container container) {
+    void nonBeanClassesAreNotValidated(Container container) {
         started.add(container.start(Managers.class, Shop.Plain.class, Abstract.class));
         assertThat(started).hasSize(1);
     }
@@ -363,13 +363,13 @@ class BadInputTest {
     }
 
     @Test
-    void anAnnotationOfAnInterfaceIsWarnedOf() {
-        assertThat(ReflectedClass.ignored(Implementation.class))
+    void warnsAboutAnAnnotationOnAnInterface() {
+        assertThat(AnnotatedTypeReader.ignoredAnnotationWarnings(Implementation.class))
                 .singleElement()
                 .satisfies(warning -> assertThat(warning)
                         .contains(Api.class.getName() + ".method(java.lang.String): @CacheResult on an interface")
                         .contains(Implementation.class.getName()));
-        assertThat(ReflectedClass.ignored(Repeating.class)).isEmpty();
+        assertThat(AnnotatedTypeReader.ignoredAnnotationWarnings(Repeating.class)).isEmpty();
     }
 
     // At the call
@@ -468,7 +468,7 @@ class BadInputTest {
     }
 
     @Test
-    void theOtherGeneratorTakesWhateverHasEquals() {
+    void equalsKeyGeneratorAcceptsAnyTypeWithEquals() {
         Anything anything = start(Anything.class);
         assertThat(anything.of(new Customer("a"), null)).isEqualTo(anything.of(new Customer("a"), null));
         assertThat(anything.of(new Customer("a"), null)).isNotEqualTo(anything.of(new Customer("b"), null));

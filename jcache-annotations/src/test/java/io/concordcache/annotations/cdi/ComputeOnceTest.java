@@ -197,7 +197,7 @@ class ComputeOnceTest {
 
     /** Another call computes the result between this call's miss and its becoming the leader. */
     @Test
-    void whoeverLeadsLooksAgain() throws Exception {
+    void theLeaderRechecksTheCache() throws Exception {
         Late late = startLate(0);
         FutureTask<String> first = inThreads(1, () -> late.once("k")).get(0);
         awaitWaiting();
@@ -209,7 +209,7 @@ class ComputeOnceTest {
 
     /** Another JVM computes the result before this JVM's leader acquires the lock. */
     @Test
-    void whoeverHasTheLockLooksAgain() throws Exception {
+    void theLockHolderRechecksTheCache() throws Exception {
         Late here = startLate(1);
         FutureTask<String> first = inThreads(1, () -> here.cluster("k")).get(0);
         awaitWaiting();
@@ -322,7 +322,7 @@ class ComputeOnceTest {
     }
 
     @Test
-    void oneFailsForAllThatWait() {
+    void aFailureIsSharedWithAllWaiters() {
         Slow slow = start();
         List<FutureTask<String>> tasks = inThreads(THREADS, () -> slow.failing("k"));
         awaitWaiting();
@@ -365,7 +365,7 @@ class ComputeOnceTest {
     }
 
     @Test
-    void oneStageIsForAll() {
+    void waitersShareOneStage() {
         Slow slow = start();
         CompletionStage<String> first = slow.stage("k");
         CompletionStage<String> second = slow.stage("k");
@@ -420,7 +420,7 @@ class ComputeOnceTest {
     }
 
     @Test
-    void aLockWhoseHolderHasDiedEndsByItsDeadline() throws Exception {
+    void aCrashedHoldersLockExpiresAtTheDeadline() throws Exception {
         Slow slow = start();
         assertThat(slow.impatientCluster("a")).isEqualTo("a1");
         manager.<Object, Object>getCache("shop.locks-200").put(MethodKey.of("b"), "a process that is no more");
@@ -430,7 +430,7 @@ class ComputeOnceTest {
     }
 
     @Test
-    void theLockOfAnotherIsNotRemoved() throws Exception {
+    void anotherCallsLockIsNotRemoved() throws Exception {
         Slow slow = start();
         FutureTask<String> task = inThreads(1, () -> slow.cluster("k")).get(0);
         Awaitility.await().atMost(SOON).until(() -> Slow.calls.get() == 1);

@@ -160,7 +160,7 @@ class ConcordTest {
     }
 
     @Test
-    void aSetIsTheSameKeyInWhateverOrder() {
+    void setOrderDoesNotAffectTheKey() {
         Line first = orders.line("1", new java.util.LinkedHashSet<>(List.of(1, 2, 1000)));
         assertThat(orders.line("1", new java.util.LinkedHashSet<>(List.of(1000, 2, 1))))
                 .isEqualTo(first);
@@ -176,7 +176,7 @@ class ConcordTest {
     }
 
     @Test
-    void theLockOfTheClusterIsAnEntryOfConcord() {
+    void theClusterLockIsAConcordEntry() {
         assertThat(orders.locked("a")).isEqualTo("a1");
         assertThat(orders.locked("a")).isEqualTo("a1");
         assertThat(manager.getCache(Orders.class.getName() + ".locked(java.lang.String).locks-30000"))

@@ -111,7 +111,7 @@ class InterceptionTest {
 
     @ParameterizedTest
     @EnumSource
-    void itStandsInsideThePlatformAndOutsideTheApplicationOnce(Container container) {
+    void runsOnceBetweenPlatformAndApplicationInterceptors(Container container) {
         SEEN.clear();
         try (SeContainer started = container.start(
                 Bridged.class, Managers.class, OuterInterceptor.class, InnerInterceptor.class, OfSession.class)) {

@@ -338,7 +338,7 @@ class StaleResultsTest {
     }
 
     @Test
-    void aCancelledCallStillEndsItsFlightAndRemovesItsKey() {
+    void aCancelledCallStillCompletesItsFlightAndRemovesItsKey() {
         CompletableFuture<Void> slow = new CompletableFuture<>();
         AFTER_READ.set(slow::join);
         prices.onceLater("tea").toCompletableFuture().cancel(true);

@@ -109,7 +109,7 @@ class StatisticsTest {
     }
 
     @Test
-    void nothingIsCountedUnlessAsked() throws Exception {
+    void statisticsAreOffByDefault() throws Exception {
         manager.createCache("shop", new MutableConfiguration<>());
         try (SeContainer container = Container.WELD.start(Shop.Prices.class, Managers.class)) {
             container.select(Shop.Prices.class).get().price("tea");

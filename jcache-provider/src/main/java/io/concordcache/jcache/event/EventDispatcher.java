@@ -1,6 +1,6 @@
 package io.concordcache.jcache.event;
 
-import io.concordcache.jcache.operation.Binding;
+import io.concordcache.jcache.operation.EntryCodec;
 import io.concordcache.jcache.operation.DeadlockAwareLock;
 import io.concordcache.jcache.operation.Failures;
 import io.concordcache.jcache.operation.UserObject;
@@ -49,13 +49,13 @@ public final class EventDispatcher<K, V> {
     private final Cache<K, V> source;
     private final CacheStore store;
     private final long cacheId;
-    private final Binding<K, V> binding;
+    private final EntryCodec<K, V> binding;
     private final Executor executor;
     private final Executor asynchronous;
     private final Duration timeout;
     private final EventBacklogs.Backlog backlog;
 
-    private final List<Registration<K, V>> registrations = new CopyOnWriteArrayList<>();
+    private final List<ListenerRegistration<K, V>> registrations = new CopyOnWriteArrayList<>();
     private final Queue<Change> queue = new ConcurrentLinkedQueue<>();
     /** The number of changes received; written only by the apply thread. */
     private final AtomicLong received = new AtomicLong();
@@ -90,7 +90,7 @@ public final class EventDispatcher<K, V> {
             Cache<K, V> source,
             CacheStore store,
             long cacheId,
-            Binding<K, V> binding,
+            EntryCodec<K, V> binding,
             Executor executor,
             EventBacklogs backlogs) {
         this.backlog = backlogs.open();
@@ -115,7 +115,7 @@ public final class EventDispatcher<K, V> {
                     "a listener with this configuration is already registered: " + configuration);
         }
         try (UserObjectFactory factory = new UserObjectFactory(source.getName())) {
-            register(new Registration<>(configuration, factory));
+            register(new ListenerRegistration<>(configuration, factory));
             factory.done();
         }
     }
@@ -125,7 +125,7 @@ public final class EventDispatcher<K, V> {
      *
      * @throws CacheException if the subscription to the store fails
      */
-    public synchronized void register(Registration<K, V> registration) {
+    public synchronized void register(ListenerRegistration<K, V> registration) {
         subscribe();
         registrations.add(registration);
         refresh();
@@ -139,7 +139,7 @@ public final class EventDispatcher<K, V> {
             subscription = store.subscribe(cacheId, new ChangeListener() {
                 @Override
                 public void changed(Change change) {
-                    received(change);
+                    enqueue(change);
                 }
 
                 @Override
@@ -158,21 +158,21 @@ public final class EventDispatcher<K, V> {
      * Removes the listener with an equal configuration. Returns its listener and filter, which the caller must close.
      */
     public synchronized List<UserObject<?>> deregister(CacheEntryListenerConfiguration<K, V> configuration) {
-        for (Registration<K, V> known : registrations) {
+        for (ListenerRegistration<K, V> known : registrations) {
             if (known.configuration().equals(configuration)) {
                 registrations.remove(known);
                 refresh();
                 if (registrations.isEmpty()) {
                     unsubscribe();
                 }
-                return known.parts();
+                return known.userObjects();
             }
         }
         return List.of();
     }
 
     private void refresh() {
-        anySynchronous = registrations.stream().anyMatch(Registration::isSynchronous);
+        anySynchronous = registrations.stream().anyMatch(ListenerRegistration::isSynchronous);
     }
 
     private void unsubscribe() {
@@ -183,16 +183,16 @@ public final class EventDispatcher<K, V> {
     }
 
     public List<CacheEntryListenerConfiguration<K, V>> configurations() {
-        return registrations.stream().map(Registration::configuration).toList();
+        return registrations.stream().map(ListenerRegistration::configuration).toList();
     }
 
     /** Runs on the apply thread. */
-    private void received(Change change) {
+    private void enqueue(Change change) {
         if (type(change) == null) {
             return;
         }
         if (!backlog.admit(change, bytes(change))) {
-            dropped();
+            logDropped();
             return;
         }
         queue.add(change);
@@ -208,7 +208,7 @@ public final class EventDispatcher<K, V> {
         return entry == null ? 0 : entry.value().length();
     }
 
-    private void dropped() {
+    private void logDropped() {
         dropped++;
         long now = System.nanoTime();
         if (now - logDropsNanos >= 0) {
@@ -224,7 +224,7 @@ public final class EventDispatcher<K, V> {
 
     private void deliverSoon() {
         try {
-            executor.execute(this::deliverWhatCame);
+            executor.execute(this::deliverQueued);
         } catch (RejectedExecutionException e) {
             LOG.debug("the cache is closing; its listeners receive no more events");
         } catch (OutOfMemoryError e) {
@@ -266,7 +266,7 @@ public final class EventDispatcher<K, V> {
      * @throws VirtualMachineError if a listener threw one
      */
     private void awaitDelivery(long mark, @Nullable Bytes key) {
-        if (!anySynchronous || delivery.isMine()) {
+        if (!anySynchronous || delivery.isHeldByCurrentThread()) {
             return;
         }
         long target = received.get();
@@ -288,16 +288,16 @@ public final class EventDispatcher<K, V> {
                 if (failure.number > mark && failure.number <= target && (key == null || key.equals(failure.key))) {
                     throw new CacheEntryListenerException(
                             "the operation was applied, but a listener failed: " + failure.thrown.getMessage(),
-                            Failures.ofUser(failure.thrown));
+                            Failures.userCause(failure.thrown));
                 }
             }
-            passOn(thrown);
+            rethrow(thrown);
         } finally {
             unlock();
         }
     }
 
-    private void deliverWhatCame() {
+    private void deliverQueued() {
         if (queue.isEmpty() || !delivery.tryEnter()) {
             return; // the lock holder checks the queue again after unlocking
         }
@@ -307,7 +307,7 @@ public final class EventDispatcher<K, V> {
         } finally {
             unlock();
         }
-        passOn(thrown);
+        rethrow(thrown);
     }
 
     /** Releases the lock, and schedules delivery of changes that arrived while it was held. */
@@ -318,7 +318,7 @@ public final class EventDispatcher<K, V> {
         }
     }
 
-    private static void passOn(@Nullable VirtualMachineError thrown) {
+    private static void rethrow(@Nullable VirtualMachineError thrown) {
         if (thrown != null) {
             throw thrown;
         }
@@ -329,9 +329,9 @@ public final class EventDispatcher<K, V> {
         fatal = null;
         for (Change change = queue.poll(); change != null; change = queue.poll()) {
             delivered++;
-            List<Registration<K, V>> interested = new ArrayList<>();
+            List<ListenerRegistration<K, V>> interested = new ArrayList<>();
             EventType type = Objects.requireNonNull(type(change));
-            for (Registration<K, V> each : registrations) {
+            for (ListenerRegistration<K, V> each : registrations) {
                 if (each.listensTo(type)) {
                     interested.add(each);
                 }
@@ -344,7 +344,7 @@ public final class EventDispatcher<K, V> {
         return fatal;
     }
 
-    private void deliver(Change change, EventType type, List<Registration<K, V>> interested) {
+    private void deliver(Change change, EventType type, List<ListenerRegistration<K, V>> interested) {
         ConcordEvent<K, V> withOld;
         ConcordEvent<K, V> without;
         try {
@@ -360,11 +360,11 @@ public final class EventDispatcher<K, V> {
                     ? new ConcordEvent<>(source, type, key, value, null, change.stamp())
                     : withOld;
         } catch (RuntimeException | LinkageError | AssertionError e) {
-            unreadable(e); // missing classes, or a failing custom marshaller
+            logUnreadable(e); // missing classes, or a failing custom marshaller
             return;
         }
         Runnable release = null;
-        for (Registration<K, V> each : interested) {
+        for (ListenerRegistration<K, V> each : interested) {
             ConcordEvent<K, V> event = each.wantsOldValue() ? withOld : without;
             if (each.isSynchronous()) {
                 deliverNow(each, event, change.key());
@@ -390,7 +390,7 @@ public final class EventDispatcher<K, V> {
         return () -> backlog.add(-bytes);
     }
 
-    private void unreadable(Throwable why) {
+    private void logUnreadable(Throwable why) {
         unreadable++;
         long now = System.nanoTime();
         if (now - logUnreadableNanos >= 0) {
@@ -404,7 +404,7 @@ public final class EventDispatcher<K, V> {
         }
     }
 
-    private void deliverNow(Registration<K, V> to, ConcordEvent<K, V> event, Bytes key) {
+    private void deliverNow(ListenerRegistration<K, V> to, ConcordEvent<K, V> event, Bytes key) {
         try {
             to.deliver(event);
         } catch (CacheEntryListenerException e) {
@@ -423,7 +423,7 @@ public final class EventDispatcher<K, V> {
         failures.add(new Failure(delivered, key, why));
     }
 
-    private void deliverLogged(Registration<K, V> to, ConcordEvent<K, V> event) {
+    private void deliverLogged(ListenerRegistration<K, V> to, ConcordEvent<K, V> event) {
         if (!registrations.contains(to)) {
             return;
         }
@@ -443,7 +443,7 @@ public final class EventDispatcher<K, V> {
         queue.clear();
         backlog.close();
         List<UserObject<?>> parts = registrations.stream()
-                .<UserObject<?>>flatMap(each -> each.parts().stream())
+                .<UserObject<?>>flatMap(each -> each.userObjects().stream())
                 .toList();
         registrations.clear();
         return parts;

@@ -31,9 +31,9 @@ public final class CacheBeans {
         JmxRegistration second = new JmxRegistration(server, name("CacheConfiguration", manager, cacheName));
         statisticsBean = first;
         configurationBean = second;
-        beans = whenForgotten(this, () -> {
-            first.hide();
-            second.hide();
+        beans = registerCleanup(this, () -> {
+            first.withdraw();
+            second.withdraw();
         });
     }
 
@@ -42,7 +42,7 @@ public final class CacheBeans {
      *
      * @param end must not reference the object; runs on a shared thread, so it must not block
      */
-    public static Cleaner.Cleanable whenForgotten(Object forgotten, Runnable end) {
+    public static Cleaner.Cleanable registerCleanup(Object forgotten, Runnable end) {
         return CLEANER.register(forgotten, end);
     }
 
@@ -61,21 +61,21 @@ public final class CacheBeans {
     }
 
     /** Registers or unregisters the statistics MXBean. */
-    public void showStatistics(boolean on, CacheStatistics counts) {
+    public void setStatisticsRegistered(boolean on, CacheStatistics counts) {
         if (on) {
-            statisticsBean.show(new StatisticsBean(counts));
+            statisticsBean.publish(new StatisticsBean(counts));
         } else {
-            statisticsBean.hide();
+            statisticsBean.withdraw();
         }
     }
 
     /** Registers or unregisters the configuration MXBean. */
-    public void showConfiguration(boolean on, Supplier<? extends CompleteConfiguration<?, ?>> current) {
+    public void setConfigurationRegistered(boolean on, Supplier<? extends CompleteConfiguration<?, ?>> current) {
         if (on) {
             configuration = current;
-            configurationBean.show(new ConfigurationBean(this));
+            configurationBean.publish(new ConfigurationBean(this));
         } else {
-            configurationBean.hide();
+            configurationBean.withdraw();
         }
     }
 
@@ -84,7 +84,7 @@ public final class CacheBeans {
     }
 
     /** Unregisters both beans when the cache closes. */
-    public void hideAll() {
+    public void unregisterAll() {
         beans.clean();
     }
 }

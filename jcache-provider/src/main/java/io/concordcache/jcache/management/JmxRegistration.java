@@ -33,12 +33,12 @@ final class JmxRegistration implements NotificationListener {
     }
 
     /** Registers the bean, unless one is already registered. */
-    synchronized void show(Object made) {
+    synchronized void publish(Object made) {
         if (bean == null) {
             bean = made;
             shown = register(made);
             if (!name.equals(shown)) {
-                await();
+                watchName();
             }
         }
     }
@@ -72,7 +72,7 @@ final class JmxRegistration implements NotificationListener {
         }
     }
 
-    private void await() {
+    private void watchName() {
         MBeanServerNotificationFilter filter = new MBeanServerNotificationFilter();
         filter.enableObjectName(name);
         try {
@@ -82,7 +82,7 @@ final class JmxRegistration implements NotificationListener {
         }
     }
 
-    private void awaitNoMore() {
+    private void unwatchName() {
         try {
             server.removeNotificationListener(MBeanServerDelegate.DELEGATE_NAME, this);
         } catch (ListenerNotFoundException | InstanceNotFoundException e) {
@@ -107,11 +107,11 @@ final class JmxRegistration implements NotificationListener {
                 return; // another bean took it first
             }
         }
-        awaitNoMore();
+        unwatchName();
     }
 
     /** Unregisters the bean. */
-    void hide() {
+    void withdraw() {
         ObjectName ending;
         synchronized (this) {
             ending = shown;
@@ -119,7 +119,7 @@ final class JmxRegistration implements NotificationListener {
             bean = null;
         }
         if (ending != null) {
-            awaitNoMore();
+            unwatchName();
             unregister(ending);
         }
     }

@@ -181,7 +181,7 @@ public final class CacheClient {
     }
 
     /** The deadline of a call, with randomized exponential backoff between attempts. */
-    final class Patience {
+    final class Deadline {
         private int slowSteps;
         private long deadlineNanos = System.nanoTime() + store.operationTimeout().toNanos();
         private long pause = FIRST_PAUSE_NANOS;
@@ -235,7 +235,7 @@ public final class CacheClient {
         return translate(RequestRejectedException.noSuchCache(cacheId));
     }
 
-    private Outcome existing(Outcome outcome) {
+    private Outcome requireCache(Outcome outcome) {
         if (outcome.status() == Outcome.Status.NO_CACHE) {
             throw destroyed();
         }
@@ -311,19 +311,19 @@ public final class CacheClient {
     }
 
     /** Installs and returns the resolver for a cache whose equal keys may have several encodings. */
-    LegacyKeyResolver nameKeys(KeyMarshaller keys) {
+    LegacyKeyResolver installKeyResolver(KeyMarshaller keys) {
         LegacyKeyResolver known = new LegacyKeyResolver(this, keys);
         names = known;
         return known;
     }
 
     /** Like {@link #getAll}, but returns only nulls if the client lacks read permission. */
-    List<@Nullable Entry> look(List<Bytes> keys) {
+    List<@Nullable Entry> getAllIfAllowed(List<Bytes> keys) {
         return ifAllowed(() -> store.getAll(cacheId, keys, level), Collections.nCopies(keys.size(), null));
     }
 
     /** Visits all keys of a cache that may hold 0.1 encodings. Does nothing if the client lacks read permission. */
-    void forEachOldName(Consumer<Bytes> action) {
+    void forEachLegacyName(Consumer<Bytes> action) {
         var unused = ifAllowed(
                 () -> {
                     CacheInfo info = store.cache(cacheName);
@@ -339,9 +339,9 @@ public final class CacheClient {
      * Evicts the entry if it has this version, without a JCache event. Does nothing if the client lacks write
      * permission.
      */
-    void drop(Bytes key, long version) {
+    void evict(Bytes key, long version) {
         Command.Write evict = new Command.Write(cacheId, key, new Condition.VersionIs(version), Mutation.EVICT);
-        var unused = ifAllowed(() -> existing(store.execute(evict)).held(), false);
+        var unused = ifAllowed(() -> requireCache(store.execute(evict)).held(), false);
     }
 
     private <T> T ifAllowed(Supplier<T> call, T otherwise) {
@@ -362,14 +362,14 @@ public final class CacheClient {
     }
 
     Outcome write(Command.Write write) {
-        Outcome outcome = existing(execute(write));
+        Outcome outcome = requireCache(execute(write));
         if (outcome.status() != Outcome.Status.LOCKED) {
             return outcome;
         }
-        Patience deadline = new Patience();
+        Deadline deadline = new Deadline();
         while (outcome.status() == Outcome.Status.LOCKED) {
             deadline.pause("another client holds the lock of the key");
-            outcome = existing(execute(write));
+            outcome = requireCache(execute(write));
         }
         return outcome;
     }
@@ -391,10 +391,10 @@ public final class CacheClient {
         }
         return uninterruptibly(() -> {
             if (writes.size() == 1) {
-                return List.of(existing(execute(writes.get(0))));
+                return List.of(requireCache(execute(writes.get(0))));
             }
             List<Outcome> outcomes = call(() -> store.executeAll(new Command.Batch(cacheId, writes)));
-            if (existing(outcomes.get(0)).status() != Outcome.Status.LOCKED) {
+            if (requireCache(outcomes.get(0)).status() != Outcome.Status.LOCKED) {
                 return outcomes;
             }
             List<CompletableFuture<List<Outcome>>> singly =
@@ -435,10 +435,10 @@ public final class CacheClient {
             return List.of();
         }
         Command.Batch batch = new Command.Batch(cacheId, writes);
-        Patience deadline = new Patience();
+        Deadline deadline = new Deadline();
         while (true) {
             List<Outcome> outcomes = call(() -> store.executeAll(batch));
-            Outcome first = existing(outcomes.get(0));
+            Outcome first = requireCache(outcomes.get(0));
             if (first.status() != Outcome.Status.LOCKED) {
                 return outcomes;
             }
@@ -449,7 +449,7 @@ public final class CacheClient {
     /** Acquires the lock of a key. The outcome contains the token and the value. */
     Outcome lock(Bytes key) {
         long millis = lockMillis();
-        Patience deadline = new Patience();
+        Deadline deadline = new Deadline();
         Outcome outcome = tryLock(key, millis);
         while (outcome.status() == Outcome.Status.LOCKED) {
             deadline.pause("another client holds the lock of the key");
@@ -475,7 +475,7 @@ public final class CacheClient {
             throw e;
         }
         return outcome.status() == Outcome.Status.NO_CACHE
-                ? existing(execute(lock))
+                ? requireCache(execute(lock))
                 : outcome; // execute may recreate a lost cache
     }
 
@@ -493,8 +493,8 @@ public final class CacheClient {
         var unused = store.submit(new Command.UnlockKey(cacheId, key, token));
     }
 
-    Patience patience() {
-        return new Patience();
+    Deadline newDeadline() {
+        return new Deadline();
     }
 
     /** Returns the replicated clock as known to this node. */

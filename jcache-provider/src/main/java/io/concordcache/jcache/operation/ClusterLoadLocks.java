@@ -39,7 +39,7 @@ final class ClusterLoadLocks {
     }
 
     /** Releases the lock when closed. */
-    interface Pass extends AutoCloseable {
+    interface Permit extends AutoCloseable {
         @Override
         void close();
     }
@@ -50,14 +50,14 @@ final class ClusterLoadLocks {
     }
 
     /** Records the duration of a computation. */
-    void took(long nanos) {
+    void recordDuration(long nanos) {
         if (nanos >= LONG_NANOS) {
             lastSlowNanos.set(System.nanoTime());
         }
     }
 
     /** Returns whether a computation in this cache was slow recently. */
-    boolean areLong() {
+    boolean hasSlowLoads() {
         return System.nanoTime() - lastSlowNanos.get() < RECENT_NANOS;
     }
 
@@ -66,8 +66,8 @@ final class ClusterLoadLocks {
      * computing. A thread that proceeds without this JVM's per-key lock does not wait, because another local thread may
      * hold the cluster lock. Neither does a thread that is already computing the key.
      */
-    Pass enter(Bytes key) {
-        if (!areLong() || !locks.isHeldOnce(client.cacheId(), key)) {
+    Permit enter(Bytes key) {
+        if (!hasSlowLoads() || !locks.isHeldOnce(client.cacheId(), key)) {
             return () -> {};
         }
         Bytes name = lockName("turn", key);

@@ -21,7 +21,7 @@ public final class DeadlockAwareLock {
     private static final int SPINS = Runtime.getRuntime().availableProcessors() > 1 ? 512 : 0;
 
     /** The result of waiting for the lock. */
-    public enum Wait {
+    public enum Result {
         /** The lock was acquired. */
         ENTERED,
         /** The wait timed out or was interrupted. */
@@ -51,23 +51,23 @@ public final class DeadlockAwareLock {
     }
 
     /** Waits for the lock up to the timeout. An interrupt ends the wait; the interrupt flag stays set. */
-    public Wait enter(long nanos) {
+    public Result enter(long nanos) {
         Thread self = Thread.currentThread();
-        for (int i = 0; i < SPINS && lock.isLocked() && !isMine() && !lock.hasQueuedThreads(); i++) {
+        for (int i = 0; i < SPINS && lock.isLocked() && !isHeldByCurrentThread() && !lock.hasQueuedThreads(); i++) {
             Thread.onSpinWait();
         }
         try {
             if (lock.tryLock(0, TimeUnit.NANOSECONDS)) {
-                return Wait.ENTERED;
+                return Result.ENTERED;
             }
             synchronized (WAITING) {
                 if (waitsFor(self)) {
-                    return Wait.CIRCLE;
+                    return Result.CIRCLE;
                 }
                 WAITING.put(self, this);
             }
             try {
-                return lock.tryLock(nanos, TimeUnit.NANOSECONDS) ? Wait.ENTERED : Wait.GIVEN_UP;
+                return lock.tryLock(nanos, TimeUnit.NANOSECONDS) ? Result.ENTERED : Result.GIVEN_UP;
             } finally {
                 synchronized (WAITING) {
                     WAITING.remove(self);
@@ -75,7 +75,7 @@ public final class DeadlockAwareLock {
             }
         } catch (InterruptedException e) {
             self.interrupt();
-            return Wait.GIVEN_UP;
+            return Result.GIVEN_UP;
         }
     }
 
@@ -93,7 +93,7 @@ public final class DeadlockAwareLock {
         return false;
     }
 
-    public boolean isMine() {
+    public boolean isHeldByCurrentThread() {
         return lock.isHeldByCurrentThread();
     }
 

@@ -62,7 +62,7 @@ public final class Failures {
      *
      * @throws VirtualMachineError if {@code thrown} is one, because no cache exception may hide it
      */
-    public static Throwable ofUser(Throwable thrown) {
+    public static Throwable userCause(Throwable thrown) {
         if (thrown instanceof VirtualMachineError fatal) {
             throw fatal;
         }
@@ -75,7 +75,7 @@ public final class Failures {
     /**
      * Returns whether an interrupt of this thread may have caused a failure, even if user code has cleared the flag.
      */
-    static boolean isOfInterrupt(Throwable failure) {
+    static boolean mayBeCausedByInterrupt(Throwable failure) {
         return Thread.currentThread().isInterrupted()
                 || Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
                         .limit(MAX_CAUSES)

@@ -31,14 +31,14 @@ public final class KeyLocks {
     /** A plain write waits at most this long; a computation that it overtakes runs again. */
     private static final long BRIEF_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
-    private final Map<Place, KeyLock> locks = new ConcurrentHashMap<>();
+    private final Map<LockId, KeyLock> locks = new ConcurrentHashMap<>();
     private final long operationNanos;
 
     public KeyLocks(Duration operationTimeout) {
         operationNanos = operationTimeout.toNanos();
     }
 
-    private record Place(long cacheId, Bytes key) {}
+    private record LockId(long cacheId, Bytes key) {}
 
     /**
      * The result of a load, shared with the threads that waited for it.
@@ -46,9 +46,9 @@ public final class KeyLocks {
      * @param value null if there is none
      * @param arrivals the number of the last visit for which it is current; later visits may have begun after a removal
      */
-    record Loaded(@Nullable Bytes value, @Nullable CacheException failure, long arrivals) {
+    record LoadResult(@Nullable Bytes value, @Nullable CacheException failure, long arrivals) {
         /** Returns the value decoded for this caller, or null; rethrows the load's failure. */
-        <V> @Nullable V as(Binding<?, V> binding) {
+        <V> @Nullable V as(EntryCodec<?, V> binding) {
             if (failure != null) {
                 throw failure;
             }
@@ -61,9 +61,9 @@ public final class KeyLocks {
      *
      * @param succession the chain to which a dependent write is appended
      */
-    record Sent(Bytes value, Succession succession, CompletableFuture<List<Outcome>> outcomes) {
+    record SubmittedWrite(Bytes value, Succession succession, CompletableFuture<List<Outcome>> outcomes) {
         /** Returns whether the write is in flight and may still succeed. */
-        boolean isUnderWay() {
+        boolean isInFlight() {
             return !outcomes.isDone() && !succession.isBroken();
         }
 
@@ -75,9 +75,9 @@ public final class KeyLocks {
         }
 
         /** Returns the entry that the write produced, or null if none is known. */
-        OptimisticUpdater.@Nullable Seen stored() {
+        OptimisticUpdater.@Nullable EntrySnapshot stored() {
             long version = isStored() ? outcomes.join().get(0).afterVersion() : 0;
-            return version == 0 ? null : new OptimisticUpdater.Seen(version, value);
+            return version == 0 ? null : new OptimisticUpdater.EntrySnapshot(version, value);
         }
     }
 
@@ -96,26 +96,26 @@ public final class KeyLocks {
 
         /** The last write submitted for the key. Guarded by {@code mutex}. */
         @Nullable
-        Sent sent;
+        SubmittedWrite sent;
         /** The number of submitted writes. Guarded by {@code mutex}. */
         long sentCount;
 
-        volatile @Nullable Loaded last;
+        volatile @Nullable LoadResult last;
         volatile @Nullable CacheException unavailable;
 
-        synchronized void loading(Thread thread) {
+        synchronized void addLoader(Thread thread) {
             List<Thread> more = new ArrayList<>(loaders);
             more.add(thread);
             loaders = more;
         }
 
-        synchronized void noLonger(Thread thread) {
+        synchronized void removeLoader(Thread thread) {
             List<Thread> fewer = new ArrayList<>(loaders);
             fewer.remove(thread);
             loaders = fewer;
         }
 
-        synchronized void loaded(Loaded outcome) {
+        synchronized void loaded(LoadResult outcome) {
             last = outcome;
             loads++;
         }
@@ -123,11 +123,11 @@ public final class KeyLocks {
 
     /** Begins a visit to the lock of a key, without acquiring it. The same thread must close the visit. */
     Visit visit(long cacheId, Bytes key) {
-        return new Visit(new Place(cacheId, key));
+        return new Visit(new LockId(cacheId, key));
     }
 
     /** Runs a plain write under the per-key lock, or without it if it is not available soon. */
-    <T> T briefly(long cacheId, Bytes key, Supplier<T> write) {
+    <T> T runWrite(long cacheId, Bytes key, Supplier<T> write) {
         try (Visit visit = visit(cacheId, key)) {
             visit.enter(BRIEF_NANOS);
             return write.get();
@@ -140,22 +140,22 @@ public final class KeyLocks {
      * @throws CacheUnavailableException also if the store did not respond to the previous computation and this call's
      *     timeout has elapsed
      */
-    <T> T inTurn(long cacheId, Bytes key, Supplier<T> computation) {
+    <T> T runComputation(long cacheId, Bytes key, Supplier<T> computation) {
         try (Visit visit = visit(cacheId, key)) {
             visit.enter();
-            return visit.answered(computation);
+            return visit.runFailingFast(computation);
         }
     }
 
     /** Like {@link DeadlockAwareLock#isHeldOnce}, for the lock of a key. */
     boolean isHeldOnce(long cacheId, Bytes key) {
-        KeyLock lock = locks.get(new Place(cacheId, key));
+        KeyLock lock = locks.get(new LockId(cacheId, key));
         return lock != null && lock.mutex.isHeldOnce();
     }
 
     /** One thread's use of the lock of one key. */
     final class Visit implements AutoCloseable {
-        private final Place place;
+        private final LockId place;
         private final KeyLock lock;
         private final long startNanos = System.nanoTime();
         private final long loadsBefore;
@@ -166,7 +166,7 @@ public final class KeyLocks {
         private boolean loads;
         private boolean closed;
 
-        private Visit(Place place) {
+        private Visit(LockId place) {
             this.place = place;
             this.lock = locks.compute(place, (same, known) -> {
                 KeyLock there = known == null ? new KeyLock() : known;
@@ -196,12 +196,12 @@ public final class KeyLocks {
         }
 
         private void enter(long nanos) {
-            entered = lock.mutex.enter(nanos) == DeadlockAwareLock.Wait.ENTERED;
+            entered = lock.mutex.enter(nanos) == DeadlockAwareLock.Result.ENTERED;
             passed = true;
         }
 
         /** Returns whether this thread holds the lock, rather than having given up waiting. */
-        boolean hasTurn() {
+        boolean holdsLock() {
             return entered;
         }
 
@@ -216,17 +216,17 @@ public final class KeyLocks {
 
         /** Returns the last write submitted by a lock holder. Requires the lock. */
         @Nullable
-        Sent sent() {
+        SubmittedWrite sent() {
             return lock.sent;
         }
 
         /** Returns the number of writes submitted by lock holders. Requires the lock. */
-        long sendings() {
+        long sentCount() {
             return lock.sentCount;
         }
 
         /** Records a submitted write. Requires the lock. */
-        void sent(@Nullable Sent now) {
+        void sent(@Nullable SubmittedWrite now) {
             lock.sentCount++;
             lock.sent = now;
         }
@@ -240,8 +240,8 @@ public final class KeyLocks {
          * Returns the result of a load that completed since this visit began; null if there is none or it may be stale.
          */
         @Nullable
-        Loaded loadedMeanwhile() {
-            Loaded last = lock.loads == loadsBefore ? null : lock.last;
+        LoadResult loadedMeanwhile() {
+            LoadResult last = lock.loads == loadsBefore ? null : lock.last;
             return last != null && number <= last.arrivals ? last : null;
         }
 
@@ -255,20 +255,20 @@ public final class KeyLocks {
         }
 
         /** Marks this thread as loading the key. */
-        void load() {
+        void beginLoad() {
             loads = true;
-            lock.loading(Thread.currentThread());
+            lock.addLoader(Thread.currentThread());
         }
 
         void loaded(@Nullable Bytes value) {
-            lock.loaded(new Loaded(value, null, covered));
+            lock.loaded(new LoadResult(value, null, covered));
         }
 
         /** Shares a failure with the waiters, unless an interrupt of this thread may have caused it. */
         void failed(CacheException failure) {
-            if (!Failures.isOfInterrupt(failure)) {
+            if (!Failures.mayBeCausedByInterrupt(failure)) {
                 lock.loaded(
-                        new Loaded(null, failure, failure instanceof CacheLoaderException ? covered : Long.MAX_VALUE));
+                        new LoadResult(null, failure, failure instanceof CacheLoaderException ? covered : Long.MAX_VALUE));
             }
         }
 
@@ -276,24 +276,24 @@ public final class KeyLocks {
          * Runs a computation, but fails fast if the previous one found the store unavailable and this visit's timeout
          * has elapsed. Otherwise the waiters would time out one after another.
          */
-        <T> T answered(Supplier<T> computation) {
+        <T> T runFailingFast(Supplier<T> computation) {
             CacheException before = lock.unavailable;
             if (before != null && System.nanoTime() - startNanos >= operationNanos) {
                 throw new CacheUnavailableException(
                         "not applied; the store did not respond to the previous call for this key: " + before.getMessage(),
                         before);
             }
-            return remembered(computation);
+            return runRecordingOutage(computation);
         }
 
-        /** Runs a computation and records for {@link #answered} whether the store was unavailable. */
-        <T> T remembered(Supplier<T> computation) {
+        /** Runs a computation and records for {@link #runFailingFast} whether the store was unavailable. */
+        <T> T runRecordingOutage(Supplier<T> computation) {
             try {
                 T result = computation.get();
                 lock.unavailable = null;
                 return result;
             } catch (CacheUnavailableException | CacheOutcomeUnknownException e) {
-                if (!Failures.isOfInterrupt(e)) {
+                if (!Failures.mayBeCausedByInterrupt(e)) {
                     lock.unavailable = e;
                 }
                 throw e;
@@ -307,7 +307,7 @@ public final class KeyLocks {
             }
             closed = true;
             if (loads) {
-                lock.noLonger(Thread.currentThread());
+                lock.removeLoader(Thread.currentThread());
             }
             if (entered) {
                 lock.mutex.leave();

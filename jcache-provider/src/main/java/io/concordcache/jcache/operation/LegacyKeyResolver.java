@@ -73,13 +73,13 @@ public final class LegacyKeyResolver {
      * Scans a cache created by 0.1, once, for names that cannot be derived from an equal key. Concurrent callers wait
      * for the scan.
      */
-    void meetRare() {
+    void scanForRareNames() {
         if (!rareAreMet) {
             synchronized (this) {
                 if (!rareAreMet) {
-                    client.forEachOldName(name -> {
+                    client.forEachLegacyName(name -> {
                         if (keys.isRare(name.unwrap())) {
-                            met(canonical(name), name);
+                            remember(canonical(name), name);
                         }
                     });
                     rareAreMet = true;
@@ -89,17 +89,17 @@ public final class LegacyKeyResolver {
     }
 
     /** Returns whether any non-canonical name has been seen. */
-    boolean anyMet() {
+    boolean hasSeenLegacyNames() {
         return anyMet;
     }
 
-    private Set<Bytes> others(Bytes name) {
+    private Set<Bytes> legacyNames(Bytes name) {
         synchronized (met) {
             return Set.copyOf(met.getOrDefault(name, Set.of()));
         }
     }
 
-    private void met(Bytes name, Bytes other) {
+    private void remember(Bytes name, Bytes other) {
         synchronized (met) {
             met.computeIfAbsent(name, first -> new HashSet<>()).add(other);
             anyMet = true;
@@ -112,18 +112,18 @@ public final class LegacyKeyResolver {
      * @param stored the name to return if there is no entry
      * @param names the names that can be derived from the key, the canonical one first
      */
-    Bytes living(Bytes stored, List<Bytes> names) {
+    Bytes findExisting(Bytes stored, List<Bytes> names) {
         Set<Bytes> all = new LinkedHashSet<>(names);
         if (anyMet) {
-            all.addAll(others(names.get(0)));
+            all.addAll(legacyNames(names.get(0)));
         }
-        Map<Bytes, Entry> living = all.size() == 1 ? Map.of() : living(all);
+        Map<Bytes, Entry> living = all.size() == 1 ? Map.of() : findExisting(all);
         return living.isEmpty() ? stored : newest(living);
     }
 
-    private Map<Bytes, Entry> living(Collection<Bytes> names) {
+    private Map<Bytes, Entry> findExisting(Collection<Bytes> names) {
         List<Bytes> order = List.copyOf(names);
-        List<@Nullable Entry> entries = client.look(order);
+        List<@Nullable Entry> entries = client.getAllIfAllowed(order);
         Map<Bytes, Entry> living = new LinkedHashMap<>();
         for (int i = 0; i < order.size(); i++) {
             Entry entry = entries.get(i);
@@ -146,7 +146,7 @@ public final class LegacyKeyResolver {
         }
         for (Map.Entry<Bytes, Entry> each : living.entrySet()) {
             if (!each.getKey().equals(newest)) {
-                client.drop(each.getKey(), each.getValue().version());
+                client.evict(each.getKey(), each.getValue().version());
             }
         }
         return newest;
@@ -187,37 +187,37 @@ public final class LegacyKeyResolver {
                 Bytes first = canonical(name);
                 canonicalNames.put(name, first);
                 if (!name.equals(first)) {
-                    met(first, name);
+                    remember(first, name);
                 }
             }
             Set<Bytes> several = new LinkedHashSet<>();
             if (anyMet) {
                 for (Bytes first : canonicalNames.values()) {
-                    Set<Bytes> others = others(first);
+                    Set<Bytes> others = legacyNames(first);
                     if (!others.isEmpty()) {
                         several.add(first);
                         several.addAll(others);
                     }
                 }
             }
-            Map<Bytes, Entry> living = several.isEmpty() ? Map.of() : living(several);
+            Map<Bytes, Entry> living = several.isEmpty() ? Map.of() : findExisting(several);
             canonicalNames.forEach((name, first) -> {
-                if (!several.contains(name) || isTold(name, first, living)) {
+                if (!several.contains(name) || shouldReturn(name, first, living)) {
                     ahead.add(name);
                 }
             });
         }
 
-        private boolean isTold(Bytes name, Bytes first, Map<Bytes, Entry> all) {
+        private boolean shouldReturn(Bytes name, Bytes first, Map<Bytes, Entry> all) {
             Map<Bytes, Entry> living = new LinkedHashMap<>(all);
             living.keySet()
-                    .removeIf(each -> !each.equals(first) && !others(first).contains(each));
+                    .removeIf(each -> !each.equals(first) && !legacyNames(first).contains(each));
             if (living.containsKey(first)) {
                 // The canonical name has been or will be returned. A newer entry written by a 0.1 application is kept
                 // beside it.
                 living.forEach((other, entry) -> {
                     if (entry.version() < version(living, first)) {
-                        client.drop(other, entry.version());
+                        client.evict(other, entry.version());
                     }
                 });
                 return name.equals(first);

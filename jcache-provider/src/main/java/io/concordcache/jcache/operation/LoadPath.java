@@ -30,16 +30,16 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LoadPath<K, V> {
     private final CacheClient client;
-    private final Binding<K, V> binding;
-    private final ExpiryDecisions expiry;
+    private final EntryCodec<K, V> binding;
+    private final ExpiryEvaluator expiry;
     private final LoaderAndWriter<K, V> loaderAndWriter;
     private final KeyLocks locks;
     private final ReadPath<K, V> reads;
 
     public LoadPath(
             CacheClient client,
-            Binding<K, V> binding,
-            ExpiryDecisions expiry,
+            EntryCodec<K, V> binding,
+            ExpiryEvaluator expiry,
             LoaderAndWriter<K, V> loaderAndWriter,
             KeyLocks locks,
             ReadPath<K, V> reads) {
@@ -73,21 +73,21 @@ public final class LoadPath<K, V> {
 
     private @Nullable V load(KeyLocks.Visit visit, Supplier<@Nullable V> loader) {
         visit.enter();
-        KeyLocks.Loaded meanwhile = visit.loadedMeanwhile();
+        KeyLocks.LoadResult meanwhile = visit.loadedMeanwhile();
         if (meanwhile != null) {
             return meanwhile.as(binding);
         }
         Bytes key = visit.key();
         boolean isFailureShared = true;
-        try (ClusterLoadLocks.Pass clusterLock = reads.turns().enter(key)) {
+        try (ClusterLoadLocks.Permit clusterLock = reads.clusterLocks().enter(key)) {
             visit.coverArrivals();
             Entry there = client.getFromReplica(key);
-            V present = reads.present(key, there);
+            V present = reads.decodeOrEvict(key, there);
             if (there != null && present != null) {
                 visit.loaded(there.value());
                 return present;
             }
-            visit.load();
+            visit.beginLoad();
             long stamp = client.loadStamp();
             long started = System.nanoTime();
             V loaded;
@@ -97,7 +97,7 @@ public final class LoadPath<K, V> {
                 isFailureShared = !visit.hasNewArrivals() || isCurrent(visit, stamp, e);
                 throw e;
             }
-            reads.turns().took(System.nanoTime() - started);
+            reads.clusterLocks().recordDuration(System.nanoTime() - started);
             Command.Write write = toWrite(visit, loaded, stamp);
             V winner = write == null
                     ? null
@@ -148,11 +148,11 @@ public final class LoadPath<K, V> {
     /** In a full store only checks the conditions, so that waiters still share a current value and do not load one after the other. */
     private List<Outcome> storeOrCheck(List<Command.Write> writes) {
         List<Outcome> stored = CacheClient.unlessFull(() -> client.tryWrites(writes));
-        return stored != null ? stored : client.tryWrites(instead(writes, new Mutation.Touch(Expiry.BY_RULE)));
+        return stored != null ? stored : client.tryWrites(withMutation(writes, new Mutation.Touch(Expiry.BY_RULE)));
     }
 
     /** Returns the writes with the same conditions but another mutation. */
-    static List<Command.Write> instead(List<Command.Write> writes, Mutation then) {
+    static List<Command.Write> withMutation(List<Command.Write> writes, Mutation then) {
         return writes.stream()
                 .map(write -> new Command.Write(
                         write.cacheId(), write.key(), write.when(), then, write.returning(), write.lock()))
@@ -221,7 +221,7 @@ public final class LoadPath<K, V> {
                     all.hasNext(); ) {
                 Map.Entry<Bytes, KeyLocks.Visit> each = all.next();
                 KeyLocks.Visit visit = each.getValue();
-                KeyLocks.Loaded meanwhile = visit.loadedMeanwhile();
+                KeyLocks.LoadResult meanwhile = visit.loadedMeanwhile();
                 if (visit.isLoading() || meanwhile != null) {
                     V value = meanwhile == null ? null : meanwhile.as(binding);
                     if (value != null) {
@@ -282,9 +282,9 @@ public final class LoadPath<K, V> {
         Map<Bytes, KeyLocks.Visit> missing = new LinkedHashMap<>();
         mine.forEach((key, visit) -> {
             Entry entry = entries.next();
-            V present = reads.present(key, entry);
+            V present = reads.decodeOrEvict(key, entry);
             if (entry == null || present == null) {
-                visit.load();
+                visit.beginLoad();
                 missing.put(key, visit);
             } else {
                 visit.loaded(entry.value());
@@ -310,7 +310,7 @@ public final class LoadPath<K, V> {
         List<@Nullable Entry> there = client.getAll(bytes);
         List<K> wanted = new ArrayList<>();
         for (int i = 0; i < all.size(); i++) {
-            if (reads.present(bytes.get(i), there.get(i)) == null) {
+            if (reads.decodeOrEvict(bytes.get(i), there.get(i)) == null) {
                 wanted.add(all.get(i));
             }
         }
@@ -355,8 +355,8 @@ public final class LoadPath<K, V> {
         Command.Write write = guarded(key, value, stamp);
         Outcome outcome = client.tryWrites(List.of(write)).get(0);
         Bytes before = outcome.beforeValue();
-        if (before != null && binding.hasMetOtherVersions() && binding.readValue(before) == null) {
-            client.drop(key, outcome.beforeVersion());
+        if (before != null && binding.hasSeenOtherVersions() && binding.readValue(before) == null) {
+            client.evict(key, outcome.beforeVersion());
             outcome = client.tryWrites(List.of(write)).get(0);
         }
         count(write, outcome);
@@ -371,7 +371,7 @@ public final class LoadPath<K, V> {
      */
     public int replace(Map<Bytes, Bytes> values, long stamp) {
         List<Bytes> keys = List.copyOf(values.keySet());
-        List<@Nullable Entry> there = expiry.isAsked() && !keys.isEmpty() ? client.getAll(keys) : null;
+        List<@Nullable Entry> there = expiry.isEvaluatedLocally() && !keys.isEmpty() ? client.getAll(keys) : null;
         Condition when = stamp == Stamp.ZERO ? Condition.ANY : new Condition.UnwrittenSince(stamp);
         List<Command.Write> writes = new ArrayList<>();
         for (int i = 0; i < keys.size(); i++) {
@@ -388,7 +388,7 @@ public final class LoadPath<K, V> {
             return stored;
         } catch (CacheRejectedException e) {
             if (CacheRejectedException.isStoreFull(e)) {
-                var unused = client.writeAll(instead(writes, Mutation.REMOVE));
+                var unused = client.writeAll(withMutation(writes, Mutation.REMOVE));
             }
             throw e;
         }

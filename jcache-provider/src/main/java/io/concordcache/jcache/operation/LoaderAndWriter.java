@@ -46,7 +46,7 @@ public final class LoaderAndWriter<K, V> {
     }
 
     /** Returns the loader and writer, if any, which are closed with the cache. */
-    public Stream<UserObject<?>> parts() {
+    public Stream<UserObject<?>> userObjects() {
         return Stream.<@Nullable UserObject<?>>of(loader, writer).filter(Objects::nonNull);
     }
 
@@ -66,7 +66,7 @@ public final class LoaderAndWriter<K, V> {
         } catch (CacheLoaderException e) {
             throw e;
         } catch (Throwable e) {
-            throw new CacheLoaderException("the cache loader failed for one key", Failures.ofUser(e));
+            throw new CacheLoaderException("the cache loader failed for one key", Failures.userCause(e));
         }
     }
 
@@ -88,7 +88,7 @@ public final class LoaderAndWriter<K, V> {
                 throw e;
             } catch (Throwable e) {
                 throw new CacheLoaderException(
-                        "the cache loader failed for " + keys.size() + " keys", Failures.ofUser(e));
+                        "the cache loader failed for " + keys.size() + " keys", Failures.userCause(e));
             }
         });
     }
@@ -126,7 +126,7 @@ public final class LoaderAndWriter<K, V> {
             } catch (CacheWriterException e) {
                 throw e;
             } catch (Throwable e) {
-                throw new CacheWriterException("the cache writer failed: " + what, Failures.ofUser(e));
+                throw new CacheWriterException("the cache writer failed: " + what, Failures.userCause(e));
             }
         });
     }

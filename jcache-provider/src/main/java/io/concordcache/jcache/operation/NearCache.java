@@ -8,7 +8,7 @@ import io.concordcache.raft.marshal.copy.DecodedValue;
 import io.concordcache.raft.marshal.copy.ValueTemplate;
 import io.concordcache.raft.marshal.key.KeyFingerprint;
 import io.concordcache.raft.near.HeapEstimator;
-import io.concordcache.raft.near.NearMap;
+import io.concordcache.raft.near.NearCacheMap;
 import io.concordcache.raft.store.EntryReader;
 import io.concordcache.raft.store.JvmHeap;
 import io.concordcache.raft.store.NearCachePool;
@@ -30,14 +30,14 @@ public final class NearCache<K, V> {
     /** The sampling mask: the eviction policy records one read in 32. */
     private static final int SAMPLE = 31;
 
-    private final Binding<K, V> binding;
+    private final EntryCodec<K, V> binding;
     private final CacheStatistics statistics;
-    private final NearMap<Object, Slot<V>> slots;
+    private final NearCacheMap<Object, Slot<V>> slots;
 
     /** The cached state of one key. */
     static final class Slot<V> extends DecodedValue<V> {
         private final Bytes key;
-        private final Binding.@Nullable KeyForms forms;
+        private final EntryCodec.@Nullable KeyForms forms;
 
         /** Null if the value is shared, or must be decoded. */
         private final @Nullable ValueTemplate template;
@@ -67,7 +67,7 @@ public final class NearCache<K, V> {
         }
 
         /** Returns null for a key that has only one possible encoding. */
-        Binding.@Nullable KeyForms forms() {
+        EntryCodec.@Nullable KeyForms forms() {
             return forms;
         }
 
@@ -90,12 +90,12 @@ public final class NearCache<K, V> {
      * @param slot null if there is none for these bytes
      * @param forms see {@link Slot#forms}
      */
-    record Lookup<V>(@Nullable Object id, @Nullable Slot<V> slot, Bytes bytes, Binding.@Nullable KeyForms forms) {}
+    record Lookup<V>(@Nullable Object id, @Nullable Slot<V> slot, Bytes bytes, EntryCodec.@Nullable KeyForms forms) {}
 
-    public NearCache(Binding<K, V> binding, CacheStatistics statistics, long maxEntries, NearCachePool pool) {
+    public NearCache(EntryCodec<K, V> binding, CacheStatistics statistics, long maxEntries, NearCachePool pool) {
         this.binding = binding;
         this.statistics = statistics;
-        this.slots = new NearMap<>(pool, maxEntries, (key, slot) -> slot.heapBytes);
+        this.slots = new NearCacheMap<>(pool, maxEntries, (key, slot) -> slot.heapBytes);
     }
 
     /**
@@ -122,14 +122,14 @@ public final class NearCache<K, V> {
     }
 
     /**
-     * Finds the bytes of a key, marshalling it only if it has no slot. May query the store, like {@link Binding#key}.
+     * Finds the bytes of a key, marshalling it only if it has no slot. May query the store, like {@link EntryCodec#key}.
      */
     Lookup<V> lookup(K key, @Nullable Object id, @Nullable Slot<V> slot) {
         if (!(id instanceof KeyFingerprint)) {
             return new Lookup<>(id, slot, slot == null ? binding.key(key) : slot.key, null);
         }
-        Binding.KeyForms known = slot == null ? null : slot.forms;
-        Binding.KeyForms forms = known == null ? binding.forms(key) : known;
+        EntryCodec.KeyForms known = slot == null ? null : slot.forms;
+        EntryCodec.KeyForms forms = known == null ? binding.forms(key) : known;
         // Another thread may have mutated the key between fingerprinting and marshalling.
         boolean isUnchanged = known != null || id.equals(idOf(key));
         Bytes bytes = binding.locate(forms);
@@ -149,7 +149,7 @@ public final class NearCache<K, V> {
     V value(Lookup<V> lookup, long revision, Entry entry) {
         Object id = lookup.id();
         Slot<V> slot = lookup.slot();
-        boolean isKnown = slot != null && slot.isOf(entry);
+        boolean isKnown = slot != null && slot.isDecodedFrom(entry);
         if (id != null && slot != null && isKnown) {
             V instance = slot.instance();
             if (instance != null) {
@@ -171,7 +171,7 @@ public final class NearCache<K, V> {
     private void keep(Object id, Lookup<V> lookup, long revision, Entry entry, V value) {
         ValueTemplate template = binding.template(value);
         int keyLength = lookup.bytes().length();
-        Binding.KeyForms forms = lookup.forms();
+        EntryCodec.KeyForms forms = lookup.forms();
         long heapBytes = HeapEstimator.shallow(Slot.class)
                 + (forms == null ? JvmHeap.layout().bytes(keyLength) : HeapEstimator.of(forms, keyLength))
                 + HeapEstimator.of(id, keyLength)

@@ -45,13 +45,13 @@ final class OptimisticUpdater {
      * @param outcome null if the entry was left unchanged
      * @param version the version of the unchanged entry; 0 if there is none or something was written
      */
-    record Decided<R>(R result, @Nullable Outcome outcome, long version) {
-        static <R> Decided<R> left(R result, @Nullable Seen seen) {
-            return new Decided<>(result, null, seen == null ? 0 : seen.version());
+    record UpdateResult<R>(R result, @Nullable Outcome outcome, long version) {
+        static <R> UpdateResult<R> unchanged(R result, @Nullable EntrySnapshot seen) {
+            return new UpdateResult<>(result, null, seen == null ? 0 : seen.version());
         }
 
-        static <R> Decided<R> written(R result, Outcome outcome) {
-            return new Decided<>(result, outcome, 0);
+        static <R> UpdateResult<R> written(R result, Outcome outcome) {
+            return new UpdateResult<>(result, outcome, 0);
         }
 
         boolean wrote() {
@@ -65,21 +65,21 @@ final class OptimisticUpdater {
     }
 
     /** A snapshot of an entry, with only the fields that a decision may depend on. */
-    record Seen(long version, Bytes value) {
-        static @Nullable Seen of(@Nullable Entry entry) {
-            return entry == null ? null : new Seen(entry.version(), entry.value());
+    record EntrySnapshot(long version, Bytes value) {
+        static @Nullable EntrySnapshot of(@Nullable Entry entry) {
+            return entry == null ? null : new EntrySnapshot(entry.version(), entry.value());
         }
 
-        static @Nullable Seen of(Outcome outcome) {
+        static @Nullable EntrySnapshot of(Outcome outcome) {
             Bytes value = outcome.beforeValue();
-            return value == null ? null : new Seen(outcome.beforeVersion(), value);
+            return value == null ? null : new EntrySnapshot(outcome.beforeVersion(), value);
         }
     }
 
     private final CacheClient client;
     private final KeyLocks locks;
     private final ClusterLoadLocks clusterLocks;
-    private final Contention contention = new Contention();
+    private final ContentionTracker contention = new ContentionTracker();
 
     OptimisticUpdater(CacheClient client, KeyLocks locks, ClusterLoadLocks clusterLocks) {
         this.client = client;
@@ -91,41 +91,41 @@ final class OptimisticUpdater {
      * Updates the key, at first without a replicated lock. The function may be called several times; the last decision
      * applies.
      */
-    <R> Decided<R> decide(Bytes key, Function<@Nullable Seen, Decision<R>> decision) {
-        return locks.briefly(client.cacheId(), key, () -> decideFreely(key, token -> Stamp.ZERO, decision));
+    <R> UpdateResult<R> decide(Bytes key, Function<@Nullable EntrySnapshot, Decision<R>> decision) {
+        return locks.runWrite(client.cacheId(), key, () -> decideOptimistically(key, token -> Stamp.ZERO, decision));
     }
 
     /**
      * Like {@link #decide}, for slow functions, which are serialized by {@link KeyLocks} and {@link ClusterLoadLocks}.
      * A value for an absent key is guarded like a load.
      */
-    <R> Decided<R> compute(Bytes key, Function<@Nullable Seen, Decision<R>> decision) {
-        Function<@Nullable Seen, Decision<R>> timed = seen -> {
+    <R> UpdateResult<R> compute(Bytes key, Function<@Nullable EntrySnapshot, Decision<R>> decision) {
+        Function<@Nullable EntrySnapshot, Decision<R>> timed = seen -> {
             long started = System.nanoTime();
             Decision<R> made = decision.apply(seen);
-            clusterLocks.took(System.nanoTime() - started);
+            clusterLocks.recordDuration(System.nanoTime() - started);
             return made;
         };
         try (KeyLocks.Visit visit = locks.visit(client.cacheId(), key)) {
             visit.enter();
-            Decided<R> decided = new PipelinedUpdate<>(client, clusterLocks, contention, visit, timed).decide();
+            UpdateResult<R> decided = new PipelinedUpdate<>(client, clusterLocks, contention, visit, timed).decide();
             return decided != null
                     ? decided
-                    : visit.answered(() -> {
-                        try (ClusterLoadLocks.Pass clusterLock = clusterLocks.enter(key)) {
-                            return decideFreely(key, client::loadStamp, timed);
+                    : visit.runFailingFast(() -> {
+                        try (ClusterLoadLocks.Permit clusterLock = clusterLocks.enter(key)) {
+                            return decideOptimistically(key, client::loadStamp, timed);
                         }
                     });
         }
     }
 
     /** @param stamps maps a lock token, or 0 for none, to the load timestamp, or to 0 for no guard */
-    private <R> Decided<R> decideFreely(
-            Bytes key, LongUnaryOperator stamps, Function<@Nullable Seen, Decision<R>> decision) {
-        Seen seen = Seen.of(client.getFromReplica(key));
-        CacheClient.Patience deadline = client.patience();
+    private <R> UpdateResult<R> decideOptimistically(
+            Bytes key, LongUnaryOperator stamps, Function<@Nullable EntrySnapshot, Decision<R>> decision) {
+        EntrySnapshot seen = EntrySnapshot.of(client.getFromReplica(key));
+        CacheClient.Deadline deadline = client.newDeadline();
         for (int round = 0; round < OPTIMISTIC_ROUNDS; round++) {
-            Round<R> attempt = play(key, seen, 0, stamps, deadline, decision);
+            Round<R> attempt = attempt(key, seen, 0, stamps, deadline, decision);
             if (attempt.decided != null) {
                 return attempt.decided;
             }
@@ -137,16 +137,16 @@ final class OptimisticUpdater {
         return decideLocked(key, stamps, decision);
     }
 
-    private <R> Decided<R> decideLocked(
-            Bytes key, LongUnaryOperator stamps, Function<@Nullable Seen, Decision<R>> decision) {
+    private <R> UpdateResult<R> decideLocked(
+            Bytes key, LongUnaryOperator stamps, Function<@Nullable EntrySnapshot, Decision<R>> decision) {
         Outcome lock = client.lock(key);
         long token = lock.afterVersion();
         boolean given = false;
         try {
-            Seen seen = Seen.of(lock);
-            CacheClient.Patience deadline = client.patience();
+            EntrySnapshot seen = EntrySnapshot.of(lock);
+            CacheClient.Deadline deadline = client.newDeadline();
             while (true) {
-                Round<R> attempt = play(key, seen, token, stamps, deadline, decision);
+                Round<R> attempt = attempt(key, seen, token, stamps, deadline, decision);
                 if (attempt.decided != null) {
                     given = attempt.decided.wrote();
                     return attempt.decided;
@@ -164,38 +164,38 @@ final class OptimisticUpdater {
 
     /** The result of one attempt: either the final result, or the entry for the next attempt. */
     private record Round<R>(
-            @Nullable Decided<R> decided, @Nullable Seen seen) {}
+            @Nullable UpdateResult<R> decided, @Nullable EntrySnapshot seen) {}
 
-    private <R> Round<R> play(
+    private <R> Round<R> attempt(
             Bytes key,
-            @Nullable Seen seen,
+            @Nullable EntrySnapshot seen,
             long token,
             LongUnaryOperator stamps,
-            CacheClient.Patience deadline,
-            Function<@Nullable Seen, Decision<R>> decision) {
+            CacheClient.Deadline deadline,
+            Function<@Nullable EntrySnapshot, Decision<R>> decision) {
         Condition when = unchanged(seen, stamps.applyAsLong(token));
         Decision<R> made = deadline.excluding(() -> decision.apply(seen));
         Mutation mutation = made.mutation();
         if (mutation == null) {
-            return new Round<>(Decided.left(made.result(), seen), null);
+            return new Round<>(UpdateResult.unchanged(made.result(), seen), null);
         }
         Command.Write write =
                 new Command.Write(client.cacheId(), key, when, mutation, Command.Returning.VALUE_BEFORE, token);
         Outcome outcome = made.isLoad() ? CacheClient.unlessFull(() -> client.write(write)) : client.write(write);
         if (outcome == null) {
-            return new Round<>(Decided.left(made.result(), seen), null);
+            return new Round<>(UpdateResult.unchanged(made.result(), seen), null);
         }
         if (outcome.held()) {
-            return new Round<>(Decided.written(made.result(), outcome), null);
+            return new Round<>(UpdateResult.written(made.result(), outcome), null);
         }
         if (!isRefusal(when, outcome)) {
-            return new Round<>(null, Seen.of(outcome));
+            return new Round<>(null, EntrySnapshot.of(outcome));
         }
         client.loads().refused.increment();
         // A client learns a newer timestamp only from a read.
         return made.isLoad()
-                ? new Round<>(Decided.left(made.result(), null), null)
-                : new Round<>(null, Seen.of(client.getFromReplica(key)));
+                ? new Round<>(UpdateResult.unchanged(made.result(), null), null)
+                : new Round<>(null, EntrySnapshot.of(client.getFromReplica(key)));
     }
 
     /** Returns whether a write failed only because its absent key was written meanwhile. */
@@ -204,7 +204,7 @@ final class OptimisticUpdater {
     }
 
     /** @param stamp see {@link CacheClient#loadStamp}; 0 to accept any absence */
-    static Condition unchanged(@Nullable Seen seen, long stamp) {
+    static Condition unchanged(@Nullable EntrySnapshot seen, long stamp) {
         return seen == null ? CacheClient.absentSince(stamp) : new Condition.VersionIs(seen.version());
     }
 }

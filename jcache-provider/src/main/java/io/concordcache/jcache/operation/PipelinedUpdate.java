@@ -1,8 +1,8 @@
 package io.concordcache.jcache.operation;
 
-import io.concordcache.jcache.operation.OptimisticUpdater.Decided;
+import io.concordcache.jcache.operation.OptimisticUpdater.UpdateResult;
 import io.concordcache.jcache.operation.OptimisticUpdater.Decision;
-import io.concordcache.jcache.operation.OptimisticUpdater.Seen;
+import io.concordcache.jcache.operation.OptimisticUpdater.EntrySnapshot;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Command.Returning;
@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>When several JVMs compete, one keeps winning because it learns the newest version first. A JVM that has lost twice
  * backs off for the duration of a few writes, and then acquires the replicated lock of the key to take over. The
- * winning JVM does not read the key, but continues from the value it stored last ({@link Contention}).
+ * winning JVM does not read the key, but continues from the value it stored last ({@link ContentionTracker}).
  *
  * <p>A decision may thus be based on a value that was never stored or has been replaced. Its result or exception takes
  * effect only after that value has been confirmed. Not thread-safe.
@@ -45,17 +45,17 @@ final class PipelinedUpdate<R> {
 
     private final CacheClient client;
     private final ClusterLoadLocks clusterLocks;
-    private final Contention contention;
+    private final ContentionTracker contention;
     private final KeyLocks.Visit visit;
     private final Bytes key;
-    private final Function<@Nullable Seen, Decision<R>> decision;
-    private final CacheClient.Patience deadline;
+    private final Function<@Nullable EntrySnapshot, Decision<R>> decision;
+    private final CacheClient.Deadline deadline;
     /** The number of attempts lost to other JVMs. */
     private int lost;
     /** The outcome of the last attempt if it was lost; its entry is newer than this call. */
     private @Nullable Outcome newest;
     /** The entry that the last attempt read instead of the assumed value; the next attempt uses it. */
-    private @Nullable Seen read;
+    private @Nullable EntrySnapshot read;
     /** Versions up to this one are known to be replaced, or have been tried. */
     private long outdated;
     /** Whether computing the first value may be slow, so that it needs the cluster-wide lock. */
@@ -64,16 +64,16 @@ final class PipelinedUpdate<R> {
     PipelinedUpdate(
             CacheClient client,
             ClusterLoadLocks clusterLocks,
-            Contention contention,
+            ContentionTracker contention,
             KeyLocks.Visit visit,
-            Function<@Nullable Seen, Decision<R>> decision) {
+            Function<@Nullable EntrySnapshot, Decision<R>> decision) {
         this.client = client;
         this.clusterLocks = clusterLocks;
         this.visit = visit;
         this.contention = contention;
         this.key = visit.key();
         this.decision = decision;
-        this.deadline = client.patience();
+        this.deadline = client.newDeadline();
     }
 
     /**
@@ -83,7 +83,7 @@ final class PipelinedUpdate<R> {
      * @param isGuess whether the value may have been replaced before this call
      * @param lock the token of the lock that the write releases, or 0
      */
-    private record Basis(@Nullable Seen seen, KeyLocks.@Nullable Sent before, boolean isGuess, long lock) {}
+    private record Basis(@Nullable EntrySnapshot seen, KeyLocks.@Nullable SubmittedWrite before, boolean isGuess, long lock) {}
 
     /**
      * A decision taken under the per-key lock.
@@ -94,16 +94,16 @@ final class PipelinedUpdate<R> {
      * @param when the condition of the submitted write
      * @param isLoad as in {@link Decision}
      */
-    private record Made<R>(
+    private record Attempt<R>(
             Supplier<R> result,
             Basis basis,
             @Nullable CompletableFuture<List<Outcome>> outcomes,
-            KeyLocks.@Nullable Sent put,
+            KeyLocks.@Nullable SubmittedWrite put,
             long sentNanos,
             Condition when,
             boolean isLoad) {
-        static <R> Made<R> leaving(Supplier<R> result, Basis basis) {
-            return new Made<>(result, basis, null, null, 0, Condition.ANY, false);
+        static <R> Attempt<R> leaving(Supplier<R> result, Basis basis) {
+            return new Attempt<>(result, basis, null, null, 0, Condition.ANY, false);
         }
     }
 
@@ -114,15 +114,15 @@ final class PipelinedUpdate<R> {
      *     lock is needed, or the cache is missing and may be recreated
      */
     @Nullable
-    Decided<R> decide() {
-        while (visit.hasTurn()) {
-            Made<R> made = visit.answered(this::inTurn);
+    UpdateResult<R> decide() {
+        while (visit.holdsLock()) {
+            Attempt<R> made = visit.runFailingFast(this::attempt);
             if (isLong) {
                 return null;
             }
             visit.leave();
             if (made != null) {
-                Decided<R> decided = made.outcomes() == null ? left(made) : written(made, made.outcomes());
+                UpdateResult<R> decided = made.outcomes() == null ? confirmUnchanged(made) : awaitWrite(made, made.outcomes());
                 if (decided != null) {
                     return decided;
                 }
@@ -144,26 +144,26 @@ final class PipelinedUpdate<R> {
      * that the preceding write was stored: while its response was in flight, and before this call began, another JVM
      * may have written the key.
      */
-    private @Nullable Decided<R> left(Made<R> made) {
+    private @Nullable UpdateResult<R> confirmUnchanged(Attempt<R> made) {
         Basis basis = made.basis();
-        KeyLocks.Sent before = basis.before();
-        Seen seen = basis.seen();
+        KeyLocks.SubmittedWrite before = basis.before();
+        EntrySnapshot seen = basis.seen();
         if (seen == null || (before == null && !basis.isGuess())) {
-            return Decided.left(made.result().get(), seen);
+            return UpdateResult.unchanged(made.result().get(), seen);
         }
         newest = null;
         if (before != null && !awaitStored(before)) {
             return null;
         }
         contention.forget(key, System.nanoTime()); // later updates may be read-only too, as with an empty token bucket
-        read = Seen.of(visit.remembered(() -> Optional.ofNullable(client.getFromReplica(key)))
+        read = EntrySnapshot.of(visit.runRecordingOutage(() -> Optional.ofNullable(client.getFromReplica(key)))
                 .orElse(null));
         return read != null && read.value().equals(seen.value())
-                ? Decided.left(made.result().get(), read)
+                ? UpdateResult.unchanged(made.result().get(), read)
                 : null;
     }
 
-    private boolean awaitStored(KeyLocks.Sent before) {
+    private boolean awaitStored(KeyLocks.SubmittedWrite before) {
         try {
             return client.await(before.outcomes()).held();
         } catch (CacheException e) {
@@ -171,33 +171,33 @@ final class PipelinedUpdate<R> {
         }
     }
 
-    private @Nullable Decided<R> written(Made<R> made, CompletableFuture<List<Outcome>> outcomes) {
+    private @Nullable UpdateResult<R> awaitWrite(Attempt<R> made, CompletableFuture<List<Outcome>> outcomes) {
         Basis basis = made.basis();
         boolean isReleased = basis.lock() == 0;
         try {
-            Supplier<Outcome> answer = () -> visit.remembered(() -> client.await(outcomes));
+            Supplier<Outcome> answer = () -> visit.runRecordingOutage(() -> client.await(outcomes));
             Outcome outcome = made.isLoad() ? CacheClient.unlessFull(answer) : answer.get();
             if (outcome == null) {
-                return Decided.left(made.result().get(), null);
+                return UpdateResult.unchanged(made.result().get(), null);
             }
             if (outcome.held()) {
                 isReleased = true;
-                Seen stored = made.put() == null ? null : made.put().stored();
+                EntrySnapshot stored = made.put() == null ? null : made.put().stored();
                 if (stored != null) {
                     contention.stored(key, stored, made.sentNanos(), System.nanoTime());
                 }
-                return Decided.written(made.result().get(), outcome);
+                return UpdateResult.written(made.result().get(), outcome);
             }
             boolean isRefused = OptimisticUpdater.isRefusal(made.when(), outcome);
             if (isRefused) {
                 client.loads().refused.increment();
                 if (made.isLoad()) {
-                    return Decided.left(made.result().get(), null);
+                    return UpdateResult.unchanged(made.result().get(), null);
                 }
             }
             boolean isLocked = outcome.status() == Outcome.Status.LOCKED;
-            KeyLocks.Sent before = basis.before();
-            Seen own = contention.guess(key, null, System.nanoTime());
+            KeyLocks.SubmittedWrite before = basis.before();
+            EntrySnapshot own = contention.guess(key, null, System.nanoTime());
             outdated = Math.max(outdated, Math.max(outcome.beforeVersion(), own == null ? 0 : own.version()));
             if (isLocked) {
                 lost = IMMEDIATE_ATTEMPTS;
@@ -216,43 +216,43 @@ final class PipelinedUpdate<R> {
     }
 
     /** Runs one attempt under the per-key lock. Returns null if nothing was decided. */
-    private @Nullable Made<R> inTurn() {
+    private @Nullable Attempt<R> attempt() {
         if (read != null) {
             Basis sure = new Basis(read, null, false, 0);
             read = null;
-            return made(sure);
+            return decideAndSubmit(sure);
         }
-        KeyLocks.Sent before = visit.sent();
-        if (before != null && before.isUnderWay()) {
-            return made(new Basis(new Seen(0, before.value()), before, false, 0));
+        KeyLocks.SubmittedWrite before = visit.sent();
+        if (before != null && before.isInFlight()) {
+            return decideAndSubmit(new Basis(new EntrySnapshot(0, before.value()), before, false, 0));
         }
-        Seen guess = guess(before);
+        EntrySnapshot guess = guess(before);
         if (guess != null) {
             outdated = guess.version();
-            return made(new Basis(guess, null, true, 0));
+            return decideAndSubmit(new Basis(guess, null, true, 0));
         }
         // A read would take a lease, which delays all writes for this member for a second:
         // docs/adr/0009-read-leases.md.
-        if (lost >= IMMEDIATE_ATTEMPTS || (outdated != 0 && newest == null && contention.has(key, System.nanoTime()))) {
+        if (lost >= IMMEDIATE_ATTEMPTS || (outdated != 0 && newest == null && contention.isContended(key, System.nanoTime()))) {
             return underLock();
         }
-        Seen seen = newest != null ? Seen.of(newest) : Seen.of(client.getFromReplica(key));
-        isLong = seen == null && clusterLocks.areLong();
-        return isLong ? null : made(new Basis(seen, null, false, 0));
+        EntrySnapshot seen = newest != null ? EntrySnapshot.of(newest) : EntrySnapshot.of(client.getFromReplica(key));
+        isLong = seen == null && clusterLocks.hasSlowLoads();
+        return isLong ? null : decideAndSubmit(new Basis(seen, null, false, 0));
     }
 
     /** Returns the value that this JVM last stored under a contended key, or null if none is worth trying. */
-    private @Nullable Seen guess(KeyLocks.@Nullable Sent before) {
+    private @Nullable EntrySnapshot guess(KeyLocks.@Nullable SubmittedWrite before) {
         // The thread that submitted it may not have recorded its outcome yet.
-        Seen guess = contention.guess(key, before == null ? null : before.stored(), System.nanoTime());
+        EntrySnapshot guess = contention.guess(key, before == null ? null : before.stored(), System.nanoTime());
         return guess != null && guess.version() > outdated ? guess : null;
     }
 
-    private @Nullable Made<R> underLock() {
+    private @Nullable Attempt<R> underLock() {
         Outcome lock = lock();
         boolean isReleasedByWrite = false;
         try {
-            Made<R> made = made(new Basis(Seen.of(lock), null, false, lock.afterVersion()));
+            Attempt<R> made = decideAndSubmit(new Basis(EntrySnapshot.of(lock), null, false, lock.afterVersion()));
             isReleasedByWrite = made != null && made.outcomes() != null;
             return made;
         } finally {
@@ -276,8 +276,8 @@ final class PipelinedUpdate<R> {
     }
 
     /** Returns null if the decision function itself wrote the key. */
-    private @Nullable Made<R> made(Basis basis) {
-        long sendings = visit.sendings();
+    private @Nullable Attempt<R> decideAndSubmit(Basis basis) {
+        long sendings = visit.sentCount();
         Condition when = OptimisticUpdater.unchanged(
                 basis.seen(), basis.seen() == null ? client.loadStamp(basis.lock()) : Stamp.ZERO);
         Decision<R> made;
@@ -287,31 +287,31 @@ final class PipelinedUpdate<R> {
             if (basis.before() == null && !basis.isGuess()) {
                 throw e;
             }
-            return Made.leaving(
+            return Attempt.leaving(
                     () -> {
                         throw e;
                     },
                     basis);
         }
         Mutation mutation = made.mutation();
-        if (visit.sendings() != sendings) {
+        if (visit.sentCount() != sendings) {
             return null;
         }
         if (mutation == null) {
-            return Made.leaving(made::result, basis);
+            return Attempt.leaving(made::result, basis);
         }
-        KeyLocks.Sent before = basis.before();
+        KeyLocks.SubmittedWrite before = basis.before();
         Succession succession = before == null ? new Succession() : before.succession();
         Returning returning = before == null ? Returning.VALUE_BEFORE : Returning.NOTHING;
         long now = System.nanoTime();
         CompletableFuture<List<Outcome>> outcomes = client.submit(
                 new Command.Write(client.cacheId(), key, when, mutation, returning, basis.lock()), succession);
         if (mutation instanceof Mutation.Put put) {
-            visit.sent(new KeyLocks.Sent(put.value(), succession, outcomes));
+            visit.sent(new KeyLocks.SubmittedWrite(put.value(), succession, outcomes));
         } else {
             visit.sent(null);
             var unused = outcomes.handle((done, failure) -> true).join(); // no value for the next thread to build on
         }
-        return new Made<>(made::result, basis, outcomes, visit.sent(), now, when, made.isLoad());
+        return new Attempt<>(made::result, basis, outcomes, visit.sent(), now, when, made.isLoad());
     }
 }

@@ -1,9 +1,9 @@
 package io.concordcache.jcache.operation;
 
 import io.concordcache.jcache.ConcordEntry;
-import io.concordcache.jcache.operation.OptimisticUpdater.Decided;
+import io.concordcache.jcache.operation.OptimisticUpdater.UpdateResult;
 import io.concordcache.jcache.operation.OptimisticUpdater.Decision;
-import io.concordcache.jcache.operation.OptimisticUpdater.Seen;
+import io.concordcache.jcache.operation.OptimisticUpdater.EntrySnapshot;
 import io.concordcache.jcache.processor.ProcessorEntry;
 import io.concordcache.jcache.processor.ProcessorEntry.Action;
 import io.concordcache.raft.core.Bytes;
@@ -19,15 +19,15 @@ import org.jspecify.annotations.Nullable;
  * called once.
  */
 public final class ProcessorPath<K, V> {
-    private final Binding<K, V> binding;
-    private final ExpiryDecisions expiry;
+    private final EntryCodec<K, V> binding;
+    private final ExpiryEvaluator expiry;
     private final LoaderAndWriter<K, V> loaderAndWriter;
     private final ReadPath<K, V> reads;
     private final WritePath<K, V> writes;
 
     public ProcessorPath(
-            Binding<K, V> binding,
-            ExpiryDecisions expiry,
+            EntryCodec<K, V> binding,
+            ExpiryEvaluator expiry,
             LoaderAndWriter<K, V> loaderAndWriter,
             ReadPath<K, V> reads,
             WritePath<K, V> writes) {
@@ -49,7 +49,7 @@ public final class ProcessorPath<K, V> {
     public record Processed<T>(@Nullable T result, boolean existed, boolean stored, boolean removed, long nanos) {}
 
     private record Run<T>(
-            @Nullable T result, Action action, @Nullable Seen seen) {}
+            @Nullable T result, Action action, @Nullable EntrySnapshot seen) {}
 
     /**
      * Runs the processor on a key, after earlier processors for that key in this JVM.
@@ -59,11 +59,11 @@ public final class ProcessorPath<K, V> {
     public <T> Processed<T> invoke(K key, EntryProcessor<K, V, T> processor, Object... arguments) {
         Bytes bytes = binding.key(key);
         long[] nanos = new long[1];
-        Decided<Run<T>> decided = writes.compute(bytes, seen -> run(key, seen, nanos, processor, arguments));
+        UpdateResult<Run<T>> decided = writes.compute(bytes, seen -> run(key, seen, nanos, processor, arguments));
         Run<T> run = decided.result();
-        Seen seen = run.seen();
+        EntrySnapshot seen = run.seen();
         if (run.action() == Action.ACCESS && seen != null) {
-            reads.touched(bytes, decided.version());
+            reads.applyAccessExpiry(bytes, decided.version());
         }
         boolean wrote = run.action() == Action.CREATE || run.action() == Action.UPDATE;
         return new Processed<>(
@@ -75,9 +75,9 @@ public final class ProcessorPath<K, V> {
     }
 
     private <T> Decision<Run<T>> run(
-            K key, @Nullable Seen stored, long[] nanos, EntryProcessor<K, V, T> processor, Object... arguments) {
+            K key, @Nullable EntrySnapshot stored, long[] nanos, EntryProcessor<K, V, T> processor, Object... arguments) {
         V present = stored == null ? null : binding.readValue(stored.value());
-        Seen seen = present == null ? null : stored;
+        EntrySnapshot seen = present == null ? null : stored;
         ProcessorEntry<K, V> entry =
                 new ProcessorEntry<>(key, present, () -> loaderAndWriter.mayLoad() ? loaderAndWriter.load(key) : null);
         long started = System.nanoTime();
@@ -114,7 +114,7 @@ public final class ProcessorPath<K, V> {
         } catch (EntryProcessorException e) {
             throw e;
         } catch (Throwable e) {
-            throw new EntryProcessorException("the entry processor failed; the entry is unchanged", Failures.ofUser(e));
+            throw new EntryProcessorException("the entry processor failed; the entry is unchanged", Failures.userCause(e));
         }
     }
 }

@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
 /** Performs the reads of one cache, including access expiry (JSR-107 chapter 6). The caller records the statistics. */
 public final class ReadPath<K, V> {
     private final CacheClient client;
-    private final Binding<K, V> binding;
-    private final ExpiryDecisions expiry;
+    private final EntryCodec<K, V> binding;
+    private final ExpiryEvaluator expiry;
     private final LoaderAndWriter<K, V> loaderAndWriter;
     private final ClusterLoadLocks clusterLocks;
     private final @Nullable NearCache<K, V> near;
@@ -29,8 +29,8 @@ public final class ReadPath<K, V> {
 
     public ReadPath(
             CacheClient client,
-            Binding<K, V> binding,
-            ExpiryDecisions expiry,
+            EntryCodec<K, V> binding,
+            ExpiryEvaluator expiry,
             LoaderAndWriter<K, V> loaderAndWriter,
             KeyLocks locks,
             @Nullable NearCache<K, V> near) {
@@ -53,7 +53,7 @@ public final class ReadPath<K, V> {
     }
 
     /** Returns the cluster-wide locks that this cache's loads and processors share. */
-    ClusterLoadLocks turns() {
+    ClusterLoadLocks clusterLocks() {
         return clusterLocks;
     }
 
@@ -64,7 +64,7 @@ public final class ReadPath<K, V> {
         if (near != null && slot != null && (hasOneName(slot) || areOtherNamesAbsent(slot, level))) {
             V value = current(near, slot, level);
             if (value != null) {
-                tell(hits, key, slot.key(), slot.version());
+                notifyHit(hits, key, slot.key(), slot.version());
                 return value;
             }
         }
@@ -77,7 +77,7 @@ public final class ReadPath<K, V> {
         long revision = near == null ? EntryReader.NO_REVISION : client.revision(bytes);
         Entry entry = client.get(bytes, level);
         if (entry != null) {
-            tell(hits, key, bytes, entry.version());
+            notifyHit(hits, key, bytes, entry.version());
             return accessed(lookup, revision, entry);
         }
         if (near != null) {
@@ -96,17 +96,17 @@ public final class ReadPath<K, V> {
     }
 
     private boolean hasOneName(NearCache.Slot<V> slot) {
-        Binding.KeyForms forms = slot.forms();
-        return forms == null || (forms.all().size() == 1 && !binding.hasMetOtherNames());
+        EntryCodec.KeyForms forms = slot.forms();
+        return forms == null || (forms.all().size() == 1 && !binding.hasSeenLegacyNames());
     }
 
     /**
-     * Saves a client the message of {@link Binding#locate}: under its lease it also knows which encodings have no
+     * Saves a client the message of {@link EntryCodec#locate}: under its lease it also knows which encodings have no
      * entry.
      */
     private boolean areOtherNamesAbsent(NearCache.Slot<V> slot, @Nullable ReadLevel level) {
-        Binding.KeyForms forms = slot.forms();
-        if (forms == null || binding.hasMetOtherNames() || client.revision(slot.key()) == EntryReader.NO_REVISION) {
+        EntryCodec.KeyForms forms = slot.forms();
+        if (forms == null || binding.hasSeenLegacyNames() || client.revision(slot.key()) == EntryReader.NO_REVISION) {
             return false;
         }
         for (Bytes name : forms.all()) {
@@ -121,7 +121,7 @@ public final class ReadPath<K, V> {
         V value = slot.hasValue() && client.isCurrent(slot, slot.key(), level) ? slot.instance() : null;
         if (value != null) {
             from.hit();
-            touched(slot.key(), slot.version(), slot.expiresAtMillis());
+            applyAccessExpiry(slot.key(), slot.version(), slot.expiresAtMillis());
         }
         return value;
     }
@@ -135,18 +135,18 @@ public final class ReadPath<K, V> {
         }
         V value = current(near, slot, level);
         if (value != null) {
-            tell(hits, key, slot.key(), slot.version());
+            notifyHit(hits, key, slot.key(), slot.version());
             return value;
         }
         Entry copy = client.copy(slot.key(), level);
         if (copy == null) {
             return null;
         }
-        tell(hits, key, slot.key(), copy.version());
+        notifyHit(hits, key, slot.key(), copy.version());
         return accessed(new NearCache.Lookup<>(id, slot, slot.key(), slot.forms()), EntryReader.NO_REVISION, copy);
     }
 
-    private void tell(@Nullable HitListener<K> hits, K key, Bytes bytes, long version) {
+    private void notifyHit(@Nullable HitListener<K> hits, K key, Bytes bytes, long version) {
         if (hits != null) {
             hits.hit(key, bytes, version);
         }
@@ -167,10 +167,10 @@ public final class ReadPath<K, V> {
      * be rewritten.
      */
     @Nullable
-    V present(Bytes key, @Nullable Entry entry) {
+    V decodeOrEvict(Bytes key, @Nullable Entry entry) {
         V value = entry == null ? null : binding.readValue(entry.value());
         if (entry != null && value == null) {
-            client.drop(key, entry.version());
+            client.evict(key, entry.version());
         }
         return value;
     }
@@ -179,9 +179,9 @@ public final class ReadPath<K, V> {
      * Evicts the entry if it was written by another version of its class, and returns whether it was. Queries the store
      * only if such a value has been seen.
      */
-    boolean dropOfOtherVersion(Bytes key) {
-        Entry there = binding.hasMetOtherVersions() ? client.look(List.of(key)).get(0) : null;
-        return there != null && present(key, there) == null;
+    boolean evictIfOtherVersion(Bytes key) {
+        Entry there = binding.hasSeenOtherVersions() ? client.getAllIfAllowed(List.of(key)).get(0) : null;
+        return there != null && decodeOrEvict(key, there) == null;
     }
 
     /** The values found, and the keys without an entry. */
@@ -205,13 +205,13 @@ public final class ReadPath<K, V> {
             Entry entry = entries.get(i);
             V value = entry == null ? null : accessed(lookups.get(i), EntryReader.NO_REVISION, entry);
             if (entry != null && value != null) {
-                tell(hits, order.get(i), bytes.get(i), entry.version());
+                notifyHit(hits, order.get(i), bytes.get(i), entry.version());
                 values.put(order.get(i), value);
                 continue;
             }
             missing.add(order.get(i));
             if (entry != null && loaderAndWriter.mayLoad()) {
-                client.drop(bytes.get(i), entry.version());
+                client.evict(bytes.get(i), entry.version());
             }
         }
         return new FoundAll<>(values, missing);
@@ -219,7 +219,7 @@ public final class ReadPath<K, V> {
 
     /** Applies the access expiry to an entry and returns its value; null if this node cannot decode it. */
     public @Nullable V accessed(Bytes bytes, Entry entry) {
-        touched(bytes, entry.version(), entry.expiresAtMillis());
+        applyAccessExpiry(bytes, entry.version(), entry.expiresAtMillis());
         return binding.readValue(entry.value());
     }
 
@@ -227,13 +227,13 @@ public final class ReadPath<K, V> {
         if (near == null) {
             return accessed(lookup.bytes(), entry);
         }
-        touched(lookup.bytes(), entry.version(), entry.expiresAtMillis());
+        applyAccessExpiry(lookup.bytes(), entry.version(), entry.expiresAtMillis());
         return near.value(lookup, revision, entry);
     }
 
     /** Applies the access expiry: synchronously if it shortens the TTL, otherwise asynchronously. */
-    void touched(Bytes key, long version, long deadlineMillis) {
-        if (!expiry.accessCounts()) {
+    void applyAccessExpiry(Bytes key, long version, long deadlineMillis) {
+        if (!expiry.expiresOnAccess()) {
             return;
         }
         Expiry access = expiry.forAccess();
@@ -241,7 +241,7 @@ public final class ReadPath<K, V> {
             return;
         }
         // Extending the TTL by the cache's own rule needs only read permission.
-        Mutation moved = new Mutation.Touch(expiry.isAsked() ? access : Expiry.BY_RULE);
+        Mutation moved = new Mutation.Touch(expiry.isEvaluatedLocally() ? access : Expiry.BY_RULE);
         Command.Write touch = new Command.Write(client.cacheId(), key, new Condition.VersionIs(version), moved);
         if (isShorter(access, deadlineMillis)) {
             var unused = client.write(touch);
@@ -255,8 +255,8 @@ public final class ReadPath<K, V> {
                 && (deadlineMillis == Expiry.NEVER || client.nowMillis() + access.millis() < deadlineMillis);
     }
 
-    /** Like {@link #touched}, when the deadline is unknown. */
-    void touched(Bytes key, long version) {
-        touched(key, version, Expiry.NEVER);
+    /** Like {@link #applyAccessExpiry}, when the deadline is unknown. */
+    void applyAccessExpiry(Bytes key, long version) {
+        applyAccessExpiry(key, version, Expiry.NEVER);
     }
 }

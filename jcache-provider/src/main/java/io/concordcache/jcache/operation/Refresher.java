@@ -37,8 +37,8 @@ public final class Refresher<K, V> {
     private static final int MAX_BACKED_OFF = 100_000;
 
     private final CacheClient client;
-    private final Binding<K, V> binding;
-    private final ExpiryDecisions expiry;
+    private final EntryCodec<K, V> binding;
+    private final ExpiryEvaluator expiry;
     private final long afterMillis;
     private final Executor executor;
     private final Set<Bytes> running = ConcurrentHashMap.newKeySet();
@@ -50,7 +50,7 @@ public final class Refresher<K, V> {
 
     /** @param after the age from which an entry is refreshed */
     public Refresher(
-            CacheClient client, Binding<K, V> binding, ExpiryDecisions expiry, Duration after, Executor executor) {
+            CacheClient client, EntryCodec<K, V> binding, ExpiryEvaluator expiry, Duration after, Executor executor) {
         this.client = client;
         this.binding = binding;
         this.expiry = expiry;
@@ -137,7 +137,7 @@ public final class Refresher<K, V> {
         Command.Write write = new Command.Write(client.cacheId(), bytes, when, result);
         List<Outcome> outcomes = CacheClient.unlessFull(() -> client.tryWrites(List.of(write)));
         if (outcomes == null) { // the entry is known to be outdated
-            var unused = client.tryWrites(LoadPath.instead(List.of(write), Mutation.REMOVE));
+            var unused = client.tryWrites(LoadPath.withMutation(List.of(write), Mutation.REMOVE));
             client.loads().refreshFailures.increment();
             return;
         }

@@ -83,7 +83,7 @@ public final class UserObject<T> {
                 closeable.close();
             }
         } catch (Throwable e) {
-            LOG.warn("{} did not close cleanly", object, Failures.ofUser(e));
+            LOG.warn("{} did not close cleanly", object, Failures.userCause(e));
         } finally {
             if (locked) {
                 lock.writeLock().unlock();

@@ -24,12 +24,12 @@ public final class UserObjectFactory implements AutoCloseable {
      * @param what its kind, for error messages
      * @throws CacheException if the factory returns null, or throws; its exception is then the cause
      */
-    public <T> UserObject<T> make(Factory<? extends T> factory, String what) {
+    public <T> UserObject<T> create(Factory<? extends T> factory, String what) {
         T object;
         try {
             object = factory.create();
         } catch (Throwable e) {
-            Throwable cause = Failures.ofUser(e);
+            Throwable cause = Failures.userCause(e);
             throw new CacheException(
                     "cache '" + cacheName + "': the factory of the " + what + " failed: " + cause, cause);
         }

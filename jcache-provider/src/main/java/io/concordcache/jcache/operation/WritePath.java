@@ -1,9 +1,9 @@
 package io.concordcache.jcache.operation;
 
 import io.concordcache.jcache.ConcordEntry;
-import io.concordcache.jcache.operation.OptimisticUpdater.Decided;
+import io.concordcache.jcache.operation.OptimisticUpdater.UpdateResult;
 import io.concordcache.jcache.operation.OptimisticUpdater.Decision;
-import io.concordcache.jcache.operation.OptimisticUpdater.Seen;
+import io.concordcache.jcache.operation.OptimisticUpdater.EntrySnapshot;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Command.Returning;
@@ -39,8 +39,8 @@ public final class WritePath<K, V> {
     private static final int CHUNK = 10_000;
 
     private final CacheClient client;
-    private final Binding<K, V> binding;
-    private final ExpiryDecisions expiry;
+    private final EntryCodec<K, V> binding;
+    private final ExpiryEvaluator expiry;
     private final LoaderAndWriter<K, V> loaderAndWriter;
     private final OptimisticUpdater updater;
     private final WriteThrough writeThrough;
@@ -49,8 +49,8 @@ public final class WritePath<K, V> {
 
     public WritePath(
             CacheClient client,
-            Binding<K, V> binding,
-            ExpiryDecisions expiry,
+            EntryCodec<K, V> binding,
+            ExpiryEvaluator expiry,
             LoaderAndWriter<K, V> loaderAndWriter,
             KeyLocks locks,
             ReadPath<K, V> reads) {
@@ -58,7 +58,7 @@ public final class WritePath<K, V> {
         this.binding = binding;
         this.expiry = expiry;
         this.loaderAndWriter = loaderAndWriter;
-        this.updater = new OptimisticUpdater(client, locks, reads.turns());
+        this.updater = new OptimisticUpdater(client, locks, reads.clusterLocks());
         this.writeThrough = new WriteThrough(client, expiry);
         this.locks = locks;
         this.reads = reads;
@@ -72,13 +72,13 @@ public final class WritePath<K, V> {
      * @param stored whether there is an entry afterwards
      * @param before the previous value; null if there was none or it was not requested
      */
-    public record Written(
+    public record WriteResult(
             boolean existed,
             boolean applied,
             boolean stored,
             @Nullable Bytes before) {
-        static Written of(Outcome outcome) {
-            return new Written(outcome.existed(), outcome.held(), outcome.afterVersion() != 0, outcome.beforeValue());
+        static WriteResult of(Outcome outcome) {
+            return new WriteResult(outcome.existed(), outcome.held(), outcome.afterVersion() != 0, outcome.beforeValue());
         }
 
         /** Returns whether the write is counted as a put. An update is, even if the entry expired immediately. */
@@ -86,8 +86,8 @@ public final class WritePath<K, V> {
             return applied && (stored || existed);
         }
 
-        static Written left(@Nullable Seen seen) {
-            return new Written(seen != null, false, seen != null, seen == null ? null : seen.value());
+        static WriteResult left(@Nullable EntrySnapshot seen) {
+            return new WriteResult(seen != null, false, seen != null, seen == null ? null : seen.value());
         }
     }
 
@@ -95,21 +95,21 @@ public final class WritePath<K, V> {
      * Sends a single command. The previous value is transferred, and requires a role, only if {@code returning}
      * requests it.
      */
-    private Written write(Bytes key, Condition when, Mutation then, Returning returning) {
-        return Written.of(client.write(new Command.Write(client.cacheId(), key, when, then, returning, 0)));
+    private WriteResult write(Bytes key, Condition when, Mutation then, Returning returning) {
+        return WriteResult.of(client.write(new Command.Write(client.cacheId(), key, when, then, returning, 0)));
     }
 
     /** Stores a value. */
-    public Written put(K key, V value, Returning returning) {
+    public WriteResult put(K key, V value, Returning returning) {
         return put(key, value, null, returning);
     }
 
     /** Stores a value with the given expiry, overriding the policy. */
-    public Written put(K key, V value, Expiry ttl) {
+    public WriteResult put(K key, V value, Expiry ttl) {
         return put(key, value, ttl, Returning.NOTHING);
     }
 
-    private Written put(K key, V value, @Nullable Expiry ttl, Returning returning) {
+    private WriteResult put(K key, V value, @Nullable Expiry ttl, Returning returning) {
         Bytes bytes = binding.key(key);
         Bytes stored = binding.value(value);
         if (loaderAndWriter.writesThrough()) {
@@ -118,26 +118,26 @@ public final class WritePath<K, V> {
                 return put(seen, stored, ttl);
             });
         }
-        if (ttl != null || !expiry.isAsked()) {
+        if (ttl != null || !expiry.isEvaluatedLocally()) {
             Expiry expires = ttl == null ? expiry.forAny() : ttl;
             return write(bytes, Condition.ANY, new Mutation.Put(stored, expires), returning);
         }
         return optimistically(bytes, seen -> put(seen, stored, null));
     }
 
-    private @Nullable Mutation put(@Nullable Seen seen, Bytes value, @Nullable Expiry ttl) {
+    private @Nullable Mutation put(@Nullable EntrySnapshot seen, Bytes value, @Nullable Expiry ttl) {
         Expiry chosen = ttl != null ? ttl : seen == null ? expiry.forCreation() : expiry.forUpdate();
         return new Mutation.Put(value, chosen);
     }
 
     /** Stores a value if there is none. */
-    public Written putIfAbsent(K key, V value) {
+    public WriteResult putIfAbsent(K key, V value) {
         Bytes bytes = binding.key(key);
         Bytes stored = binding.value(value);
-        if (!loaderAndWriter.writesThrough() && !expiry.isAsked()) {
+        if (!loaderAndWriter.writesThrough() && !expiry.isEvaluatedLocally()) {
             Mutation put = new Mutation.Put(stored, expiry.forAny());
-            Written written = write(bytes, Condition.ABSENT, put, Returning.NOTHING);
-            return !written.applied() && reads.dropOfOtherVersion(bytes)
+            WriteResult written = write(bytes, Condition.ABSENT, put, Returning.NOTHING);
+            return !written.applied() && reads.evictIfOtherVersion(bytes)
                     ? write(bytes, Condition.ABSENT, put, Returning.NOTHING)
                     : written;
         }
@@ -155,10 +155,10 @@ public final class WritePath<K, V> {
     }
 
     /** Stores a value if there is one. */
-    public Written replace(K key, V value, Returning returning) {
+    public WriteResult replace(K key, V value, Returning returning) {
         Bytes bytes = binding.key(key);
         Bytes stored = binding.value(value);
-        if (!loaderAndWriter.writesThrough() && !expiry.isAsked()) {
+        if (!loaderAndWriter.writesThrough() && !expiry.isEvaluatedLocally()) {
             return write(bytes, Condition.PRESENT, new Mutation.Put(stored, expiry.forAny()), returning);
         }
         return change(bytes, seen -> {
@@ -171,7 +171,7 @@ public final class WritePath<K, V> {
     }
 
     /** Stores a value if the current one equals {@code oldValue}. A mismatch counts as an access. */
-    public Written replace(K key, V oldValue, V newValue) {
+    public WriteResult replace(K key, V oldValue, V newValue) {
         Bytes bytes = binding.key(key);
         binding.checkValue(oldValue);
         Bytes stored = binding.value(newValue);
@@ -182,7 +182,7 @@ public final class WritePath<K, V> {
     }
 
     /** Stores a value if the entry has this version. */
-    public Written replace(K key, long version, V value) {
+    public WriteResult replace(K key, long version, V value) {
         Bytes bytes = binding.key(key);
         Bytes stored = binding.value(value);
         return change(bytes, seen -> {
@@ -195,7 +195,7 @@ public final class WritePath<K, V> {
     }
 
     /** Removes an entry. The writer is called even if there is none. */
-    public Written remove(K key, Returning returning) {
+    public WriteResult remove(K key, Returning returning) {
         Bytes bytes = binding.key(key);
         if (!loaderAndWriter.writesThrough()) {
             return write(bytes, Condition.ANY, Mutation.REMOVE, returning);
@@ -207,7 +207,7 @@ public final class WritePath<K, V> {
     }
 
     /** Removes an entry if its value equals {@code oldValue}. A mismatch counts as an access. */
-    public Written remove(K key, V oldValue) {
+    public WriteResult remove(K key, V oldValue) {
         Bytes bytes = binding.key(key);
         binding.checkValue(oldValue);
         return changeIfEqual(bytes, oldValue, seen -> {
@@ -242,7 +242,7 @@ public final class WritePath<K, V> {
     }
 
     /** Changes the expiry of an entry. */
-    public Written touch(K key, Expiry ttl) {
+    public WriteResult touch(K key, Expiry ttl) {
         return write(binding.key(key), Condition.PRESENT, new Mutation.Touch(ttl), Returning.NOTHING);
     }
 
@@ -258,9 +258,9 @@ public final class WritePath<K, V> {
         }
     }
 
-    private Written changeIfEqual(Bytes key, V expected, Function<Seen, @Nullable Mutation> then) {
-        Seen[] different = new Seen[1];
-        Written written = change(key, seen -> {
+    private WriteResult changeIfEqual(Bytes key, V expected, Function<EntrySnapshot, @Nullable Mutation> then) {
+        EntrySnapshot[] different = new EntrySnapshot[1];
+        WriteResult written = change(key, seen -> {
             different[0] = null;
             V present = seen == null ? null : binding.readValue(seen.value());
             if (seen == null || present == null) {
@@ -273,33 +273,33 @@ public final class WritePath<K, V> {
             return then.apply(seen);
         });
         if (different[0] != null) {
-            reads.touched(key, different[0].version());
+            reads.applyAccessExpiry(key, different[0].version());
         }
         return written;
     }
 
     /** Runs under the replicated key lock with write-through, and optimistically otherwise. */
-    private Written change(Bytes key, Function<@Nullable Seen, @Nullable Mutation> then) {
+    private WriteResult change(Bytes key, Function<@Nullable EntrySnapshot, @Nullable Mutation> then) {
         return loaderAndWriter.writesThrough() ? exclusively(key, then) : optimistically(key, then);
     }
 
-    private Written optimistically(Bytes key, Function<@Nullable Seen, @Nullable Mutation> then) {
+    private WriteResult optimistically(Bytes key, Function<@Nullable EntrySnapshot, @Nullable Mutation> then) {
         return written(updater.decide(key, seen -> new Decision<>(then.apply(seen), seen)));
     }
 
-    private Written exclusively(Bytes key, Function<@Nullable Seen, @Nullable Mutation> then) {
-        return written(locks.briefly(
+    private WriteResult exclusively(Bytes key, Function<@Nullable EntrySnapshot, @Nullable Mutation> then) {
+        return written(locks.runWrite(
                 client.cacheId(), key, () -> writeThrough.decide(key, seen -> new Decision<>(then.apply(seen), seen))));
     }
 
-    private static Written written(Decided<@Nullable Seen> decided) {
-        return decided.outcome() == null ? Written.left(decided.result()) : Written.of(decided.outcome());
+    private static WriteResult written(UpdateResult<@Nullable EntrySnapshot> decided) {
+        return decided.outcome() == null ? WriteResult.left(decided.result()) : WriteResult.of(decided.outcome());
     }
 
     /** Runs a possibly slow decision; under the replicated key lock with write-through. */
-    <R> Decided<R> compute(Bytes key, Function<@Nullable Seen, Decision<R>> decision) {
+    <R> UpdateResult<R> compute(Bytes key, Function<@Nullable EntrySnapshot, Decision<R>> decision) {
         return loaderAndWriter.writesThrough()
-                ? locks.inTurn(client.cacheId(), key, () -> writeThrough.decide(key, decision))
+                ? locks.runComputation(client.cacheId(), key, () -> writeThrough.decide(key, decision))
                 : updater.compute(key, decision);
     }
 
@@ -345,14 +345,14 @@ public final class WritePath<K, V> {
     }
 
     private int putAll(List<Command.Write> writes) {
-        if (!expiry.isAsked()) {
+        if (!expiry.isEvaluatedLocally()) {
             return stored(client.writeAll(writes));
         }
         List<@Nullable Entry> present =
                 client.getAll(writes.stream().map(Command.Write::key).toList());
         List<Command.Write> decided = new ArrayList<>();
         for (int i = 0; i < writes.size(); i++) {
-            Seen seen = Seen.of(present.get(i));
+            EntrySnapshot seen = EntrySnapshot.of(present.get(i));
             Mutation.Put put = (Mutation.Put) writes.get(i).then();
             Mutation then = Objects.requireNonNull(put(seen, put.value(), null));
             decided.add(new Command.Write(
@@ -364,7 +364,7 @@ public final class WritePath<K, V> {
             if (!outcomes.get(i).held()) {
                 // Changed between the read and the write: retry this key separately.
                 Bytes value = ((Mutation.Put) writes.get(i).then()).value();
-                Written written = optimistically(writes.get(i).key(), seen -> put(seen, value, null));
+                WriteResult written = optimistically(writes.get(i).key(), seen -> put(seen, value, null));
                 stored += written.isPut() ? 1 : 0;
             }
         }
@@ -373,7 +373,7 @@ public final class WritePath<K, V> {
 
     private static int stored(Collection<Outcome> outcomes) {
         return (int)
-                outcomes.stream().filter(outcome -> Written.of(outcome).isPut()).count();
+                outcomes.stream().filter(outcome -> WriteResult.of(outcome).isPut()).count();
     }
 
     /**

@@ -2,9 +2,9 @@ package io.concordcache.jcache.operation;
 
 import io.concordcache.jcache.CacheOutcomeUnknownException;
 import io.concordcache.jcache.CacheUnavailableException;
-import io.concordcache.jcache.operation.OptimisticUpdater.Decided;
+import io.concordcache.jcache.operation.OptimisticUpdater.UpdateResult;
 import io.concordcache.jcache.operation.OptimisticUpdater.Decision;
-import io.concordcache.jcache.operation.OptimisticUpdater.Seen;
+import io.concordcache.jcache.operation.OptimisticUpdater.EntrySnapshot;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Command.Returning;
@@ -39,9 +39,9 @@ final class WriteThrough {
     private static final int MAX_RUNS = 3;
 
     private final CacheClient client;
-    private final ExpiryDecisions expiry;
+    private final ExpiryEvaluator expiry;
 
-    WriteThrough(CacheClient client, ExpiryDecisions expiry) {
+    WriteThrough(CacheClient client, ExpiryEvaluator expiry) {
         this.client = client;
         this.expiry = expiry;
     }
@@ -64,16 +64,16 @@ final class WriteThrough {
      * {@link Decision#writer}. In the latter case, if half of the lock's TTL has elapsed, the lock is reacquired before
      * the writer runs, and the decision runs again if the entry has changed.
      */
-    <R> Decided<R> decide(Bytes key, Function<@Nullable Seen, Decision<R>> decision) {
+    <R> UpdateResult<R> decide(Bytes key, Function<@Nullable EntrySnapshot, Decision<R>> decision) {
         try (Locks held = new Locks()) {
             Outcome granted = held.lock(key);
             for (int run = 1; ; run++) {
                 long began = System.nanoTime();
-                Seen seen = Seen.of(granted);
+                EntrySnapshot seen = EntrySnapshot.of(granted);
                 Decision<R> made = decision.apply(seen);
                 Mutation mutation = made.mutation();
                 if (mutation == null) {
-                    return Decided.left(made.result(), seen);
+                    return UpdateResult.unchanged(made.result(), seen);
                 }
                 if (made.isLoad()) {
                     return held.load(held.of(key), mutation, made.result(), seen);
@@ -93,7 +93,7 @@ final class WriteThrough {
                     writer.run();
                 }
                 long version = held.commit(Map.of(key, mutation)).get(0).afterVersion();
-                return Decided.written(
+                return UpdateResult.written(
                         made.result(),
                         new Outcome(Outcome.Status.HELD, granted.beforeVersion(), granted.beforeValue(), version));
             }
@@ -199,18 +199,18 @@ final class WriteThrough {
             return Objects.requireNonNull(locks.get(key));
         }
 
-        private <R> Decided<R> load(Lock lock, Mutation put, R result, @Nullable Seen seen) {
+        private <R> UpdateResult<R> load(Lock lock, Mutation put, R result, @Nullable EntrySnapshot seen) {
             Outcome outcome = CacheClient.unlessFull(
                     () -> client.tryWrites(List.of(write(lock, put))).get(0));
             if (outcome == null) {
-                return Decided.left(result, seen);
+                return UpdateResult.unchanged(result, seen);
             }
             if (outcome.held()) {
                 locks.remove(lock.key);
-                return Decided.written(result, outcome);
+                return UpdateResult.written(result, outcome);
             }
             client.loads().refused.increment();
-            return Decided.left(result, seen);
+            return UpdateResult.unchanged(result, seen);
         }
 
         /**

@@ -141,7 +141,7 @@ class LogLinesIT {
 
     @ParameterizedTest
     @EnumSource
-    void storesThatStandAloneSayWhoTheyAreAndNoMore(Library library) throws Exception {
+    void singleNodesLogOnlyTheirIdentity(Library library) throws Exception {
         Map<String, List<String>> parts = run(library);
         check(parts.get("alone"), 1);
         check(parts.get("two"), 2);
@@ -152,7 +152,7 @@ class LogLinesIT {
 
     @ParameterizedTest
     @EnumSource(names = {"NOTHING", "LOGBACK"})
-    void membersAndClientsSayWhoTheyAreAndWhenNobodyLeads(Library library) throws Exception {
+    void membersAndClientsLogTheirIdentityAndLeaderLoss(Library library) throws Exception {
         Map<String, List<String>> parts = run(library, directory.toString());
         check(parts.get("first start of a cluster"), 4);
         check(parts.get("second start of a cluster"), 4);

@@ -14,14 +14,14 @@ class DeadlockAwareLockTest {
 
     /** Acquires one lock, then waits for another. */
     private static final class Waiting {
-        final AtomicReference<DeadlockAwareLock.Wait> came = new AtomicReference<>();
+        final AtomicReference<DeadlockAwareLock.Result> came = new AtomicReference<>();
         private final Thread thread;
 
         Waiting(DeadlockAwareLock has, DeadlockAwareLock wants) {
             thread = new Thread(() -> {
-                assertThat(has.enter(LONG)).isEqualTo(DeadlockAwareLock.Wait.ENTERED);
-                DeadlockAwareLock.Wait wait = wants.enter(LONG);
-                if (wait == DeadlockAwareLock.Wait.ENTERED) {
+                assertThat(has.enter(LONG)).isEqualTo(DeadlockAwareLock.Result.ENTERED);
+                DeadlockAwareLock.Result wait = wants.enter(LONG);
+                if (wait == DeadlockAwareLock.Result.ENTERED) {
                     wants.leave();
                 }
                 has.leave();
@@ -33,47 +33,47 @@ class DeadlockAwareLockTest {
 
         void end() throws InterruptedException {
             thread.join(TimeUnit.NANOSECONDS.toMillis(LONG));
-            assertThat(came).hasValue(DeadlockAwareLock.Wait.ENTERED);
+            assertThat(came).hasValue(DeadlockAwareLock.Result.ENTERED);
         }
     }
 
     @Test
-    void nobodyWaitsInACircle() throws Exception {
+    void detectsDeadlocks() throws Exception {
         DeadlockAwareLock first = new DeadlockAwareLock();
         DeadlockAwareLock second = new DeadlockAwareLock();
         DeadlockAwareLock third = new DeadlockAwareLock();
-        assertThat(first.enter(LONG)).isEqualTo(DeadlockAwareLock.Wait.ENTERED);
+        assertThat(first.enter(LONG)).isEqualTo(DeadlockAwareLock.Result.ENTERED);
         Waiting one = new Waiting(second, first);
         Waiting two = new Waiting(third, second);
-        assertThat(second.enter(LONG)).isEqualTo(DeadlockAwareLock.Wait.CIRCLE);
-        assertThat(third.enter(LONG)).as("over another").isEqualTo(DeadlockAwareLock.Wait.CIRCLE);
-        assertThat(third.isMine()).isFalse();
+        assertThat(second.enter(LONG)).isEqualTo(DeadlockAwareLock.Result.CIRCLE);
+        assertThat(third.enter(LONG)).as("over another").isEqualTo(DeadlockAwareLock.Result.CIRCLE);
+        assertThat(third.isHeldByCurrentThread()).isFalse();
         first.leave();
         one.end();
         two.end();
-        assertThat(third.enter(LONG)).isEqualTo(DeadlockAwareLock.Wait.ENTERED);
+        assertThat(third.enter(LONG)).isEqualTo(DeadlockAwareLock.Result.ENTERED);
     }
 
     @Test
-    void whoHasTheTurnMayTakeItAgain() {
+    void isReentrant() {
         DeadlockAwareLock turn = new DeadlockAwareLock();
-        assertThat(turn.enter(0)).isEqualTo(DeadlockAwareLock.Wait.ENTERED);
-        assertThat(turn.enter(0)).isEqualTo(DeadlockAwareLock.Wait.ENTERED);
+        assertThat(turn.enter(0)).isEqualTo(DeadlockAwareLock.Result.ENTERED);
+        assertThat(turn.enter(0)).isEqualTo(DeadlockAwareLock.Result.ENTERED);
         turn.leave();
-        assertThat(turn.isMine()).isTrue();
+        assertThat(turn.isHeldByCurrentThread()).isTrue();
         turn.leave();
-        assertThat(turn.isMine()).isFalse();
+        assertThat(turn.isHeldByCurrentThread()).isFalse();
     }
 
     @Test
-    void aWaitEndsInTimeOrByAnInterrupt() throws Exception {
+    void aWaitEndsOnTimeoutOrInterrupt() throws Exception {
         DeadlockAwareLock free = new DeadlockAwareLock();
         DeadlockAwareLock held = new DeadlockAwareLock();
-        assertThat(free.enter(0)).isEqualTo(DeadlockAwareLock.Wait.ENTERED);
+        assertThat(free.enter(0)).isEqualTo(DeadlockAwareLock.Result.ENTERED);
         Waiting other = new Waiting(held, free);
         DeadlockAwareLock elsewhere = new DeadlockAwareLock();
-        AtomicReference<DeadlockAwareLock.Wait> late = new AtomicReference<>();
-        AtomicReference<DeadlockAwareLock.Wait> interrupted = new AtomicReference<>();
+        AtomicReference<DeadlockAwareLock.Result> late = new AtomicReference<>();
+        AtomicReference<DeadlockAwareLock.Result> interrupted = new AtomicReference<>();
         Thread impatient = new Thread(() -> {
             late.set(held.enter(1));
             Thread.currentThread().interrupt();
@@ -82,8 +82,8 @@ class DeadlockAwareLockTest {
         });
         impatient.start();
         impatient.join(TimeUnit.NANOSECONDS.toMillis(LONG));
-        assertThat(late).hasValue(DeadlockAwareLock.Wait.GIVEN_UP);
-        assertThat(interrupted).hasValue(DeadlockAwareLock.Wait.GIVEN_UP);
+        assertThat(late).hasValue(DeadlockAwareLock.Result.GIVEN_UP);
+        assertThat(interrupted).hasValue(DeadlockAwareLock.Result.GIVEN_UP);
         free.leave();
         other.end();
     }

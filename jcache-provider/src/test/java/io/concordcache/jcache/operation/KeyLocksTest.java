@@ -44,13 +44,13 @@ class KeyLocksTest {
     }
 
     @Test
-    void aComputationThatHangsHoldsUpNobodyForEver() throws Exception {
+    void aHungComputationDoesNotBlockOthersForever() throws Exception {
         KeyLocks locks = new KeyLocks(Duration.ofMillis(10));
-        Future<String> hanging = pool.submit(() -> locks.inTurn(1, KEY, this::hang));
+        Future<String> hanging = pool.submit(() -> locks.runComputation(1, KEY, this::hang));
         assertThat(await(begun, 20_000)).isTrue();
-        assertThat(locks.inTurn(2, KEY, () -> "another cache")).isEqualTo("another cache");
+        assertThat(locks.runComputation(2, KEY, () -> "another cache")).isEqualTo("another cache");
         long started = System.nanoTime();
-        assertThat(locks.inTurn(1, KEY, () -> "went on")).isEqualTo("went on");
+        assertThat(locks.runComputation(1, KEY, () -> "went on")).isEqualTo("went on");
         assertThat(System.nanoTime() - started)
                 .isGreaterThanOrEqualTo(TimeUnit.MILLISECONDS.toNanos(10L * KeyLocks.PATIENCE));
         assertThat(hanging).isNotDone();
@@ -77,23 +77,23 @@ class KeyLocksTest {
     @Test
     void aPlainWriteWaitsBriefly() {
         KeyLocks locks = new KeyLocks(Duration.ofMinutes(1));
-        Future<String> hanging = pool.submit(() -> locks.inTurn(1, KEY, this::hang));
+        Future<String> hanging = pool.submit(() -> locks.runComputation(1, KEY, this::hang));
         assertThat(await(begun, 20_000)).isTrue();
-        assertThat(locks.briefly(1, KEY, () -> "written")).isEqualTo("written");
+        assertThat(locks.runWrite(1, KEY, () -> "written")).isEqualTo("written");
         assertThat(hanging).isNotDone();
     }
 
     @Test
-    void whoHasWaitedLongFailsWithTheOneBefore() {
+    void aTimedOutWaiterFailsWithItsPredecessor() {
         KeyLocks locks = new KeyLocks(Duration.ofMillis(300));
         CountDownLatch second = new CountDownLatch(1);
-        Future<String> first = pool.submit(() -> locks.inTurn(1, KEY, () -> {
+        Future<String> first = pool.submit(() -> locks.runComputation(1, KEY, () -> {
             begun.countDown();
             assertThat(await(second, 1000)).as("the other began").isFalse();
             throw new CacheUnavailableException("no answer", new IllegalStateException());
         }));
         assertThat(await(begun, 20_000)).isTrue();
-        Future<String> waiting = pool.submit(() -> locks.inTurn(1, KEY, () -> {
+        Future<String> waiting = pool.submit(() -> locks.runComputation(1, KEY, () -> {
             second.countDown();
             return "computed";
         }));
@@ -106,6 +106,6 @@ class KeyLocksTest {
                 .withThrowableThat()
                 .withCauseInstanceOf(CacheUnavailableException.class)
                 .withMessageContaining("not applied");
-        assertThat(locks.inTurn(1, KEY, () -> "later")).isEqualTo("later");
+        assertThat(locks.runComputation(1, KEY, () -> "later")).isEqualTo("later");
     }
 }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.concordcache.jcache.operation.OptimisticUpdater.Decision;
-import io.concordcache.jcache.operation.OptimisticUpdater.Seen;
+import io.concordcache.jcache.operation.OptimisticUpdater.EntrySnapshot;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.Command;
@@ -68,7 +68,7 @@ class PipelinedUpdateTest {
         store.execute(new Command.Write(cache, KEY, Condition.ANY, put(balance)));
     }
 
-    private int balance(Seen entry) {
+    private int balance(EntrySnapshot entry) {
         int balance = entry.value().unwrap()[0];
         seen.add(balance);
         return balance;
@@ -105,7 +105,7 @@ class PipelinedUpdateTest {
     }
 
     @Test
-    void nobodyFailsForAValueThatNeverWasThere() {
+    void noUpdateFailsOnAValueThatWasNeverStored() {
         List<CompletableFuture<Integer>> both = twoUnderWay();
         setElsewhere(100);
         network.complete(null);
@@ -113,7 +113,7 @@ class PipelinedUpdateTest {
     }
 
     @Test
-    void aFailureCountsOnceItsValueIsStored() {
+    void aFailureIsThrownOnceItsValueIsStored() {
         List<CompletableFuture<Integer>> both = twoUnderWay();
         network.complete(null);
         assertThat(both.get(0).join()).isEqualTo(4);
@@ -122,7 +122,7 @@ class PipelinedUpdateTest {
     }
 
     @Test
-    void aWriteWhoseAnswerIsLateHidesNoNewerValue() {
+    void aLateWriteResponseHidesNoNewerValue() {
         setElsewhere(10);
         wayBack = new CompletableFuture<>();
         var first = CompletableFuture.supplyAsync(() -> withdraw(6), task -> new Thread(task).start());
@@ -139,7 +139,7 @@ class PipelinedUpdateTest {
     }
 
     @Test
-    void whoWinsAContendedKeyDoesNotReadIt() {
+    void theWinnerOfAContendedKeyDoesNotReadIt() {
         await().untilAsserted(
                         () -> { // a key is considered contended only briefly
                             contend(10);
@@ -150,7 +150,7 @@ class PipelinedUpdateTest {
     }
 
     @Test
-    void nothingCountsThatWasDecidedOnAWrongGuess() {
+    void aDecisionOnAWrongGuessHasNoEffect() {
         contend(10);
         setElsewhere(50);
         assertThat(withdraw(1)).as("a write").isEqualTo(49);

@@ -99,7 +99,7 @@ final class AccessFile {
         }
         firstLineOfToken.forEach((holder, number) -> {
             if (!tokens.containsKey(holder)) {
-                String shown = Escaped.of(holder);
+                String shown = LogEscaper.escape(holder);
                 throw new StartException(file + ":" + number + " grants roles to the token " + shown
                         + ", but the file has no line 'sha256 " + shown + " HASH'");
             }
@@ -135,7 +135,7 @@ final class AccessFile {
                 grant(certificates, lowerCase, rest);
                 if (!COMMON_NAME.matcher(lowerCase).matches()
                         && UNLIKELY_NAME.matcher(lowerCase).find()) {
-                    warn("takes '" + Escaped.of(name) + "' literally as the name of one certificate; write one host"
+                    warn("takes '" + LogEscaper.escape(name) + "' literally as the name of one certificate; write one host"
                             + " name, IP address or common name per line, without quotes");
                 }
             }
@@ -144,7 +144,7 @@ final class AccessFile {
                 firstLineOfToken.putIfAbsent(name, lineNumber);
             }
             case "sha256" -> hash(name, rest);
-            default -> throw new IllegalArgumentException("begins with '" + Escaped.of(kindAndRest[0]) + "'");
+            default -> throw new IllegalArgumentException("begins with '" + LogEscaper.escape(kindAndRest[0]) + "'");
         }
     }
 
@@ -155,7 +155,7 @@ final class AccessFile {
         }
         Token token = Token.ofHash(hashAndRest[0]);
         if (tokens.containsKey(name)) {
-            throw new IllegalArgumentException("names the token " + Escaped.of(name) + " for the second time");
+            throw new IllegalArgumentException("names the token " + LogEscaper.escape(name) + " for the second time");
         }
         if (tokens.values().stream().anyMatch(token::is)) {
             throw new IllegalArgumentException("repeats the hash of an earlier line");
@@ -180,7 +180,7 @@ final class AccessFile {
                         case "read" -> Role.READ;
                         case "write" -> Role.WRITE;
                         case "admin" -> Role.ADMIN;
-                        default -> throw new IllegalArgumentException("has the unknown role '" + Escaped.of(strip(word)) + "'");
+                        default -> throw new IllegalArgumentException("has the unknown role '" + LogEscaper.escape(strip(word)) + "'");
                     });
         }
         return roles;
@@ -196,7 +196,7 @@ final class AccessFile {
         if (AMBIGUOUS_PATTERN
                 .matcher(PARAMETERS.matcher(pattern).replaceAll("()"))
                 .find()) {
-            warn("takes '" + Escaped.of(pattern)
+            warn("takes '" + LogEscaper.escape(pattern)
                     + "' literally as one cache name or pattern; write one per line, roles as"
                     + " 'read,write' and a comment after ' # ', or put the name in double quotes if it is correct");
         }

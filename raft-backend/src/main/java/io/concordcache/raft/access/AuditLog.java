@@ -19,12 +19,12 @@ public final class AuditLog {
      * @param from the caller's address
      * @param result "done", or "failed: " and the reason
      */
-    public static void tell(String who, String from, String what, String result) {
+    public static void log(String who, String from, String what, String result) {
         LOG.info(
                 "who=\"{}\" from=\"{}\" what=\"{}\" result=\"{}\"",
-                Escaped.of(who),
-                Escaped.of(from),
-                Escaped.of(what),
-                Escaped.of(result));
+                LogEscaper.escape(who),
+                LogEscaper.escape(from),
+                LogEscaper.escape(what),
+                LogEscaper.escape(result));
     }
 }

@@ -1,6 +1,6 @@
 package io.concordcache.raft.access;
 
-import io.concordcache.raft.tls.Peer;
+import io.concordcache.raft.tls.PeerCertificate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -9,9 +9,9 @@ import org.jspecify.annotations.Nullable;
  * @param peer the identity from its certificate
  * @param token the token that it presented, or null
  */
-public record CallerIdentity(Peer peer, @Nullable Token token) {
+public record CallerIdentity(PeerCertificate peer, @Nullable Token token) {
     /** Whether the caller presented neither a certificate nor a token. */
-    boolean isUnknown() {
-        return token == null && peer.equals(Peer.NOBODY);
+    boolean isAnonymous() {
+        return token == null && peer.equals(PeerCertificate.NOBODY);
     }
 }

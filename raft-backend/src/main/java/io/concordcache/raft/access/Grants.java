@@ -32,7 +32,7 @@ public record Grants(
     static final String COMMON_NAME = "cn=";
 
     private static final String ALL = "*";
-    private static final Caches UNKNOWN = new Caches() {
+    private static final CacheLookup UNKNOWN = new CacheLookup() {
         @Override
         public @Nullable CacheInfo cache(long cacheId) {
             return null;
@@ -62,7 +62,7 @@ public record Grants(
     }
 
     /** Looks up the state that access decisions depend on. */
-    public interface Caches {
+    public interface CacheLookup {
         /** Returns the cache with this id, or null if none is known. */
         @Nullable
         CacheInfo cache(long cacheId);
@@ -117,7 +117,7 @@ public record Grants(
      *     missing
      * @throws RuntimeException if {@code caches} throws
      */
-    public void require(CallerIdentity who, Request request, Caches caches) {
+    public void require(CallerIdentity who, Request request, CacheLookup caches) {
         request.needs(new Check(who, caches));
     }
 
@@ -138,11 +138,11 @@ public record Grants(
 
     private final class Check implements Needs {
         private final CallerIdentity who;
-        private final Caches caches;
+        private final CacheLookup caches;
         private final List<Grant> grants;
         private final Map<Long, Set<Role>> known = new HashMap<>();
 
-        Check(CallerIdentity who, Caches caches) {
+        Check(CallerIdentity who, CacheLookup caches) {
             this.who = who;
             this.caches = caches;
             this.grants = of(who);
@@ -187,7 +187,7 @@ public record Grants(
 
         private String missing(Role role, String cacheName) {
             return "lacks role '" + role.name().toLowerCase(Locale.ROOT) + "' on cache '"
-                    + Escaped.of(cacheName) + "'";
+                    + LogEscaper.escape(cacheName) + "'";
         }
 
         @Override
@@ -219,7 +219,7 @@ public record Grants(
         }
 
         private RequestRejectedException refused(String why) {
-            if (who.isUnknown()) {
+            if (who.isAnonymous()) {
                 return new RequestRejectedException(
                         Reason.UNAUTHENTICATED, "a client without a certificate or token " + why);
             }
@@ -229,7 +229,7 @@ public record Grants(
                         Reason.UNAUTHENTICATED, "the token is not known to this member; without it the caller " + why);
             }
             return new RequestRejectedException(
-                    Reason.FORBIDDEN, Escaped.of(name(who)) + " " + why + " (see the member's access.file)");
+                    Reason.FORBIDDEN, LogEscaper.escape(name(who)) + " " + why + " (see the member's access.file)");
         }
     }
 }

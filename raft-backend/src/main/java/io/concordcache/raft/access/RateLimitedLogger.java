@@ -39,7 +39,7 @@ public final class RateLimitedLogger {
     }
 
     /** Returns whether a line may be written now; otherwise counts it as suppressed. */
-    public synchronized boolean isDue() {
+    public synchronized boolean tryAcquire() {
         long now = nanoTime.getAsLong();
         if (written == 0 || now - began >= pauseNanos) {
             began = now;
@@ -54,7 +54,7 @@ public final class RateLimitedLogger {
     }
 
     /** Returns the suffix that reports the suppressed lines, and resets their count. */
-    public synchronized String others() {
+    public synchronized String suppressedSuffix() {
         long count = suppressed;
         suppressed = 0;
         return count == 0 ? "" : " (and " + count + " more of this kind since the last such line)";
@@ -62,8 +62,8 @@ public final class RateLimitedLogger {
 
     /** As {@link Logger#warn(String, Object, Object)}. */
     public void warn(String format, Object first, Object second) {
-        if (isDue()) {
-            log.warn(format + others(), first, second);
+        if (tryAcquire()) {
+            log.warn(format + suppressedSuffix(), first, second);
         }
     }
 }

@@ -118,7 +118,7 @@ public final class Backup {
                 PrivateFiles.fileAttributes(part))) {
             OutputStream buffered = new BufferedOutputStream(Channels.newOutputStream(channel), BUFFER);
             GZIPOutputStream zipped = new GZIPOutputStream(buffered, BUFFER);
-            store.copyTo(new Counting(zipped, progress));
+            store.copyTo(new ProgressOutputStream(zipped, progress));
             zipped.finish();
             buffered.flush();
         }
@@ -142,11 +142,11 @@ public final class Backup {
         }
     }
 
-    private static final class Counting extends FilterOutputStream {
+    private static final class ProgressOutputStream extends FilterOutputStream {
         private final LongConsumer progress;
         private long count;
 
-        Counting(OutputStream out, LongConsumer progress) {
+        ProgressOutputStream(OutputStream out, LongConsumer progress) {
             super(out);
             this.progress = progress;
         }

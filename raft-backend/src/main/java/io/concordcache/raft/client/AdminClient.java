@@ -1,7 +1,7 @@
 package io.concordcache.raft.client;
 
-import io.concordcache.raft.log.EngineLog;
-import io.concordcache.raft.ratis.link.Channels;
+import io.concordcache.raft.log.RatisLogging;
+import io.concordcache.raft.ratis.link.MemberChannels;
 import io.concordcache.raft.ratis.link.LinkCompression;
 import io.concordcache.raft.ratis.link.RatisVersion;
 import io.concordcache.raft.settings.ClientSettings;
@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class AdminClient implements AutoCloseable {
     private final @Nullable Tls tls;
-    private final Channels channels;
+    private final MemberChannels channels;
     private final Member member;
     private final ClusterAdmin admin;
 
@@ -31,14 +31,14 @@ public final class AdminClient implements AutoCloseable {
      */
     public static AdminClient connect(ClientSettings settings) {
         RatisVersion.warnOnMismatch();
-        EngineLog.quiet();
+        RatisLogging.quiet();
         return new AdminClient(settings);
     }
 
     private AdminClient(ClientSettings settings) {
         TlsSettings secured = settings.tls();
         tls = secured == null ? null : Tls.open(secured);
-        channels = new Channels(settings.clusterName(), LinkCompression.OFF, tls, settings.token(), Traces.found());
+        channels = new MemberChannels(settings.clusterName(), LinkCompression.OFF, tls, settings.token(), Traces.found());
         try {
             member = new ServerSelector(settings, channels).select();
         } catch (RuntimeException e) {
@@ -46,7 +46,7 @@ public final class AdminClient implements AutoCloseable {
             throw e;
         }
         admin = new ClientAdmin(
-                new Servers(List.of(member), channels, () -> {}), channels, settings.operationTimeout());
+                new ServerPool(List.of(member), channels, () -> {}), channels, settings.operationTimeout());
     }
 
     /** Returns the server, with the id that it reports and its configured address. */

@@ -6,8 +6,8 @@ import io.concordcache.raft.core.Change;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.log.Log;
 import io.concordcache.raft.near.NearCopies;
-import io.concordcache.raft.ratis.link.Channels;
-import io.concordcache.raft.ratis.link.Replies;
+import io.concordcache.raft.ratis.link.MemberChannels;
+import io.concordcache.raft.ratis.link.ResponseMapper;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.ChangeListener;
 import io.concordcache.raft.store.Member;
@@ -32,14 +32,14 @@ final class ChangeFeeds {
     private static final Logger LOG = Log.of(ChangeFeeds.class);
     private static final long CHECK_MILLIS = 200;
 
-    private static final long FIRST_ANSWER_NANOS = TimeUnit.MILLISECONDS.toNanos(Servers.ATTEMPT_MILLIS);
+    private static final long FIRST_ANSWER_NANOS = TimeUnit.MILLISECONDS.toNanos(ServerPool.ATTEMPT_MILLIS);
 
     /** The delay between reconnect attempts in an outage; there is one feed per open cache. */
     private static final long OUTAGE_PAUSE_MILLIS = 200;
 
-    private final Servers servers;
-    private final Channels channels;
-    private final Reads reads;
+    private final ServerPool servers;
+    private final MemberChannels channels;
+    private final RemoteReader reads;
     private final ScheduledExecutorService scheduler;
     /** A feed that lags without progress for this long fails over to another member. */
     private final long maxLagNanos;
@@ -48,9 +48,9 @@ final class ChangeFeeds {
     private final AtomicBoolean looking = new AtomicBoolean();
 
     ChangeFeeds(
-            Servers servers,
-            Channels channels,
-            Reads reads,
+            ServerPool servers,
+            MemberChannels channels,
+            RemoteReader reads,
             ScheduledExecutorService scheduler,
             Duration operationTimeout) {
         this.servers = servers;
@@ -58,26 +58,26 @@ final class ChangeFeeds {
         this.reads = reads;
         this.scheduler = scheduler;
         this.maxLagNanos =
-                Math.min(TimeUnit.MILLISECONDS.toNanos(Servers.ATTEMPT_MILLIS), operationTimeout.toNanos() / 2);
+                Math.min(TimeUnit.MILLISECONDS.toNanos(ServerPool.ATTEMPT_MILLIS), operationTimeout.toNanos() / 2);
     }
 
     /** Schedules the next check for stalled feeds, as long as any feed is open. */
-    private void lookLater() {
+    private void scheduleCheck() {
         if (!all.isEmpty() && looking.compareAndSet(false, true)) {
             try {
-                var unused = scheduler.schedule(this::look, CHECK_MILLIS, TimeUnit.MILLISECONDS);
+                var unused = scheduler.schedule(this::checkFeeds, CHECK_MILLIS, TimeUnit.MILLISECONDS);
             } catch (RejectedExecutionException e) {
                 // the store is closing
             }
         }
     }
 
-    private void look() {
+    private void checkFeeds() {
         looking.set(false);
         try {
-            all.forEach(Feed::look);
+            all.forEach(Feed::failOverIfStalled);
         } finally {
-            lookLater();
+            scheduleCheck();
         }
     }
 
@@ -85,7 +85,7 @@ final class ChangeFeeds {
     Feed open(long cacheId, ChangeListener listener, @Nullable NearCopies near) {
         Feed feed = new Feed(cacheId, listener, near);
         all.add(feed);
-        lookLater();
+        scheduleCheck();
         feed.open();
         return feed;
     }
@@ -94,13 +94,13 @@ final class ChangeFeeds {
      * Completes when the feeds of the caches that these commands may have changed have delivered all changes up to this
      * log index.
      */
-    CompletableFuture<?> heardOf(long index, List<Command> commands) {
-        reads.seen(index);
+    CompletableFuture<?> awaitDelivery(long index, List<Command> commands) {
+        reads.recordIndex(index);
         if (all.isEmpty()) {
             return CompletableFuture.completedFuture(null);
         }
-        Changed changed = new Changed();
-        commands.forEach(changed::by);
+        AffectedCaches changed = new AffectedCaches();
+        commands.forEach(changed::add);
         return CompletableFuture.allOf(all.stream()
                 .filter(feed -> changed.isAwaitedBy(feed))
                 .map(feed -> feed.told.await(index))
@@ -108,12 +108,12 @@ final class ChangeFeeds {
     }
 
     /** Collects the caches that some commands may have changed. */
-    private static final class Changed implements Command.Touched {
+    private static final class AffectedCaches implements Command.Touched {
         private final Set<Long> caches = new HashSet<>();
         private boolean any;
         private boolean isBarrier;
 
-        private void by(Command command) {
+        private void add(Command command) {
             any |= command instanceof Command.Part; // a chunk does not reveal which cache it belongs to
             isBarrier |= command instanceof Command.Tick;
             command.touches(this);
@@ -151,7 +151,7 @@ final class ChangeFeeds {
         private final boolean needsValues;
         private final AppliedIndex told = new AppliedIndex();
         private final CompletableFuture<Void> opened = new CompletableFuture<>();
-        private volatile Channels.@Nullable Stream stream;
+        private volatile MemberChannels.@Nullable Stream stream;
         /** Whether the listener is running, in which case a lag is not the member's fault. */
         private volatile boolean busy;
         /** When the stream was opened, until its first response; null afterwards. */
@@ -160,7 +160,7 @@ final class ChangeFeeds {
         /**
          * Confined to the checking thread: the stream that lagged at the last check, since when, and at which index.
          */
-        private Channels.@Nullable Stream behind;
+        private MemberChannels.@Nullable Stream behind;
 
         private long behindSince;
         private long deliveredBefore;
@@ -188,16 +188,16 @@ final class ChangeFeeds {
             }
             Member asked = servers.current();
             unansweredSince = System.nanoTime();
-            stream = channels.subscribe(asked, cacheId, needsValues, this::received, failure -> lost(asked, failure));
-            stream.more(2);
+            stream = channels.subscribe(asked, cacheId, needsValues, this::received, failure -> onStreamClosed(asked, failure));
+            stream.request(2);
         }
 
         /**
          * Fails over if the member never responds, or lags behind the log index that the client has seen, as when it is
          * paused or partitioned. This client's writes wait for the feed.
          */
-        private void look() {
-            Channels.Stream now = stream;
+        private void failOverIfStalled() {
+            MemberChannels.Stream now = stream;
             long upTo = told.get();
             Long opening = unansweredSince;
             if (now != null && opening != null && System.nanoTime() - opening > FIRST_ANSWER_NANOS) {
@@ -219,18 +219,18 @@ final class ChangeFeeds {
             unansweredSince = null;
             busy = true;
             try {
-                take(response);
+                deliver(response);
             } finally {
                 busy = false;
             }
         }
 
-        private synchronized void take(Response response) {
-            Channels.Stream from = stream;
+        private synchronized void deliver(Response response) {
+            MemberChannels.Stream from = stream;
             if (ended || from == null) {
                 return;
             }
-            StoreException failure = Replies.failure(response);
+            StoreException failure = ResponseMapper.toException(response);
             if (failure instanceof RequestRejectedException) {
                 end();
                 if (near != null) {
@@ -260,14 +260,14 @@ final class ChangeFeeds {
                 if (near != null) {
                     near.endChanges(changes.index());
                 }
-                reads.seen(changes.index());
-                told.reached(changes.index());
+                reads.recordIndex(changes.index());
+                told.advanceTo(changes.index());
                 opened.complete(null);
-                from.more(1);
+                from.request(1);
             }
         }
 
-        private synchronized void lost(Member asked, @Nullable Throwable failure) {
+        private synchronized void onStreamClosed(Member asked, @Nullable Throwable failure) {
             if (ended) {
                 return;
             }
@@ -276,7 +276,7 @@ final class ChangeFeeds {
             try {
                 scheduler.execute(
                         () -> servers.streamFailed(asked)); // it writes to sockets, and this is gRPC's event loop
-                long pause = servers.isInOutage() ? OUTAGE_PAUSE_MILLIS : Servers.PAUSE_MILLIS;
+                long pause = servers.isInOutage() ? OUTAGE_PAUSE_MILLIS : ServerPool.PAUSE_MILLIS;
                 var unused = scheduler.schedule(this::open, pause, TimeUnit.MILLISECONDS);
             } catch (RejectedExecutionException e) {
                 ended = true; // the store is closing
@@ -286,7 +286,7 @@ final class ChangeFeeds {
         private void end() {
             ended = true;
             all.remove(this);
-            told.reached(Long.MAX_VALUE);
+            told.advanceTo(Long.MAX_VALUE);
         }
 
         @Override

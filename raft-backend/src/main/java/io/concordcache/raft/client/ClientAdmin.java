@@ -1,9 +1,9 @@
 package io.concordcache.raft.client;
 
 import io.concordcache.raft.core.FeatureLevel;
-import io.concordcache.raft.ratis.link.Channels;
+import io.concordcache.raft.ratis.link.MemberChannels;
 import io.concordcache.raft.ratis.link.NotSentException;
-import io.concordcache.raft.ratis.link.Replies;
+import io.concordcache.raft.ratis.link.ResponseMapper;
 import io.concordcache.raft.store.ClusterAdmin;
 import io.concordcache.raft.store.ClusterStatus;
 import io.concordcache.raft.store.Member;
@@ -26,11 +26,11 @@ final class ClientAdmin implements ClusterAdmin {
     private static final Duration RECOVERY_TIMEOUT = Duration.ofSeconds(30);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
-    private final Servers servers;
-    private final Channels channels;
+    private final ServerPool servers;
+    private final MemberChannels channels;
     private final Duration operationTimeout;
 
-    ClientAdmin(Servers servers, Channels channels, Duration operationTimeout) {
+    ClientAdmin(ServerPool servers, MemberChannels channels, Duration operationTimeout) {
         this.servers = servers;
         this.channels = channels;
         this.operationTimeout = operationTimeout;
@@ -43,7 +43,7 @@ final class ClientAdmin implements ClusterAdmin {
 
     @Override
     public ClusterStatus status(Duration timeout) {
-        if (servers.ask(new Request.Status(true), timeout) instanceof Response.Status status) {
+        if (servers.send(new Request.Status(true), timeout) instanceof Response.Status status) {
             return status.status();
         }
         throw new StoreUnavailableException("a member sent an unexpected response");
@@ -117,13 +117,13 @@ final class ClientAdmin implements ClusterAdmin {
         Member asked = servers.current();
         try {
             Response response = channels.call(asked, request, ADMIN_TIMEOUT)
-                    .get(ADMIN_TIMEOUT.toMillis() + Servers.ATTEMPT_MILLIS, TimeUnit.MILLISECONDS);
-            StoreException failure = Replies.failure(response);
+                    .get(ADMIN_TIMEOUT.toMillis() + ServerPool.ATTEMPT_MILLIS, TimeUnit.MILLISECONDS);
+            StoreException failure = ResponseMapper.toException(response);
             if (failure != null) {
                 throw failure;
             }
         } catch (ExecutionException | TimeoutException e) {
-            servers.next(asked);
+            servers.failOver(asked);
             throw e.getCause() instanceof NotSentException
                     ? new StoreUnavailableException("not done: " + asked + " cannot be reached; retry", e)
                     : new OutcomeUnknownException("no response from " + asked + "; check the cluster status", e);

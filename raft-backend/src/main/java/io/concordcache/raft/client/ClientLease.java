@@ -6,8 +6,8 @@ import io.concordcache.raft.lease.Invalidation;
 import io.concordcache.raft.lease.LeasedCopies;
 import io.concordcache.raft.lease.SubLeases;
 import io.concordcache.raft.near.HeapEstimator;
-import io.concordcache.raft.near.NearMap;
-import io.concordcache.raft.ratis.link.Channels;
+import io.concordcache.raft.near.NearCacheMap;
+import io.concordcache.raft.ratis.link.MemberChannels;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.NearCachePool;
 import io.concordcache.raft.wire.Request;
@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * Drives {@link LeasedCopies} with a clock and messages: requests and renews a lease from the current member while
  * linearizable reads arrive, and applies that member's invalidations. Thread-safe and non-blocking.
  */
-final class ClientLease implements Channels.Listener {
+final class ClientLease implements MemberChannels.Listener {
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
     /** How long to wait before retrying with a member that does not support leases. */
     private static final long UNKNOWN_NANOS = TimeUnit.MINUTES.toNanos(1);
@@ -34,8 +34,8 @@ final class ClientLease implements Channels.Listener {
      */
     private static final long CLOCK_GAP_MILLIS = 200;
 
-    private final Servers servers;
-    private final Channels channels;
+    private final ServerPool servers;
+    private final MemberChannels channels;
     private final long longest;
     private final NearCachePool pool;
     private final String name = UUID.randomUUID().toString();
@@ -44,23 +44,23 @@ final class ClientLease implements Channels.Listener {
     private final AtomicReference<@Nullable Member> grantor = new AtomicReference<>();
 
     /** Guarded by this. */
-    private final Map<Long, Shared> caches = new HashMap<>();
+    private final Map<Long, SharedCache> caches = new HashMap<>();
 
     private volatile long wallGap = wallGap();
 
-    private static final class Shared {
-        private final LeasedCopies.Copies<Entry> copies;
-        private final NearMap<Bytes, LeasedCopies.Copy<Entry>> map;
+    private static final class SharedCache {
+        private final LeasedCopies.CacheView<Entry> copies;
+        private final NearCacheMap<Bytes, LeasedCopies.CachedRead<Entry>> map;
         private int readers;
 
-        Shared(LeasedCopies.Copies<Entry> copies, NearMap<Bytes, LeasedCopies.Copy<Entry>> map) {
+        SharedCache(LeasedCopies.CacheView<Entry> copies, NearCacheMap<Bytes, LeasedCopies.CachedRead<Entry>> map) {
             this.copies = copies;
             this.map = map;
         }
     }
 
     /** @param longest the maximum lease duration; not zero */
-    ClientLease(Servers servers, Channels channels, Duration longest, NearCachePool pool) {
+    ClientLease(ServerPool servers, MemberChannels channels, Duration longest, NearCachePool pool) {
         this.pool = pool;
         this.servers = servers;
         this.channels = channels;
@@ -71,18 +71,18 @@ final class ClientLease implements Channels.Listener {
     /**
      * Returns the leased entries of one cache, which all its readers share; each reader must call {@link #close(long)}.
      */
-    synchronized LeasedCopies.Copies<Entry> open(long cacheId, long maxEntries) {
-        Shared shared = caches.computeIfAbsent(cacheId, id -> {
-            NearMap<Bytes, LeasedCopies.Copy<Entry>> map =
-                    new NearMap<>(pool, maxEntries, (key, copy) -> HeapEstimator.ofCopy(key, copy.entry()));
-            return new Shared(copies.copies(id, map), map);
+    synchronized LeasedCopies.CacheView<Entry> open(long cacheId, long maxEntries) {
+        SharedCache shared = caches.computeIfAbsent(cacheId, id -> {
+            NearCacheMap<Bytes, LeasedCopies.CachedRead<Entry>> map =
+                    new NearCacheMap<>(pool, maxEntries, (key, copy) -> HeapEstimator.ofNearCacheEntry(key, copy.entry()));
+            return new SharedCache(copies.open(id, map), map);
         });
         shared.readers++;
         return shared.copies;
     }
 
     synchronized void close(long cacheId) {
-        Shared shared = caches.get(cacheId);
+        SharedCache shared = caches.get(cacheId);
         if (shared != null && --shared.readers == 0) {
             caches.remove(cacheId);
             copies.close(cacheId);
@@ -95,44 +95,44 @@ final class ClientLease implements Channels.Listener {
     }
 
     /** Requests or renews the lease if that is due. Called before each read. */
-    void reads(long now) {
-        LeasedCopies.Ask ask = copies.ask(now);
+    void renewIfDue(long now) {
+        LeasedCopies.LeaseRequest ask = copies.nextLeaseRequest(now);
         if (ask != null) {
             send(ask);
         }
     }
 
-    private void send(LeasedCopies.Ask ask) {
+    private void send(LeasedCopies.LeaseRequest ask) {
         Member asked = servers.current();
         Member before = grantor.getAndSet(asked);
         long gap = wallGap();
         boolean isLate = Math.abs(gap - wallGap) > CLOCK_GAP_MILLIS;
         wallGap = gap;
         if (isLate || (before != null && !before.equals(asked))) {
-            end(before);
+            release(before);
             return; // the next read requests a new lease
         }
         var unused = channels.call(asked, new Request.Lease(name, ask.lease()), TIMEOUT)
-                .whenComplete((response, failure) -> answered(asked, ask, response));
+                .whenComplete((response, failure) -> onLeaseResponse(asked, ask, response));
     }
 
     /** Stops serving entries under the current lease, and notifies the member that granted it. */
-    private void end(@Nullable Member before) {
-        long ended = copies.lost();
+    private void release(@Nullable Member before) {
+        long ended = copies.abandonLease();
         if (before != null && ended != SubLeases.NONE) {
             var unused = channels.call(before, new Request.Dropped(ended, 0, false), TIMEOUT);
         }
     }
 
-    private void answered(Member asked, LeasedCopies.Ask ask, @Nullable Response response) {
+    private void onLeaseResponse(Member asked, LeasedCopies.LeaseRequest ask, @Nullable Response response) {
         long now = System.nanoTime();
-        if (response instanceof Response.Granted granted) {
+        if (response instanceof Response.LeaseGrant granted) {
             boolean isLease = granted.lease() != SubLeases.NONE;
             long nanos = isLease ? Math.min(granted.nanos(), longest) : granted.nanos();
             copies.granted(ask, granted.lease(), nanos, now);
-            Response.Drop surplus = granted.surplus();
+            Response.Invalidate surplus = granted.surplus();
             if (surplus != null) {
-                drop(asked, surplus);
+                invalidate(asked, surplus);
             }
         } else if (response instanceof Response.Failed failed && failed.kind() == Response.Failed.Kind.REJECTED) {
             copies.granted(ask, SubLeases.NONE, UNKNOWN_NANOS, now);
@@ -140,28 +140,28 @@ final class ClientLease implements Channels.Listener {
     }
 
     @Override
-    public void told(Member from, Response news) {
-        if (news instanceof Response.Drop drop) {
-            drop(from, drop);
+    public void onPush(Member from, Response news) {
+        if (news instanceof Response.Invalidate drop) {
+            invalidate(from, drop);
         }
     }
 
-    private void drop(Member from, Response.Drop drop) {
+    private void invalidate(Member from, Response.Invalidate drop) {
         boolean served = copies.drop(
                 new Invalidation(name, drop.lease(), drop.number(), drop.keys(), drop.caches(), drop.everything()));
         var unused = channels.call(from, new Request.Dropped(drop.lease(), drop.number(), served), TIMEOUT);
     }
 
     @Override
-    public void lost(Member member) {
+    public void onDisconnect(Member member) {
         Member asked = grantor.get();
         if (asked != null && asked.address().equals(member.address())) { // by address: its id may have been discovered since
-            var unused = copies.lost();
+            var unused = copies.abandonLease();
         }
     }
 
     /** Releases the lease, so that no write waits for it. */
     void close() {
-        end(grantor.get());
+        release(grantor.get());
     }
 }

@@ -4,8 +4,8 @@ import io.concordcache.raft.commit.CircuitBreaker;
 import io.concordcache.raft.commit.FatalErrors;
 import io.concordcache.raft.commit.GroupCommit;
 import io.concordcache.raft.commit.LifecycleLogger;
-import io.concordcache.raft.commit.Threads;
-import io.concordcache.raft.commit.Writes;
+import io.concordcache.raft.commit.StoreThreads;
+import io.concordcache.raft.commit.WritePipeline;
 import io.concordcache.raft.core.Amendment;
 import io.concordcache.raft.core.Applied;
 import io.concordcache.raft.core.Bytes;
@@ -16,12 +16,12 @@ import io.concordcache.raft.core.Entry;
 import io.concordcache.raft.core.LogEntry;
 import io.concordcache.raft.core.Outcome;
 import io.concordcache.raft.lease.SubLeases;
-import io.concordcache.raft.log.EngineLog;
-import io.concordcache.raft.ratis.link.Channels;
+import io.concordcache.raft.log.RatisLogging;
+import io.concordcache.raft.ratis.link.MemberChannels;
 import io.concordcache.raft.ratis.link.LinkCompression;
 import io.concordcache.raft.ratis.link.RatisVersion;
 import io.concordcache.raft.ratis.link.RefusedLinkException;
-import io.concordcache.raft.ratis.link.Replies;
+import io.concordcache.raft.ratis.link.ResponseMapper;
 import io.concordcache.raft.settings.ClientSettings;
 import io.concordcache.raft.store.Answers;
 import io.concordcache.raft.store.CacheStore;
@@ -87,16 +87,16 @@ public final class ClientStore implements CacheStore {
     private final @Nullable Tls tls;
     private final MemoryBudget memory;
     private final FatalErrors errors;
-    private final Channels channels;
+    private final MemberChannels channels;
     private final CircuitBreaker breaker;
-    private final Servers servers;
+    private final ServerPool servers;
     private final ScheduledExecutorService scheduler;
     private final GroupCommit commit;
-    private final Writes writes;
-    private final Reads reads;
+    private final WritePipeline writes;
+    private final RemoteReader reads;
     private final ChangeFeeds feeds;
     private final ReadBatcher joined;
-    private final NearReader.Context readerContext;
+    private final NearCacheReader.Context readerContext;
     /** Null if every linearizable read goes to a member. */
     private final @Nullable ClientLease lease;
 
@@ -116,14 +116,14 @@ public final class ClientStore implements CacheStore {
      */
     public static ClientStore connect(ClientSettings settings) {
         RatisVersion.warnOnMismatch();
-        EngineLog.quiet();
+        RatisLogging.quiet();
         FatalErrors errors = new FatalErrors();
-        ClientStore store = Threads.ownedBy(errors, () -> new ClientStore(settings, errors));
+        ClientStore store = StoreThreads.ownedBy(errors, () -> new ClientStore(settings, errors));
         try {
             store.servers.refresh(settings.operationTimeout());
             var unused = store.caches();
-            store.learnEachMember();
-            store.log.serves(
+            store.scheduleMemberRefresh();
+            store.log.started(
                     "a client of cluster '" + settings.clusterName() + "'",
                     store.servers.leader(),
                     "members " + store.servers.advertised() + ", connected to "
@@ -136,8 +136,8 @@ public final class ClientStore implements CacheStore {
             if (settings.startWithoutServers()
                     && !RefusedLinkException.isCauseOf(e)
                     && !Thread.currentThread().isInterrupted()) {
-                store.learnEachMember();
-                store.log.waits(
+                store.scheduleMemberRefresh();
+                store.log.waiting(
                         "a client of cluster '" + settings.clusterName() + "'",
                         "for the servers " + settings.servers());
                 store.breaker.open(String.valueOf(e.getMessage()));
@@ -162,11 +162,11 @@ public final class ClientStore implements CacheStore {
             memory.close();
             throw e;
         }
-        channels = new Channels(settings.clusterName(), LinkCompression.OFF, tls, settings.token(), traces);
+        channels = new MemberChannels(settings.clusterName(), LinkCompression.OFF, tls, settings.token(), traces);
         breaker = new CircuitBreaker(settings.operationTimeout(), this::probe);
-        servers = new Servers(settings.servers(), channels, this::checkOpen, breaker);
+        servers = new ServerPool(settings.servers(), channels, this::checkOpen, breaker);
         admin = new ClientAdmin(servers, channels, settings.operationTimeout());
-        scheduler = Threads.timer("concord-client-timer");
+        scheduler = StoreThreads.timer("concord-client-timer");
         commit = new GroupCommit(
                 this::append,
                 scheduler,
@@ -174,17 +174,17 @@ public final class ClientStore implements CacheStore {
                 settings.limits().commandBytes(),
                 traces,
                 breaker);
-        writes = new Writes(commit, settings.limits(), settings.operationTimeout(), observers);
-        reads = new Reads(servers, settings.operationTimeout());
+        writes = new WritePipeline(commit, settings.limits(), settings.operationTimeout(), observers);
+        reads = new RemoteReader(servers, settings.operationTimeout());
         servers.onNewCluster(this::beganAnew);
-        servers.onLoadStamp(reads::heardLoadStamp);
+        servers.onLoadStamp(reads::recordLoadStamp);
         joined = new ReadBatcher(servers, channels, reads, settings.operationTimeout());
         lease = settings.readLease().isZero()
                 ? null
                 : new ClientLease(servers, channels, settings.readLease(), memory.nearCaches());
-        channels.listen(news(servers, lease));
+        channels.setListener(connectionListener(servers, lease));
         feeds = new ChangeFeeds(servers, channels, reads, scheduler, settings.operationTimeout());
-        readerContext = new NearReader.Context(
+        readerContext = new NearCacheReader.Context(
                 servers,
                 channels,
                 reads,
@@ -196,32 +196,32 @@ public final class ClientStore implements CacheStore {
         commit.start();
     }
 
-    private static Channels.Listener news(Servers servers, @Nullable ClientLease lease) {
-        return new Channels.Listener() {
+    private static MemberChannels.Listener connectionListener(ServerPool servers, @Nullable ClientLease lease) {
+        return new MemberChannels.Listener() {
             @Override
-            public void told(Member from, Response news) {
+            public void onPush(Member from, Response news) {
                 if (lease != null) {
-                    lease.told(from, news);
+                    lease.onPush(from, news);
                 }
             }
 
             @Override
-            public void lost(Member member) {
+            public void onDisconnect(Member member) {
                 if (lease != null) {
-                    lease.lost(member);
+                    lease.onDisconnect(member);
                 }
-                servers.lost();
+                servers.onDisconnect();
             }
         };
     }
 
     private CircuitBreaker.Probe probe() {
-        return new ServerProbe(servers, channels, Servers.attempt(settings.operationTimeout()));
+        return new ServerProbe(servers, channels, ServerPool.attemptTimeout(settings.operationTimeout()));
     }
 
-    private void learnEachMember() {
-        long each = Servers.REFRESH_INTERVAL.toMillis();
-        var unused = scheduler.scheduleWithFixedDelay(servers::learn, each, each, TimeUnit.MILLISECONDS);
+    private void scheduleMemberRefresh() {
+        long each = ServerPool.REFRESH_INTERVAL.toMillis();
+        var unused = scheduler.scheduleWithFixedDelay(servers::refreshAsync, each, each, TimeUnit.MILLISECONDS);
     }
 
     private CompletableFuture<Applied> append(LogEntry entry) {
@@ -232,15 +232,15 @@ public final class ClientStore implements CacheStore {
         CompletableFuture<Response> answer = channels.call(asked, request, APPEND_TIMEOUT);
         return answer.thenApply(response -> {
                     if (isForwarded) {
-                        servers.forwarded(asked, response);
+                        servers.onForwardResponse(asked, response);
                     } else {
-                        servers.redirect(asked, response);
+                        servers.onAppendResponse(asked, response);
                     }
                     return response;
                 })
                 .handle((response, failure) -> {
                     if (failure != null) {
-                        servers.failed(asked);
+                        servers.onAppendFailure(asked);
                     }
                     if (isForwarded && response instanceof Response.NotLeader not && not.leader() != null) {
                         throw new GroupCommit.NotAppendedException(
@@ -248,10 +248,10 @@ public final class ClientStore implements CacheStore {
                                         + " runs an older release that does not forward writes; upgrade it, or connect to the leader",
                                 null);
                     }
-                    return Replies.logged(response, failure);
+                    return ResponseMapper.toAppendResult(response, failure);
                 })
                 .thenCompose(logged ->
-                        feeds.heardOf(logged.index(), entry.commands()).thenApply(heard -> logged.applied(commit)));
+                        feeds.awaitDelivery(logged.index(), entry.commands()).thenApply(heard -> logged.applied(commit)));
     }
 
     private void checkOpen() {
@@ -294,7 +294,7 @@ public final class ClientStore implements CacheStore {
 
     @Override
     public EntryReader reader(long cacheId, @Nullable NearBounds near) {
-        return near == null ? CacheStore.super.reader(cacheId, null) : new NearReader(cacheId, near, readerContext);
+        return near == null ? CacheStore.super.reader(cacheId, null) : new NearCacheReader(cacheId, near, readerContext);
     }
 
     /**
@@ -315,24 +315,24 @@ public final class ClientStore implements CacheStore {
         List<Bytes> all = new ArrayList<>();
         CompletableFuture<@Nullable StoreException> end = new CompletableFuture<>();
         Member asked = servers.current();
-        Channels.Stream[] stream = new Channels.Stream[1];
+        MemberChannels.Stream[] stream = new MemberChannels.Stream[1];
         stream[0] = channels.stream(
                 asked,
                 new Request.Keys(cacheId, level, reads.minIndex(level)),
                 response -> {
-                    StoreException failure = Replies.failure(response);
+                    StoreException failure = ResponseMapper.toException(response);
                     if (failure != null) {
                         end.complete(failure);
                     } else if (response instanceof Response.Keys some) {
                         all.addAll(some.keys());
-                        stream[0].more(1);
+                        stream[0].request(1);
                     }
                 },
                 failure -> end.complete(
                         failure == null
                                 ? null
                                 : new StoreUnavailableException("not read: " + asked + " does not respond", failure)));
-        stream[0].more(2);
+        stream[0].request(2);
         StoreException failure;
         try {
             failure = CircuitBreaker.<@Nullable StoreException>poll(
@@ -361,19 +361,19 @@ public final class ClientStore implements CacheStore {
         Member asked = servers.current();
         // Holds responses, and finally an Optional of the failure.
         BlockingQueue<Object> answers = new LinkedBlockingQueue<>();
-        try (Channels.Stream stream = channels.stream(
+        try (MemberChannels.Stream stream = channels.stream(
                 asked, new Request.Backup(), answers::add, failure -> answers.add(Optional.ofNullable(failure)))) {
-            stream.more(AHEAD);
+            stream.request(AHEAD);
             Object answer = next(answers, COPY_SECONDS, asked);
             while (answer instanceof Response response) {
-                StoreException refused = Replies.failure(response);
+                StoreException refused = ResponseMapper.toException(response);
                 if (refused != null) {
                     throw refused;
                 }
-                if (response instanceof Response.Chunk chunk) {
+                if (response instanceof Response.BackupChunk chunk) {
                     out.write(chunk.bytes().unwrap());
                 }
-                stream.more(1);
+                stream.request(1);
                 answer = next(answers, CHUNK_SECONDS, asked);
             }
             if (answer instanceof Optional<?> failure && failure.isPresent()) {
@@ -402,7 +402,7 @@ public final class ClientStore implements CacheStore {
     private List<Response.SizedCache> sizedCaches() {
         if (servers.read(new Request.Caches(), ReadLevel.LINEARIZABLE, settings.operationTimeout())
                 instanceof Response.CacheList list) {
-            reads.seen(list.index());
+            reads.recordIndex(list.index());
             reads.clock().observed(list.nowMillis());
             return list.caches();
         }
@@ -476,7 +476,7 @@ public final class ClientStore implements CacheStore {
 
     @Override
     public void beganAnew() {
-        reads.beganAnew();
+        reads.reset();
         commit.resetLastStamp();
     }
 
@@ -571,7 +571,7 @@ public final class ClientStore implements CacheStore {
         if (!closed.compareAndSet(false, true)) {
             return;
         }
-        log.ended();
+        log.stopped();
         breaker.close();
         commit.close();
         if (lease != null) {

@@ -1,9 +1,9 @@
 package io.concordcache.raft.client;
 
 import io.concordcache.raft.core.Bytes;
-import io.concordcache.raft.evict.ReadKeys;
+import io.concordcache.raft.evict.ReadBuffer;
 import io.concordcache.raft.log.Log;
-import io.concordcache.raft.ratis.link.Channels;
+import io.concordcache.raft.ratis.link.MemberChannels;
 import io.concordcache.raft.wire.Request;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -35,14 +35,14 @@ final class HitReporter {
     /** The maximum size of the keys in one report; further hits are sampled. */
     private static final int MAX_BYTES = 32 << 10;
 
-    /** The maximum number of blocks of hits that {@link ReadKeys} announces per report: enough to fill its ring. */
+    /** The maximum number of blocks of hits that {@link ReadBuffer} announces per report: enough to fill its ring. */
     private static final int MAX_BLOCKS = 4;
 
     private static final int KEY_OVERHEAD = 8;
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
-    private final Servers servers;
-    private final Channels channels;
+    private final ServerPool servers;
+    private final MemberChannels channels;
     private final ScheduledExecutorService scheduler;
     private final Set<Recorder> recorders = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean scheduled = new AtomicBoolean();
@@ -52,7 +52,7 @@ final class HitReporter {
     private CompletableFuture<?> inFlight = CompletableFuture.completedFuture(null);
 
     /** The scheduler must have one thread. */
-    HitReporter(Servers servers, Channels channels, ScheduledExecutorService scheduler) {
+    HitReporter(ServerPool servers, MemberChannels channels, ScheduledExecutorService scheduler) {
         this.servers = servers;
         this.channels = channels;
         this.scheduler = scheduler;
@@ -69,7 +69,7 @@ final class HitReporter {
     final class Recorder {
         private final long cacheId;
         private final AtomicInteger blocks = new AtomicInteger();
-        private final ReadKeys keys = new ReadKeys(blocks::incrementAndGet);
+        private final ReadBuffer keys = new ReadBuffer(blocks::incrementAndGet);
 
         private Recorder(long cacheId) {
             this.cacheId = cacheId;

@@ -4,7 +4,7 @@ import io.concordcache.raft.commit.CircuitBreaker;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.Entry;
 import io.concordcache.raft.lease.SubLeases;
-import io.concordcache.raft.ratis.link.Channels;
+import io.concordcache.raft.ratis.link.MemberChannels;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.ReadLevel;
 import io.concordcache.raft.store.StoreUnavailableException;
@@ -35,35 +35,35 @@ final class ReadBatcher {
      * @param entry null if there is none
      * @param kept whether it may be cached under the lease
      */
-    record Found(@Nullable Entry entry, boolean kept) {}
+    record Result(@Nullable Entry entry, boolean kept) {}
 
-    private static final class Wanted extends CompletableFuture<@Nullable Found> {
+    private static final class PendingRead extends CompletableFuture<@Nullable Result> {
         private final long cacheId;
         private final Bytes key;
         private final long lease;
 
-        Wanted(long cacheId, Bytes key, long lease) {
+        PendingRead(long cacheId, Bytes key, long lease) {
             this.cacheId = cacheId;
             this.key = key;
             this.lease = lease;
         }
 
-        boolean goesWith(Wanted other) {
+        boolean canBatchWith(PendingRead other) {
             return cacheId == other.cacheId && lease == other.lease;
         }
     }
 
-    private final Servers servers;
-    private final Channels channels;
-    private final Reads reads;
+    private final ServerPool servers;
+    private final MemberChannels channels;
+    private final RemoteReader reads;
     private final Duration operationTimeout;
     /** The timeout of one batch. */
     private final Duration batchTimeout;
 
-    private final Queue<Wanted> waiting = new ArrayDeque<>();
+    private final Queue<PendingRead> waiting = new ArrayDeque<>();
     private int inFlight;
 
-    ReadBatcher(Servers servers, Channels channels, Reads reads, Duration operationTimeout) {
+    ReadBatcher(ServerPool servers, MemberChannels channels, RemoteReader reads, Duration operationTimeout) {
         this.operationTimeout = operationTimeout;
         // A member without a quorum responds late, and a timeout closes the connection, failing all other calls on it.
         this.batchTimeout = operationTimeout.dividedBy(2);
@@ -77,32 +77,32 @@ final class ReadBatcher {
      *
      * @param lease the lease under which to cache the entry, or {@link SubLeases#NONE}
      */
-    Found read(long cacheId, Bytes key, long lease) {
+    Result read(long cacheId, Bytes key, long lease) {
         servers.checkOpen();
         long began = System.nanoTime();
         Runnable checkAvailable = () -> servers.checkAvailable(ReadLevel.LINEARIZABLE, began);
         checkAvailable.run();
-        Wanted wanted = new Wanted(cacheId, key, lease);
+        PendingRead wanted = new PendingRead(cacheId, key, lease);
         synchronized (waiting) {
             waiting.add(wanted);
         }
         sendNext();
-        Found found = await(wanted, checkAvailable);
+        Result found = await(wanted, checkAvailable);
         if (found != null) {
             return found;
         }
         // Retry without batching, with failover and with an error that names the cause.
         Duration left = operationTimeout.minusNanos(System.nanoTime() - began);
-        return new Found(
+        return new Result(
                 reads.read(cacheId, List.of(key), ReadLevel.LINEARIZABLE, left)
                         .entries()
                         .get(0),
                 false);
     }
 
-    private @Nullable Found await(Wanted wanted, Runnable checkAvailable) {
+    private @Nullable Result await(PendingRead wanted, Runnable checkAvailable) {
         try {
-            return CircuitBreaker.<@Nullable Found>poll(wanted, batchTimeout.toNanos(), checkAvailable);
+            return CircuitBreaker.<@Nullable Result>poll(wanted, batchTimeout.toNanos(), checkAvailable);
         } catch (ExecutionException | TimeoutException e) {
             return null;
         } catch (InterruptedException e) {
@@ -112,24 +112,24 @@ final class ReadBatcher {
     }
 
     private void sendNext() {
-        for (List<Wanted> next = next(); !next.isEmpty(); next = next()) {
+        for (List<PendingRead> next = nextBatch(); !next.isEmpty(); next = nextBatch()) {
             send(next);
         }
     }
 
     /** Returns the next batch; empty if enough requests are in flight. */
-    private List<Wanted> next() {
+    private List<PendingRead> nextBatch() {
         synchronized (waiting) {
-            Wanted first = inFlight >= MAX_IN_FLIGHT ? null : waiting.poll();
+            PendingRead first = inFlight >= MAX_IN_FLIGHT ? null : waiting.poll();
             if (first == null) {
                 return List.of();
             }
             inFlight++;
-            List<Wanted> together = new ArrayList<>();
+            List<PendingRead> together = new ArrayList<>();
             together.add(first);
             for (int left = waiting.size(); left > 0 && together.size() < MAX_KEYS; left--) {
-                Wanted each = waiting.remove();
-                if (each.goesWith(first)) {
+                PendingRead each = waiting.remove();
+                if (each.canBatchWith(first)) {
                     together.add(each);
                 } else {
                     waiting.add(each);
@@ -139,8 +139,8 @@ final class ReadBatcher {
         }
     }
 
-    private void send(List<Wanted> together) {
-        Wanted first = together.get(0);
+    private void send(List<PendingRead> together) {
+        PendingRead first = together.get(0);
         Request.Read read = new Request.Read(
                 first.cacheId, together.stream().map(wanted -> wanted.key).toList(), ReadLevel.LINEARIZABLE, 0);
         Request request = first.lease == SubLeases.NONE ? read : new Request.ReadToKeep(read, first.lease);
@@ -156,25 +156,25 @@ final class ReadBatcher {
                 inFlight--;
             }
             if (failure != null) {
-                servers.next(asked);
+                servers.failOver(asked);
             }
             sendNext();
-            answered(together, response);
+            completeBatch(together, response);
         });
     }
 
-    private void answered(List<Wanted> together, @Nullable Response response) {
-        Response.Entries entries = response instanceof Response.Kept some
+    private void completeBatch(List<PendingRead> together, @Nullable Response response) {
+        Response.Entries entries = response instanceof Response.LeasedEntries some
                 ? some.entries()
                 : response instanceof Response.Entries all ? all : null;
         if (entries == null || entries.entries().size() != together.size()) {
             together.forEach(wanted -> wanted.complete(null));
             return;
         }
-        reads.answered(entries);
+        reads.recordResponse(entries);
         for (int i = 0; i < together.size(); i++) {
-            boolean kept = response instanceof Response.Kept some && some.kept().get(i);
-            together.get(i).complete(new Found(entries.entries().get(i), kept));
+            boolean kept = response instanceof Response.LeasedEntries some && some.cacheable().get(i);
+            together.get(i).complete(new Result(entries.entries().get(i), kept));
         }
     }
 }

@@ -2,8 +2,8 @@ package io.concordcache.raft.client;
 
 import io.concordcache.raft.commit.CircuitBreaker;
 import io.concordcache.raft.log.Causes;
-import io.concordcache.raft.ratis.link.Channels;
-import io.concordcache.raft.ratis.link.Replies;
+import io.concordcache.raft.ratis.link.MemberChannels;
+import io.concordcache.raft.ratis.link.ResponseMapper;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.StoreUnavailableException;
 import io.concordcache.raft.wire.Request;
@@ -26,8 +26,8 @@ import org.jspecify.annotations.Nullable;
 final class ServerProbe implements CircuitBreaker.Probe {
     private static final long ROUND_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-    private final Servers servers;
-    private final Channels channels;
+    private final ServerPool servers;
+    private final MemberChannels channels;
     private final Duration attempt;
     private final CountDownLatch answered = new CountDownLatch(1);
     private final Map<Member, CompletableFuture<?>> asked = new HashMap<>();
@@ -38,7 +38,7 @@ final class ServerProbe implements CircuitBreaker.Probe {
      * @param attempt the timeout per member; no shorter than that of other calls, because a timeout closes their shared
      *     connection
      */
-    ServerProbe(Servers servers, Channels channels, Duration attempt) {
+    ServerProbe(ServerPool servers, MemberChannels channels, Duration attempt) {
         this.servers = servers;
         this.channels = channels;
         this.attempt = attempt;
@@ -60,7 +60,7 @@ final class ServerProbe implements CircuitBreaker.Probe {
 
     private void round() {
         if (!asked.isEmpty()) {
-            servers.learnFromAll(); // the membership may have changed
+            servers.probeAll(); // the membership may have changed
         }
         Set<Member> known = Set.copyOf(servers.known());
         asked.keySet().retainAll(known);
@@ -80,10 +80,10 @@ final class ServerProbe implements CircuitBreaker.Probe {
         if (failure != null) {
             failures.put(
                     member, member + " does not respond (" + Causes.of(failure).getMessage() + ")");
-        } else if (response != null && Replies.failure(response) instanceof StoreUnavailableException unavailable) {
+        } else if (response != null && ResponseMapper.toException(response) instanceof StoreUnavailableException unavailable) {
             failures.put(member, member + " responds: " + unavailable.getMessage());
         } else {
-            servers.quorumAt(member);
+            servers.onQuorumFound(member);
             answered.countDown();
         }
     }

@@ -1,8 +1,8 @@
 package io.concordcache.raft.client;
 
-import io.concordcache.raft.ratis.link.Channels;
+import io.concordcache.raft.ratis.link.MemberChannels;
 import io.concordcache.raft.ratis.link.RefusedLinkException;
-import io.concordcache.raft.ratis.link.Replies;
+import io.concordcache.raft.ratis.link.ResponseMapper;
 import io.concordcache.raft.settings.ClientSettings;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.RequestRejectedException;
@@ -30,12 +30,12 @@ final class ServerSelector {
     private static final Duration RETRY_PAUSE = Duration.ofMillis(50);
 
     private final ClientSettings settings;
-    private final Channels channels;
+    private final MemberChannels channels;
 
     /** The result of probing one server: a response or a failure. */
     private record Probe(
             Member server,
-            Response.@Nullable Here answer,
+            Response.@Nullable ProbeResult answer,
             @Nullable Throwable failure) {
 
         /** Whether another attempt would fail in the same way. */
@@ -49,7 +49,7 @@ final class ServerSelector {
         }
     }
 
-    ServerSelector(ClientSettings settings, Channels channels) {
+    ServerSelector(ClientSettings settings, MemberChannels channels) {
         this.settings = settings;
         this.channels = channels;
     }
@@ -85,8 +85,8 @@ final class ServerSelector {
             var unused = channels.call(server, new Request.Probe(null), timeout)
                     .whenComplete((response, failure) -> finished.add(new Probe(
                             server,
-                            response instanceof Response.Here here ? here : null,
-                            response == null ? failure : Replies.failure(response))));
+                            response instanceof Response.ProbeResult here ? here : null,
+                            response == null ? failure : ResponseMapper.toException(response))));
         }
         List<Probe> probes = new ArrayList<>();
         try {
@@ -112,7 +112,7 @@ final class ServerSelector {
         Member best = null;
         long longest = Long.MIN_VALUE;
         for (Probe probe : probes) {
-            Response.Here answer = probe.answer;
+            Response.ProbeResult answer = probe.answer;
             if (answer != null && answer.status().lastIndex() > longest) {
                 longest = answer.status().lastIndex();
                 best = new Member(answer.status().member().id(), probe.server.host(), probe.server.port());

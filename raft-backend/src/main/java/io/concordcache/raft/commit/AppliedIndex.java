@@ -32,7 +32,7 @@ public final class AppliedIndex {
     }
 
     /** Advances the index. Called by the apply thread after it has applied the entry. */
-    public void reached(long now) {
+    public void advanceTo(long now) {
         index = now;
         if (awaited) {
             wakeUp();
@@ -55,7 +55,7 @@ public final class AppliedIndex {
     }
 
     /** Fails all current and future waiters, because nothing more will be applied. */
-    public void end(Throwable why) {
+    public void fail(Throwable why) {
         List<Waiter> left;
         synchronized (this) {
             end = why;

@@ -62,7 +62,7 @@ public final class CircuitBreaker implements AutoCloseable {
 
     /** @param probes creates a probe for each suspected outage */
     public CircuitBreaker(Duration operationTimeout, Supplier<Probe> probes) {
-        this(operationTimeout, probes, threadPerTask(Threads.daemon("concord-probe")), System::nanoTime);
+        this(operationTimeout, probes, threadPerTask(StoreThreads.daemon("concord-probe")), System::nanoTime);
     }
 
     CircuitBreaker(

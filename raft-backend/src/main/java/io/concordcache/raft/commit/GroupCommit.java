@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Batches the commands of this JVM: callers queue while one log entry is in flight, and when it completes the queued
  * commands form the next entry. A lone caller's command is sent at once, on its own thread. An entry may briefly wait
- * for callers that write back to back ({@link Linger}).
+ * for callers that write back to back ({@link LingerPolicy}).
  *
  * <p>A failed entry is retried under the same sequence number until its commands time out, so it is applied at most
  * once.
@@ -74,12 +74,12 @@ public final class GroupCommit implements AutoCloseable {
     private final Traces traces;
     private final CircuitBreaker breaker;
 
-    private final Deque<Batch.Pending> queue = new ArrayDeque<>();
-    private final Linger linger = new Linger();
+    private final Deque<CommitBatch.PendingCommand> queue = new ArrayDeque<>();
+    private final LingerPolicy linger = new LingerPolicy();
     /** Whether a flush of lingering commands is scheduled. */
     private boolean isFlushDue;
 
-    private @Nullable Batch inFlight;
+    private @Nullable CommitBatch inFlight;
     /** Null while there is no session. */
     private @Nullable ClientId client;
     /** Sequence number of the last entry of this session. */
@@ -139,7 +139,7 @@ public final class GroupCommit implements AutoCloseable {
      * first one.
      */
     private boolean isFirstToWait() {
-        if (!started || sweeping || !isAwaited()) {
+        if (!started || sweeping || !hasPending()) {
             return false;
         }
         sweeping = true;
@@ -149,7 +149,7 @@ public final class GroupCommit implements AutoCloseable {
     }
 
     /** Guarded by this. */
-    private boolean isAwaited() {
+    private boolean hasPending() {
         return inFlight != null || !queue.isEmpty();
     }
 
@@ -167,7 +167,7 @@ public final class GroupCommit implements AutoCloseable {
         } finally {
             boolean again;
             synchronized (this) {
-                again = isAwaited();
+                again = hasPending();
                 sweeping = again;
             }
             if (again) {
@@ -194,15 +194,15 @@ public final class GroupCommit implements AutoCloseable {
         StackHeadroomCheck.require();
         breaker.check();
         long now = System.nanoTime();
-        Batch.Pending pending = new Batch.Pending(command, size, now + timeoutNanos, traces.here(), succession);
-        Batch next;
+        CommitBatch.PendingCommand pending = new CommitBatch.PendingCommand(command, size, now + timeoutNanos, traces.here(), succession);
+        CommitBatch next;
         boolean first;
         synchronized (this) {
             if (closed != null) {
                 return CompletableFuture.failedFuture(closed);
             }
             queue.add(pending);
-            linger.came(now);
+            linger.onSubmit(now);
             first = isFirstToWait();
             next = inFlight == null ? takeNext() : null;
         }
@@ -216,21 +216,21 @@ public final class GroupCommit implements AutoCloseable {
     }
 
     /** Guarded by this; only when nothing is in flight. */
-    private @Nullable Batch takeNext() {
+    private @Nullable CommitBatch takeNext() {
         if (queue.isEmpty()) {
             return null;
         }
         long now = System.nanoTime();
-        if (linger.waits(now) && flushLater()) {
+        if (linger.shouldWait(now) && flushLater()) {
             return null;
         }
-        linger.sent(now);
+        linger.onSend(now);
         if (client == null) {
             return registration();
         }
-        List<Batch.Pending> members = new ArrayList<>();
+        List<CommitBatch.PendingCommand> members = new ArrayList<>();
         long bytes = 0;
-        for (Batch.Pending head = queue.peek(); head != null; head = queue.peek()) {
+        for (CommitBatch.PendingCommand head = queue.peek(); head != null; head = queue.peek()) {
             boolean fits = members.size() < MAX_COMMANDS && bytes + head.size <= maxBytes && !head.alone;
             if (!members.isEmpty() && (!fits || members.get(0).alone)) {
                 break;
@@ -249,7 +249,7 @@ public final class GroupCommit implements AutoCloseable {
         sequence++;
         entriesSent++;
         commandsSent += members.size();
-        Batch batch = new Batch(new LogEntry(0, client, sequence, sequence - 1, Batch.commands(members)), members);
+        CommitBatch batch = new CommitBatch(new LogEntry(0, client, sequence, sequence - 1, CommitBatch.commands(members)), members);
         inFlight = batch;
         return batch;
     }
@@ -258,7 +258,7 @@ public final class GroupCommit implements AutoCloseable {
     private boolean flushLater() {
         if (!isFlushDue) {
             try {
-                var unused = scheduler.schedule(this::flush, Linger.LONGEST_NANOS, TimeUnit.NANOSECONDS);
+                var unused = scheduler.schedule(this::flush, LingerPolicy.LONGEST_NANOS, TimeUnit.NANOSECONDS);
             } catch (RejectedExecutionException e) {
                 return false;
             }
@@ -268,7 +268,7 @@ public final class GroupCommit implements AutoCloseable {
     }
 
     private void flush() {
-        Batch next;
+        CommitBatch next;
         synchronized (this) {
             isFlushDue = false;
             next = inFlight == null ? takeNext() : null;
@@ -279,15 +279,15 @@ public final class GroupCommit implements AutoCloseable {
     }
 
     /** Guarded by this; only when nothing is in flight. */
-    private Batch registration() {
-        Batch.Pending register =
-                new Batch.Pending(new Command.Register(), 1, System.nanoTime() + timeoutNanos, null, null);
-        Batch batch = new Batch(LogEntry.registration(0), List.of(register));
+    private CommitBatch registration() {
+        CommitBatch.PendingCommand register =
+                new CommitBatch.PendingCommand(new Command.Register(), 1, System.nanoTime() + timeoutNanos, null, null);
+        CommitBatch batch = new CommitBatch(LogEntry.registration(0), List.of(register));
         inFlight = batch;
         return batch;
     }
 
-    private void send(Batch batch) {
+    private void send(CommitBatch batch) {
         LogEntry entry;
         synchronized (this) {
             if (inFlight != batch) {
@@ -317,8 +317,8 @@ public final class GroupCommit implements AutoCloseable {
      * Sends the next batch after this one has completed. A log that responds synchronously does so on the caller's
      * thread, which must not be kept busy with the commands of all later callers.
      */
-    private void sendAfter(Batch ended, Batch next) {
-        if (Thread.currentThread().equals(ended.sender) && !ended.registers()) {
+    private void sendAfter(CommitBatch ended, CommitBatch next) {
+        if (Thread.currentThread().equals(ended.sender) && !ended.isRegistration()) {
             try {
                 scheduler.execute(() -> send(next));
             } catch (RejectedExecutionException e) {
@@ -354,16 +354,16 @@ public final class GroupCommit implements AutoCloseable {
         lastStamp = newest;
     }
 
-    private void applied(Batch batch, Applied applied) {
+    private void applied(CommitBatch batch, Applied applied) {
         observe(applied);
         switch (applied.result()) {
             case APPLIED, REPEATED -> {
-                batch.ended(null);
+                batch.endSpan(null);
                 synchronized (this) {
-                    linger.answered(batch.members.size(), System.nanoTime());
+                    linger.onComplete(batch.members.size(), System.nanoTime());
                 }
                 for (int i = 0; i < batch.members.size(); i++) {
-                    batch.members.get(i).answered(applied.outcomes().get(i));
+                    batch.members.get(i).completeWith(applied.outcomes().get(i));
                 }
             }
             case FORGOTTEN -> fail(batch, unknown("the log no longer holds the outcome", null));
@@ -371,20 +371,20 @@ public final class GroupCommit implements AutoCloseable {
                 if (batch.doubtful) {
                     fail(batch, unknown("the client session expired during a retry", null));
                 } else {
-                    batch.ended(new StoreUnavailableException("the client session has expired; retrying"));
+                    batch.endSpan(new StoreUnavailableException("the client session has expired; retrying"));
                 }
             }
         }
         // Last, so that the callers that wake up can queue their next commands for this batch.
-        Batch next = finish(batch, applied);
+        CommitBatch next = finish(batch, applied);
         if (next != null) {
             sendAfter(batch, next);
         }
     }
 
-    private void failed(Batch batch, Throwable failure) {
+    private void failed(CommitBatch batch, Throwable failure) {
         if (failure instanceof RequestRejectedException refused) {
-            refused(batch, refused);
+            onRejected(batch, refused);
             return;
         }
         synchronized (this) {
@@ -402,15 +402,15 @@ public final class GroupCommit implements AutoCloseable {
      * Handles an entry that is not in the log and never will be. If it has several commands, each is retried
      * separately.
      */
-    private void refused(Batch batch, RequestRejectedException failure) {
-        List<Batch.Pending> ended;
-        Batch next;
+    private void onRejected(CommitBatch batch, RequestRejectedException failure) {
+        List<CommitBatch.PendingCommand> ended;
+        CommitBatch next;
         synchronized (this) {
             if (inFlight != batch) {
                 return;
             }
             inFlight = null;
-            if (batch.registers()) {
+            if (batch.isRegistration()) {
                 ended = List.copyOf(queue);
                 queue.clear();
             } else if (batch.members.size() > 1 && !batch.doubtful) {
@@ -421,8 +421,8 @@ public final class GroupCommit implements AutoCloseable {
             }
             next = closed == null ? takeNext() : null;
         }
-        StoreException told = batch.doubtful && !batch.registers() ? unknown("a retry was rejected", failure) : failure;
-        batch.ended(told);
+        StoreException told = batch.doubtful && !batch.isRegistration() ? unknown("a retry was rejected", failure) : failure;
+        batch.endSpan(told);
         ended.forEach(pending -> pending.completeExceptionally(told));
         if (next != null) {
             sendAfter(batch, next);
@@ -430,7 +430,7 @@ public final class GroupCommit implements AutoCloseable {
     }
 
     /** Guarded by this. Puts the commands at the head of the queue, in their order. */
-    private void requeue(List<Batch.Pending> members, boolean alone) {
+    private void requeue(List<CommitBatch.PendingCommand> members, boolean alone) {
         for (int i = members.size() - 1; i >= 0; i--) {
             if (!members.get(i).isDone()) {
                 members.get(i).alone |= alone;
@@ -439,12 +439,12 @@ public final class GroupCommit implements AutoCloseable {
         }
     }
 
-    private void retry(Batch batch) {
+    private void retry(CommitBatch batch) {
         synchronized (this) {
             if (inFlight != batch) {
                 return;
             }
-            if (batch.registers() && queue.isEmpty()) {
+            if (batch.isRegistration() && queue.isEmpty()) {
                 inFlight = null;
                 return;
             }
@@ -456,12 +456,12 @@ public final class GroupCommit implements AutoCloseable {
      * Completes a batch, and returns the next one to send. {@code applied} is null if the batch is abandoned. Returns
      * null for a batch that was abandoned earlier.
      */
-    private synchronized @Nullable Batch finish(Batch batch, @Nullable Applied applied) {
+    private synchronized @Nullable CommitBatch finish(CommitBatch batch, @Nullable Applied applied) {
         if (inFlight != batch) {
             return null;
         }
         inFlight = null;
-        if (applied != null && batch.registers()) {
+        if (applied != null && batch.isRegistration()) {
             client = ClientId.of(applied.outcomes().get(0).get(0).afterVersion());
             sequence = 0;
         } else if (applied != null && applied.result() == Applied.Result.CLIENT_UNKNOWN) {
@@ -477,10 +477,10 @@ public final class GroupCommit implements AutoCloseable {
      * process pause leaves that to the next.
      */
     void sweep(long now) {
-        List<Batch.Pending> queuedTooLong = new ArrayList<>();
-        Batch current;
+        List<CommitBatch.PendingCommand> queuedTooLong = new ArrayList<>();
+        CommitBatch current;
         Throwable lastFailure;
-        Batch.Pending oldest;
+        CommitBatch.PendingCommand oldest;
         String outage = breaker.outage();
         long due = outage == null ? now : now + timeoutNanos; // in an outage all commands fail at once
         synchronized (this) {
@@ -489,9 +489,9 @@ public final class GroupCommit implements AutoCloseable {
             if (wasPaused) {
                 return;
             }
-            for (Iterator<Batch.Pending> all = queue.iterator(); all.hasNext(); ) {
-                Batch.Pending pending = all.next();
-                if (!pending.isLate(due)) {
+            for (Iterator<CommitBatch.PendingCommand> all = queue.iterator(); all.hasNext(); ) {
+                CommitBatch.PendingCommand pending = all.next();
+                if (!pending.isTimedOut(due)) {
                     break; // in arrival order, so the rest have not timed out either
                 }
                 all.remove();
@@ -508,12 +508,12 @@ public final class GroupCommit implements AutoCloseable {
         String why = outage == null ? timedOut : outage;
         queuedTooLong.forEach(pending -> pending.completeExceptionally(notApplied(why, lastFailure)));
         if (current != null) {
-            giveUpIfLate(current, due, why);
+            failIfTimedOut(current, due, why);
         }
     }
 
-    private void giveUpIfLate(Batch batch, long now, String why) {
-        List<Batch.Pending> late;
+    private void failIfTimedOut(CommitBatch batch, long now, String why) {
+        List<CommitBatch.PendingCommand> late;
         StoreException failure;
         boolean allLate;
         synchronized (this) {
@@ -523,22 +523,22 @@ public final class GroupCommit implements AutoCloseable {
             Throwable last = batch.lastFailure;
             if (batch.mayBeInTheLog()) {
                 late = batch.members.stream()
-                        .filter(pending -> pending.isLate(now))
+                        .filter(pending -> pending.isTimedOut(now))
                         .toList();
                 failure = unknown(why, last);
                 allLate = late.size() == batch.members.size();
             } else {
-                late = batch.takeLate(now);
+                late = batch.removeTimedOut(now);
                 failure = notApplied(why, last);
                 allLate = batch.members.isEmpty();
             }
         }
         if (allLate) {
-            batch.ended(failure);
+            batch.endSpan(failure);
         }
         late.forEach(pending -> pending.completeExceptionally(failure));
         if (allLate) {
-            Batch next = finish(batch, null);
+            CommitBatch next = finish(batch, null);
             if (next != null) {
                 send(next);
             }
@@ -558,8 +558,8 @@ public final class GroupCommit implements AutoCloseable {
         return cause == null ? "" : " (" + cause.getMessage() + ")";
     }
 
-    private static void fail(Batch batch, StoreException failure) {
-        batch.ended(failure);
+    private static void fail(CommitBatch batch, StoreException failure) {
+        batch.endSpan(failure);
         batch.members.forEach(pending -> pending.completeExceptionally(failure));
     }
 
@@ -570,8 +570,8 @@ public final class GroupCommit implements AutoCloseable {
 
     /** Fails all waiting and future commands with this exception. */
     public void closeBecause(StoreException reason) {
-        Batch current;
-        List<Batch.Pending> queued;
+        CommitBatch current;
+        List<CommitBatch.PendingCommand> queued;
         synchronized (this) {
             if (closed != null) {
                 return;

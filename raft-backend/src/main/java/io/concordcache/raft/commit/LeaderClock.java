@@ -47,7 +47,7 @@ public final class LeaderClock {
     }
 
     /** Restarts a follower's estimate from the time in its log, because the next leader's clock may be behind. */
-    public synchronized void restored(long millis) {
+    public synchronized void resetEstimate(long millis) {
         seenBefore = Math.max(seenBefore, seenAhead);
         seenAhead = millis - nanoMillis();
     }
@@ -56,7 +56,7 @@ public final class LeaderClock {
      * Discards the previous leader's time. Called once an entry is applied that the current leader appended after it
      * was requested.
      */
-    public synchronized void settled() {
+    public synchronized void forgetPreviousLeader() {
         seenBefore = seenAhead;
     }
 

@@ -37,20 +37,20 @@ public final class LifecycleLogger {
      * @param who describes the store in the user's terms
      * @param how further details, such as the leader and the data directory
      */
-    public synchronized void serves(String who, @Nullable Member leader, String how) {
+    public synchronized void started(String who, @Nullable Member leader, String how) {
         this.who = who;
         this.leader = leader;
         LOG.info("Concord started in {}: {}; {}", since(began), who, how);
     }
 
     /** Logs that the store exists but is not available yet. */
-    public synchronized void waits(String who, String forWhat) {
+    public synchronized void waiting(String who, String forWhat) {
         this.who = who;
         LOG.info("Concord is waiting {}: {}", forWhat, who);
     }
 
     /** Reports the current leader, or null for none. Call it periodically. */
-    public synchronized void leads(@Nullable Member now) {
+    public synchronized void reportLeader(@Nullable Member now) {
         Long lost = leaderless;
         if (now == null) {
             if (lost == null) {
@@ -75,7 +75,7 @@ public final class LifecycleLogger {
     }
 
     /** Logs that the store was closed, unless it never started. */
-    public synchronized void ended() {
+    public synchronized void stopped() {
         String served = who;
         if (served != null) {
             LOG.info("Concord stopped after {}: {}", since(began), served);

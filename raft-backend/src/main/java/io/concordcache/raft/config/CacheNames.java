@@ -30,15 +30,15 @@ public final class CacheNames {
         }
         for (int i = 0; i < name.length(); i = name.offsetByCodePoints(i, 1)) {
             int c = name.codePointAt(i);
-            if (Text.isUnsafe(c)) {
-                throw new IllegalArgumentException("the cache name " + Text.quote(name) + " contains the character "
-                        + Text.escape(c) + " at position " + i + " (from 0); control characters, line separators and"
+            if (MessageText.isUnsafe(c)) {
+                throw new IllegalArgumentException("the cache name " + MessageText.quote(name) + " contains the character "
+                        + MessageText.escape(c) + " at position " + i + " (from 0); control characters, line separators and"
                         + " unpaired surrogates are not allowed in names");
             }
         }
         int bytes = name.getBytes(StandardCharsets.UTF_8).length;
         if (bytes > MAX_BYTES) {
-            throw new IllegalArgumentException("the cache name " + Text.quote(name) + " takes " + bytes
+            throw new IllegalArgumentException("the cache name " + MessageText.quote(name) + " takes " + bytes
                     + " bytes of UTF-8; at most " + MAX_BYTES + " are allowed");
         }
         return name;

@@ -10,12 +10,12 @@ import java.util.Map;
  * @param key the setting's key, such as {@code snapshot.entries}
  * @param names the option's equivalent names, such as {@code --snapshot-entries}
  * @param label the placeholder for its value in the help
- * @param about the description, with the default and the environment variable
+ * @param description the description, with the default and the environment variable
  * @param isSwitch whether the value may be omitted, which means true
  * @param isList whether it may be repeated
  */
 public record CommandOption(
-        String key, List<String> names, String label, String about, boolean isSwitch, boolean isList) {
+        String key, List<String> names, String label, String description, boolean isSwitch, boolean isList) {
     private static final String LIMITS = "limits.";
 
     public CommandOption {
@@ -31,7 +31,7 @@ public record CommandOption(
             names.add("--tls");
         }
         String unit = setting.type().unit();
-        String about = setting.about().split("[.:;]( |$)", 2)[0].replace("`", "");
+        String about = setting.description().split("[.:;]( |$)", 2)[0].replace("`", "");
         String allowed = unit.equals("word") ? setting.type().allowed() + "; " : "";
         return new CommandOption(
                 key,
@@ -66,6 +66,6 @@ public record CommandOption(
      * @throws ConfigurationException if one is malformed or out of range
      */
     public static void check(Map<String, String> options) {
-        options.forEach((key, text) -> SettingsLoader.check(ServerSettings.asBefore(raw(key, text))));
+        options.forEach((key, text) -> SettingsLoader.check(ServerSettings.normalizeLegacyForms(raw(key, text))));
     }
 }

@@ -45,7 +45,7 @@ public final class CommandSettings {
         all.add(new RawValue(SettingTable.SERVERS.key(), "127.0.0.1:7800", Origin.DEFAULT));
         all.addAll(file == null ? List.of() : ConfigFile.read(file));
         sources.warnOfMistypedVariables();
-        SettingsLoader own = sources.of(OWN);
+        SettingsLoader own = sources.restrictedTo(OWN);
         all.addAll(own.fromEnvironment());
         all.addAll(own.fromSystemProperties());
         options.forEach((key, text) -> all.add(CommandOption.raw(key, text)));

@@ -132,13 +132,13 @@ record ConcordUri(Kind kind, String location, List<RawValue> query) {
             int equals = pair.indexOf('=');
             if (equals < 1) {
                 throw new ConfigurationException("the query of the cache manager's URI " + show(uri) + " contains "
-                        + Text.quote(pair) + "; write key=value, separated by &, and %26 for a literal &");
+                        + MessageText.quote(pair) + "; write key=value, separated by &, and %26 for a literal &");
             }
             String key = decode(uri, pair.substring(0, equals));
             String text = decode(uri, pair.substring(equals + 1));
             if (values.put(key, new RawValue(key, text, Origin.QUERY)) != null) {
                 throw new ConfigurationException(
-                        "the query of the cache manager's URI gives " + Text.quote(key) + " more than once; keep one");
+                        "the query of the cache manager's URI gives " + MessageText.quote(key) + " more than once; keep one");
             }
         }
         return new ArrayList<>(values.values());
@@ -177,6 +177,6 @@ record ConcordUri(Kind kind, String location, List<RawValue> query) {
     private static String show(@Nullable URI uri) {
         String text = String.valueOf(uri);
         int mark = text.indexOf('?');
-        return Text.quote(mark < 0 ? text : text.substring(0, mark) + "?…");
+        return MessageText.quote(mark < 0 ? text : text.substring(0, mark) + "?…");
     }
 }

@@ -87,9 +87,9 @@ final class ConfigFile {
         try {
             file = fileSystem.getPath(path);
         } catch (InvalidPathException e) {
-            throw new ConfigurationException("the configuration file " + Text.quote(path) + " is not a valid path", e);
+            throw new ConfigurationException("the configuration file " + MessageText.quote(path) + " is not a valid path", e);
         }
-        String shown = "the configuration file " + Text.quote(path);
+        String shown = "the configuration file " + MessageText.quote(path);
         String absolute = " (" + file.toAbsolutePath() + ")";
         if (Files.isDirectory(file)) {
             throw new ConfigurationException(shown + absolute + " is a directory; name the file in it");
@@ -109,7 +109,7 @@ final class ConfigFile {
     static List<RawValue> read(String resource, ClassLoader loader) {
         URL url = loader.getResource(resource);
         if (url == null) {
-            throw new ConfigurationException("the configuration " + Text.quote(resource)
+            throw new ConfigurationException("the configuration " + MessageText.quote(resource)
                     + " is not on the class path of the class loader " + loader
                     + "; add it, or pass the class loader that has it");
         }
@@ -117,7 +117,7 @@ final class ConfigFile {
             return read("classpath:" + resource, url);
         } catch (IOException e) {
             throw new ConfigurationException(
-                    "the configuration " + Text.quote(resource) + " on the class path (" + url + ") cannot be read: "
+                    "the configuration " + MessageText.quote(resource) + " on the class path (" + url + ") cannot be read: "
                             + e.getMessage(),
                     e);
         }
@@ -129,7 +129,7 @@ final class ConfigFile {
             return read(url, new URL(url));
         } catch (IOException e) {
             throw new ConfigurationException(
-                    "the configuration file " + Text.quote(url) + " cannot be read: " + e.getMessage(), e);
+                    "the configuration file " + MessageText.quote(url) + " cannot be read: " + e.getMessage(), e);
         }
     }
 
@@ -153,9 +153,9 @@ final class ConfigFile {
         } catch (MarkedYamlEngineException e) {
             Optional<Mark> mark = e.getProblemMark();
             throw new ConfigurationException(
-                    place(file, mark) + ": invalid YAML: " + Text.line(String.valueOf(e.getProblem())), e);
+                    place(file, mark) + ": invalid YAML: " + MessageText.line(String.valueOf(e.getProblem())), e);
         } catch (YamlEngineException e) {
-            throw new ConfigurationException(Text.line(file + ": invalid YAML: " + e.getMessage()), e);
+            throw new ConfigurationException(MessageText.line(file + ": invalid YAML: " + e.getMessage()), e);
         }
     }
 
@@ -169,9 +169,9 @@ final class ConfigFile {
         }
         Event root = events.next();
         if (root instanceof MappingStartEvent start) {
-            refuseExtras(start);
+            rejectUnsupportedSyntax(start);
             mapping("", 1);
-        } else if (!(root instanceof ScalarEvent scalar && isNothing(scalar))) {
+        } else if (!(root instanceof ScalarEvent scalar && isNull(scalar))) {
             throw problem(root, "the file must contain settings, such as durability: memory");
         }
         events.next();
@@ -187,7 +187,7 @@ final class ConfigFile {
         Map<String, Event> keys = new HashMap<>();
         for (Event event = events.next(); !(event instanceof MappingEndEvent); event = events.next()) {
             if (event instanceof NodeEvent node) {
-                refuseExtras(node);
+                rejectUnsupportedSyntax(node);
             }
             if (!(event instanceof ScalarEvent key)) {
                 throw problem(event, "a key must be plain text");
@@ -196,7 +196,7 @@ final class ConfigFile {
             if (first != null) {
                 throw problem(
                         key,
-                        "the key " + Text.quote(key.getValue()) + " also appears on line " + line(first) + "; keep one");
+                        "the key " + MessageText.quote(key.getValue()) + " also appears on line " + line(first) + "; keep one");
             }
             value(parent.isEmpty() ? key.getValue() : parent + "." + key.getValue(), key, depth);
         }
@@ -206,11 +206,11 @@ final class ConfigFile {
     private void value(String path, ScalarEvent key, int depth) {
         Event event = events.next();
         if (event instanceof NodeEvent node) {
-            refuseExtras(node);
+            rejectUnsupportedSyntax(node);
         }
         Setting<?> setting = SettingTable.find(path);
         if (event instanceof ScalarEvent scalar) {
-            if (!isNothing(scalar)) {
+            if (!isNull(scalar)) {
                 add(path, scalar.getValue(), key);
             } else if (setting != null || !SettingTable.isSection(path)) {
                 refuseUnknown(setting, path, key);
@@ -239,9 +239,9 @@ final class ConfigFile {
         List<String> items = new ArrayList<>();
         for (Event event = events.next(); !(event instanceof SequenceEndEvent); event = events.next()) {
             if (event instanceof NodeEvent node) {
-                refuseExtras(node);
+                rejectUnsupportedSyntax(node);
             }
-            if (!(event instanceof ScalarEvent item) || isNothing(item)) {
+            if (!(event instanceof ScalarEvent item) || isNull(item)) {
                 throw problem(event, "an item of the list " + path + " must be plain text");
             }
             items.add(item.getValue());
@@ -263,13 +263,13 @@ final class ConfigFile {
         }
     }
 
-    private void refuseExtras(NodeEvent node) {
+    private void rejectUnsupportedSyntax(NodeEvent node) {
         if (node instanceof ScalarEvent scalar && !content.isDecoded(scalar.getValue())) {
             throw problem(node, "this text " + TextFile.NOT_UTF_8);
         }
         if (node instanceof AliasEvent || node.getAnchor().isPresent()) {
             String name = node.getAnchor().map(Anchor::getValue).orElse("");
-            throw problem(node, "anchors and aliases are not allowed (" + Text.quote(name) + "); write the value out");
+            throw problem(node, "anchors and aliases are not allowed (" + MessageText.quote(name) + "); write the value out");
         }
         Optional<String> tag = Optional.empty();
         if (node instanceof ScalarEvent scalar) {
@@ -278,11 +278,11 @@ final class ConfigFile {
             tag = start.getTag();
         }
         if (tag.isPresent()) {
-            throw problem(node, "tags are not allowed (" + Text.quote(tag.get()) + "); write the plain value");
+            throw problem(node, "tags are not allowed (" + MessageText.quote(tag.get()) + "); write the plain value");
         }
     }
 
-    private static boolean isNothing(ScalarEvent scalar) {
+    private static boolean isNull(ScalarEvent scalar) {
         return scalar.isPlain() && NOTHING.contains(scalar.getValue());
     }
 

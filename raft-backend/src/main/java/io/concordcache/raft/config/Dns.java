@@ -31,7 +31,7 @@ interface Dns {
      * Returns the system's resolver. Reverse lookups bypass the {@code hosts} file, which may name this machine
      * differently than its peers do.
      */
-    static Dns ofThisMachine() {
+    static Dns system() {
         return new Server("dns:");
     }
 

@@ -18,7 +18,7 @@ public record HostPort(String host, int port) {
     /** @throws IllegalArgumentException if the host or the port is invalid */
     public HostPort {
         if (!HOST.matcher(host).matches()) {
-            throw new IllegalArgumentException("has the malformed host " + Text.quote(host));
+            throw new IllegalArgumentException("has the malformed host " + MessageText.quote(host));
         }
         if (port < 1 || port > LAST_PORT) {
             throw new IllegalArgumentException("has the port " + port + ", which is not from 1 to " + LAST_PORT);

@@ -27,8 +27,8 @@ public final class KnownSetting {
     }
 
     /** Returns the description in Markdown. */
-    public String about() {
-        return setting.about();
+    public String description() {
+        return setting.description();
     }
 
     /** Returns the kind of value with its unit, such as {@code size in bytes}. */

@@ -22,7 +22,7 @@ public final class ManagerUri {
      *
      * @param given the URI as written
      */
-    public static URI forNames(URI given) {
+    public static URI encode(URI given) {
         String text = given.toString();
         if (!UNFIT.matcher(text).find()) {
             return given;
@@ -40,7 +40,7 @@ public final class ManagerUri {
      *
      * @param either a URI in either form; any other is returned unchanged
      */
-    public static URI given(URI either) {
+    public static URI decode(URI either) {
         String text = either.toString();
         if (!text.startsWith(ENCODED)) {
             return either;

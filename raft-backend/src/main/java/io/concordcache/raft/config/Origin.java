@@ -58,12 +58,12 @@ public record Origin(Source source, String detail, boolean isNewlyEffective) {
     public String toString() {
         return switch (source) {
             case DEFAULT -> "default";
-            case FILE -> Text.line(detail);
+            case FILE -> MessageText.line(detail);
             case URI -> "URI";
-            case ENVIRONMENT -> "environment " + Text.shorten(detail);
-            case SYSTEM_PROPERTY -> "system property " + Text.shorten(detail);
-            case PROPERTIES -> "properties " + Text.shorten(detail);
-            case OPTION -> "option " + Text.shorten(detail);
+            case ENVIRONMENT -> "environment " + MessageText.shorten(detail);
+            case SYSTEM_PROPERTY -> "system property " + MessageText.shorten(detail);
+            case PROPERTIES -> "properties " + MessageText.shorten(detail);
+            case OPTION -> "option " + MessageText.shorten(detail);
         };
     }
 }

@@ -38,7 +38,7 @@ final class PathExpander {
             LOG.warn(
                     "{} is not expanded, because {} exists under this literal name; move it, or set that path",
                     describe(value),
-                    Text.line(literal.getAbsolutePath()));
+                    MessageText.line(literal.getAbsolutePath()));
             return value;
         }
         StringBuilder path = new StringBuilder();
@@ -66,13 +66,13 @@ final class PathExpander {
             text = System.getenv().containsKey(name) ? System.getenv(name) : System.getProperty(name);
         }
         if (text == null || text.isEmpty()) {
-            throw new ConfigurationException(describe(value) + ": the variable " + Text.quote(name)
+            throw new ConfigurationException(describe(value) + ": the variable " + MessageText.quote(name)
                     + " is not set or is empty; set it, or write the full path");
         }
         return text;
     }
 
     private static String describe(RawValue value) {
-        return value.key() + " = " + Text.quote(value.text()) + " (" + value.origin() + ")";
+        return value.key() + " = " + MessageText.quote(value.text()) + " (" + value.origin() + ")";
     }
 }

@@ -17,11 +17,11 @@ import org.jspecify.annotations.Nullable;
  *
  * @param member the member's settings
  * @param admin the address of the admin port, or null for none
- * @param adminDemandsCertificate whether callers of the admin port must present a certificate
+ * @param adminRequiresCertificate whether callers of the admin port must present a certificate
  * @param all all settings, including those of caches
  */
 public record ServerSettings(
-        MemberSettings member, @Nullable HostPort admin, boolean adminDemandsCertificate, ConcordSettings all) {
+        MemberSettings member, @Nullable HostPort admin, boolean adminRequiresCertificate, ConcordSettings all) {
     private static final String DEFAULT_ADDRESS = "127.0.0.1:7800";
     private static final Pattern NO_TIME = Pattern.compile("0+\\s*(ms|s|m|h|d)");
 
@@ -76,7 +76,7 @@ public record ServerSettings(
         String singleAddress = DEFAULT_ADDRESS;
         Map<String, RawValue> byKey = new LinkedHashMap<>();
         for (RawValue given : all) {
-            RawValue value = asBefore(given);
+            RawValue value = normalizeLegacyForms(given);
             SettingsLoader.check(value);
             byKey.put(value.key(), value);
             if (value.key().equals(SettingTable.LISTEN.key())) {
@@ -136,7 +136,7 @@ public record ServerSettings(
     }
 
     /** Normalizes the legacy forms that only the server's options and environment variables accept. */
-    static RawValue asBefore(RawValue value) {
+    static RawValue normalizeLegacyForms(RawValue value) {
         Origin.Source source = value.origin().source();
         if (source != Origin.Source.OPTION && source != Origin.Source.ENVIRONMENT) {
             return value;

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * @param key its name; for a cache setting, only the last segment
  * @param defaultValue the value if nothing is configured; null for "no value"
  * @param secret whether its value is masked in messages and in the printed configuration
- * @param about the description in Markdown; its first sentence is the option's help text
+ * @param description the description in Markdown; its first sentence is the option's help text
  * @param tooSmall the consequence of a value that is too low; may be empty
  * @param tooLarge the consequence of a value that is too high; may be empty
  * @param roles the roles in which it has an effect; in others it is rejected or causes a warning
@@ -20,7 +20,7 @@ record Setting<T>(
         ValueType<T> type,
         @Nullable T defaultValue,
         boolean secret,
-        String about,
+        String description,
         String tooSmall,
         String tooLarge,
         Set<NodeRole> roles) {
@@ -31,12 +31,12 @@ record Setting<T>(
         return new Setting<>(key, type, defaultValue, false, about, "", "", Set.of(NodeRole.values()));
     }
 
-    Setting<T> harm(String whenTooSmall, String whenTooLarge) {
-        return new Setting<>(key, type, defaultValue, secret, about, whenTooSmall, whenTooLarge, roles);
+    Setting<T> withTradeOffs(String whenTooSmall, String whenTooLarge) {
+        return new Setting<>(key, type, defaultValue, secret, description, whenTooSmall, whenTooLarge, roles);
     }
 
     Setting<T> onlyFor(Set<NodeRole> some) {
-        return new Setting<>(key, type, defaultValue, secret, about, tooSmall, tooLarge, some);
+        return new Setting<>(key, type, defaultValue, secret, description, tooSmall, tooLarge, some);
     }
 
     boolean appliesTo(NodeRole role) {
@@ -45,7 +45,7 @@ record Setting<T>(
 
     /** Returns a copy whose value is masked. */
     Setting<T> asSecret() {
-        return new Setting<>(key, type, defaultValue, true, about, tooSmall, tooLarge, roles);
+        return new Setting<>(key, type, defaultValue, true, description, tooSmall, tooLarge, roles);
     }
 
     /** @throws ConfigurationException if the value is malformed or out of range */
@@ -54,8 +54,8 @@ record Setting<T>(
         try {
             return type.parse(raw.text());
         } catch (IllegalArgumentException e) {
-            String shown = secret ? MASK : Text.quote(raw.text());
-            String message = Text.shorten(raw.key()) + " = " + shown + " (" + raw.origin() + ") " + problem(e);
+            String shown = secret ? MASK : MessageText.quote(raw.text());
+            String message = MessageText.shorten(raw.key()) + " = " + shown + " (" + raw.origin() + ") " + problem(e);
             throw secret ? new ConfigurationException(message) : new ConfigurationException(message, e);
         }
     }
@@ -63,7 +63,7 @@ record Setting<T>(
     /** Returns the text that follows an invalid value in an error message. */
     String problem(IllegalArgumentException reason) {
         // The reason may quote the value.
-        String what = secret ? "is invalid" : Text.line(String.valueOf(reason.getMessage()));
+        String what = secret ? "is invalid" : MessageText.line(String.valueOf(reason.getMessage()));
         return what + "; allowed: " + type.allowed() + "; write " + type.forms();
     }
 

@@ -7,14 +7,14 @@ import io.concordcache.raft.marshal.ValueFormat;
 import io.concordcache.raft.marshal.compress.Compression;
 import io.concordcache.raft.settings.ClusterSettings;
 import io.concordcache.raft.settings.Durability;
-import io.concordcache.raft.settings.LostMajority;
+import io.concordcache.raft.settings.LostMajorityPolicy;
 import io.concordcache.raft.settings.MemberSettings;
 import io.concordcache.raft.settings.SizeLimits;
 import io.concordcache.raft.settings.SnapshotTriggers;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.MemoryLimit;
 import io.concordcache.raft.store.ReadLevel;
-import io.concordcache.raft.tls.Security;
+import io.concordcache.raft.tls.SecuritySettings;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -57,7 +57,7 @@ final class SettingTable {
                             + " running member of a `memory` cluster also keeps its entries in temporary files, in"
                             + " `/dev/shm` or `java.io.tmpdir`. `disk`: a process crash. `fsync`: a power loss; each"
                             + " write waits for the disk. `disk` and `fsync` require `directory`; `memory` forbids it.")
-            .harm(
+            .withTradeOffs(
                     "`memory` loses all entries when the process exits; `disk` may lose the last writes on"
                             + " power loss.",
                     "`fsync` adds the disk's latency to every write, from tenths of a millisecond to tens"
@@ -180,11 +180,11 @@ final class SettingTable {
     static final Setting<Long> CONNECTION_LIMIT = Setting.of(
                     "limits.connections",
                     ValueType.count("number of connections", 1, Integer.MAX_VALUE),
-                    (long) Security.Limits.DEFAULT.connections(),
+                    (long) SecuritySettings.Limits.DEFAULT.connections(),
                     "The maximum number of incoming connections to a member. Further connections are closed"
                             + " immediately. A client opens two to each member that it uses, and members open a few to"
                             + " each other.")
-            .harm(
+            .withTradeOffs(
                     "Clients and other members are refused.",
                     "Each connection takes a thread and a few hundred KB.")
             .onlyFor(CLUSTER_MEMBERS);
@@ -192,9 +192,9 @@ final class SettingTable {
     static final Setting<Long> ADDRESS_LIMIT = Setting.of(
                     "limits.connections-per-address",
                     ValueType.count("number of connections", 1, Integer.MAX_VALUE),
-                    (long) Security.Limits.DEFAULT.connectionsPerAddress(),
+                    (long) SecuritySettings.Limits.DEFAULT.connectionsPerAddress(),
                     "The maximum number of incoming connections from one address.")
-            .harm(
+            .withTradeOffs(
                     "Clients that share an address are refused.",
                     "One faulty host can use up all connections.")
             .onlyFor(CLUSTER_MEMBERS);
@@ -202,9 +202,9 @@ final class SettingTable {
     static final Setting<Long> CACHE_LIMIT = Setting.of(
                     "limits.caches",
                     ValueType.count("number of caches", 1, Integer.MAX_VALUE),
-                    (long) Security.Limits.DEFAULT.caches(),
+                    (long) SecuritySettings.Limits.DEFAULT.caches(),
                     "The maximum number of caches. The leader's setting applies.")
-            .harm(
+            .withTradeOffs(
                     "Caches cannot be created.",
                     "A faulty caller can fill the heap with empty caches.")
             .onlyFor(STORES);
@@ -273,7 +273,7 @@ final class SettingTable {
                             + " `replica`). They serve reads from memory as voters do, and one is promoted when a"
                             + " voter leaves or stays unreachable. With `all`, every member votes, and an operator"
                             + " adds and removes members.")
-            .harm(
+            .withTradeOffs(
                     "With 1, losing the voter stops the cluster and may lose writes.",
                     "Each write waits for more members.")
             .onlyFor(CLUSTER_MEMBERS);
@@ -286,15 +286,15 @@ final class SettingTable {
                             + " number. A member that returns later rejoins and copies the data from the others. With"
                             + " `lost-majority: start-empty`, this is how long members that have lost their data wait"
                             + " for the others.")
-            .harm(
+            .withTradeOffs(
                     "A restart or a pause removes the member, which must then copy all data again.",
                     "Fault tolerance stays reduced for longer.")
             .onlyFor(CLUSTER_MEMBERS);
 
-    static final Setting<LostMajority> LOST_MAJORITY = Setting.of(
+    static final Setting<LostMajorityPolicy> LOST_MAJORITY = Setting.of(
                     "lost-majority",
-                    ValueType.choice("word", List.of(LostMajority.values())),
-                    LostMajority.WAIT,
+                    ValueType.choice("word", List.of(LostMajorityPolicy.values())),
+                    LostMajorityPolicy.WAIT,
                     "The recovery policy after a majority of the members has restarted without its data."
                             + " `wait`: the cluster is unavailable until the others return, or until `concord members"
                             + " recover` continues with the remaining data. `start-empty`: the members bootstrap an"
@@ -302,7 +302,7 @@ final class SettingTable {
                             + " then needs only a quorum instead of all members. Must be the same on all members."
                             + " `start-empty` requires that `members` lists all members, and cannot be combined with"
                             + " `members.voters`.")
-            .harm(
+            .withTradeOffs(
                     "`wait` keeps the cluster unavailable until an operator acts.",
                     "`start-empty` loses all entries. It risks split brain if two instances with one name"
                             + " run at once, or if an old directory reappears.")
@@ -349,7 +349,7 @@ final class SettingTable {
                     "How long a cache operation may take before it fails. It also limits a client's wait"
                             + " for a server at startup, but not a member's start. On a member, 40% of it caps the"
                             + " election timeout of a large store.")
-            .harm(
+            .withTradeOffs(
                     "Operations on a healthy node fail during a GC pause or a slow disk write, and the"
                             + " outcome of such a write is unknown.",
                     "Application threads block for this long when the node cannot respond.");
@@ -365,7 +365,7 @@ final class SettingTable {
                             + " more than 7 voters there are no leases. With `off`, reads contact a quorum. A client"
                             + " gets a lease for its near-cache entries from the member that it is connected to; with"
                             + " `off` on either side, it sends each linearizable read to a member.")
-            .harm(
+            .withTradeOffs(
                     "The lease expires during a GC pause, and reads contact a quorum until it is renewed.",
                     "When a member or a client crashes, writes stall for this long.")
             .onlyFor(NETWORKED);
@@ -379,7 +379,7 @@ final class SettingTable {
                             + " members support it. With `auto`, a new store starts at the newest level, and an"
                             + " existing one keeps its level until `concord upgrade finalize`. The level never"
                             + " decreases.")
-            .harm(
+            .withTradeOffs(
                     "Newer features are off; at level 1 a slow load can store a stale value.",
                     "Members cannot be rolled back to a release that lacks the level.")
             .onlyFor(STORES);
@@ -404,7 +404,7 @@ final class SettingTable {
                             + " compacted. Whichever of the three snapshot limits is reached first triggers the"
                             + " snapshot. A limit left at its default triggers only when the last snapshot and the log"
                             + " together are twice as large as a new snapshot.")
-            .harm(
+            .withTradeOffs(
                     "The node spends its time writing snapshots, each of which holds all entries.",
                     "The log grows, and a restart takes longer to replay it.")
             .onlyFor(STORES);
@@ -416,7 +416,7 @@ final class SettingTable {
                     "The log growth after which a snapshot is taken. The log must also have grown by at"
                             + " least the size of the last snapshot. If left at its default, it is deferred as"
                             + " `snapshot.entries` is.")
-            .harm(
+            .withTradeOffs(
                     "As for `snapshot.entries`.",
                     "The log fills the disk, or memory if the temporary directory is a tmpfs.")
             .onlyFor(STORES);
@@ -427,7 +427,7 @@ final class SettingTable {
                     SnapshotTriggers.DEFAULT.interval(),
                     "The time after which a snapshot is taken if anything was written since the last one."
                             + " If left at its default, it is deferred as `snapshot.entries` is.")
-            .harm(
+            .withTradeOffs(
                     "As for `snapshot.entries`.",
                     "A node with few writes replays a longer log when it restarts.")
             .onlyFor(STORES);
@@ -439,7 +439,7 @@ final class SettingTable {
                     "The maximum size of a serialized key. A larger key is rejected before anything is"
                             + " written. At most half of `limits.log-entry`. Each node checks its own writes, as for"
                             + " `limits.value`.")
-            .harm(
+            .withTradeOffs(
                     "Operations with legitimate keys fail.",
                     "A faulty caller can fill the heap and the log with large keys.");
 
@@ -450,7 +450,7 @@ final class SettingTable {
                     "The maximum size of a stored value. A larger value is rejected before anything is"
                             + " written. Each node checks its own writes: a server checks those of its HTTP API, but"
                             + " not those of its clients. Use the same on all nodes.")
-            .harm(
+            .withTradeOffs(
                     "Operations with legitimate values fail.",
                     "One huge value delays all operations behind it and takes several times its size in"
                             + " memory.");
@@ -463,7 +463,7 @@ final class SettingTable {
                             + " entries of bounded caches are evicted; at the budget, writes that add data are"
                             + " refused. The lowest budget of all members applies. `auto` is 65% of the heap on a"
                             + " member and 20% on a client, shared by the stores of a JVM.")
-            .harm(
+            .withTradeOffs(
                     "Entries are evicted before they are used again, or writes are refused.",
                     "The JVM spends its time in GC or runs out of memory, sooner if it also runs an application.");
 
@@ -473,7 +473,7 @@ final class SettingTable {
                     (long) SizeLimits.DEFAULT.logEntryBytes(),
                     "The maximum size of an entry of the replicated log. Larger writes are split into"
                             + " chunks. The transport limits it to less than 4MB.")
-            .harm(
+            .withTradeOffs(
                     "Large values and bulk operations take many log entries.",
                     "One log entry delays the small ones behind it for longer.");
 
@@ -484,7 +484,7 @@ final class SettingTable {
                     "Classes that are allowed in keys and values in addition to those that"
                             + " `serialization.filter` admits. The declared types of their fields are allowed too. A"
                             + " later source replaces the whole list.")
-            .harm(
+            .withTradeOffs(
                     "Operations with unlisted classes fail; the message names the classes.",
                     "A class that runs code during deserialization lets anyone who can write entries attack"
                             + " the readers; `**` disables the protection.")
@@ -518,7 +518,7 @@ final class SettingTable {
                             + " no other code, and common library collections; for a single node, see"
                             + " `serialization.single-node`. `off`: every class. `warn`: every class, with one warning"
                             + " for each that `default` would reject.")
-            .harm(
+            .withTradeOffs(
                     "`strict` rejects the application's own classes until they are declared or allowed.",
                     "With `off` or `warn`, anyone who can write entries can run code in every JVM that"
                             + " reads them.")
@@ -541,7 +541,7 @@ final class SettingTable {
                             + " collection counts as one level, so a many-to-many graph needs up to three per entity."
                             + " Use the same on all nodes; release 0.2.0 reads up to 90. Hibernate regions always use"
                             + " the default.")
-            .harm(
+            .withTradeOffs(
                     "Deep graphs are rejected.",
                     "Each level takes up to 1.5 KB of thread stack, so raise `-Xss` when you exceed the"
                             + " default.")
@@ -553,7 +553,7 @@ final class SettingTable {
                             .orWord(CacheSettings.UNLIMITED_WORD, CacheSettings.UNLIMITED),
                     10_000L,
                     "The maximum number of entries in the cache. Beyond it, entries are evicted.")
-            .harm("Entries are evicted before they are used again.", "The heap fills up; `unlimited` has no bound.");
+            .withTradeOffs("Entries are evicted before they are used again.", "The heap fills up; `unlimited` has no bound.");
 
     static final Setting<Long> MAX_BYTES = Setting.of(
                     "max-bytes",
@@ -561,7 +561,7 @@ final class SettingTable {
                     64 * MB,
                     "The maximum total size of the cache's stored keys and values. Beyond it, entries are"
                             + " evicted.")
-            .harm("As for `max-entries`.", "As for `max-entries`.");
+            .withTradeOffs("As for `max-entries`.", "As for `max-entries`.");
 
     static final Setting<Duration> TIME_TO_LIVE = Setting.of(
                     "time-to-live",
@@ -570,7 +570,7 @@ final class SettingTable {
                     CacheLayer.NO_TIME_TO_LIVE,
                     "The TTL of an entry after its creation or last update. Applies only if the cache's"
                             + " JCache configuration leaves the expiry policy at eternal.")
-            .harm(
+            .withTradeOffs(
                     "Entries expire before they are used again.",
                     "Readers see stale data for longer.");
 
@@ -582,7 +582,7 @@ final class SettingTable {
                     "The entry age after which a hit triggers a background reload on one node. The hit"
                             + " still returns immediately. Applies to read-through caches and to `get(key, loader)` on"
                             + " this node.")
-            .harm(
+            .withTradeOffs(
                     "The data source is read often.",
                     "Entries expire before they are refreshed, and a caller waits for the load.")
             .onlyFor(APPLICATIONS);
@@ -610,7 +610,7 @@ final class SettingTable {
                     "The consistency of reads in a cluster. `linearizable`: the latest acknowledged value."
                             + " `session`: read-your-writes and monotonic reads within this JVM. `eventual`: whatever"
                             + " the nearest replica has.")
-            .harm(
+            .withTradeOffs(
                     "`session` and `eventual` may return stale values; on a partitioned member, for as long"
                             + " as the partition lasts.",
                     "`linearizable` costs a round trip without a read lease, and fails without a quorum.")
@@ -632,7 +632,7 @@ final class SettingTable {
                     ValueType.count("number of entries", 1, 1_000_000_000L),
                     10_000L,
                     "The maximum number of near-cache entries.")
-            .harm(
+            .withTradeOffs(
                     "Hits deserialize their value, and on a client cost a round trip.",
                     "The near cache takes heap in addition to the entries.")
             .onlyFor(APPLICATIONS);
@@ -644,7 +644,7 @@ final class SettingTable {
                     "The staleness bound for `session` and `eventual` reads on a client. A near-cache entry"
                             + " that was overwritten longer ago is never served, even if the connection that delivers"
                             + " invalidations fails. Invalidations usually arrive within milliseconds.")
-            .harm(
+            .withTradeOffs(
                     "A short stall of the connection sends every read to a member.",
                     "A partitioned client serves stale values for longer.")
             .onlyFor(Set.of(NodeRole.CLIENT));
@@ -676,7 +676,7 @@ final class SettingTable {
                     ValueType.size(64, 128 * MB),
                     KB,
                     "The serialized size from which values are compressed.")
-            .harm(
+            .withTradeOffs(
                     "Compressing small values costs CPU and saves little.",
                     "Large values stay uncompressed.")
             .onlyFor(APPLICATIONS);

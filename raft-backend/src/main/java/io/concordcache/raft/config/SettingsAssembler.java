@@ -5,7 +5,7 @@ import io.concordcache.raft.log.Log;
 import io.concordcache.raft.settings.ClientSettings;
 import io.concordcache.raft.settings.ClusterSettings;
 import io.concordcache.raft.settings.Durability;
-import io.concordcache.raft.settings.LostMajority;
+import io.concordcache.raft.settings.LostMajorityPolicy;
 import io.concordcache.raft.settings.MemberSettings;
 import io.concordcache.raft.settings.SizeLimits;
 import io.concordcache.raft.settings.SnapshotTriggers;
@@ -13,7 +13,7 @@ import io.concordcache.raft.settings.StoreSettings;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.StartException;
 import io.concordcache.raft.tls.Secret;
-import io.concordcache.raft.tls.Security;
+import io.concordcache.raft.tls.SecuritySettings;
 import io.concordcache.raft.tls.TextFile;
 import io.concordcache.raft.tls.TlsSettings;
 import java.net.InetSocketAddress;
@@ -90,7 +90,7 @@ final class SettingsAssembler {
                 LOG.warn(
                         "{} = {} ({}) contains a no-break space, which is part of the value",
                         setting.key(),
-                        Text.quote(shown),
+                        MessageText.quote(shown),
                         raw.origin());
             }
         }
@@ -135,7 +135,7 @@ final class SettingsAssembler {
     }
 
     private @Nullable Secret token(@Nullable TlsSettings tls) {
-        refuseVisible(SettingTable.TOKEN, SettingTable.TOKEN_FILE);
+        rejectExposedSecret(SettingTable.TOKEN, SettingTable.TOKEN_FILE);
         String text = value(SettingTable.TOKEN);
         Path file = value(SettingTable.TOKEN_FILE);
         refuse(
@@ -159,7 +159,7 @@ final class SettingsAssembler {
         }
     }
 
-    private void refuseVisible(Setting<String> secret, Setting<Path> file) {
+    private void rejectExposedSecret(Setting<String> secret, Setting<Path> file) {
         RawValue given = byKey.get(secret.key());
         refuse(
                 given != null
@@ -172,7 +172,7 @@ final class SettingsAssembler {
     }
 
     private @Nullable TlsSettings tls() {
-        refuseVisible(SettingTable.TLS_KEYSTORE_PASSWORD, SettingTable.TLS_KEYSTORE_PASSWORD_FILE);
+        rejectExposedSecret(SettingTable.TLS_KEYSTORE_PASSWORD, SettingTable.TLS_KEYSTORE_PASSWORD_FILE);
         if (!required(SettingTable.TLS)) {
             for (Setting<?> setting : ONLY_WITH_TLS) {
                 refuse(
@@ -234,7 +234,7 @@ final class SettingsAssembler {
                 members != null ? SettingTable.MEMBERS : SettingTable.MEMBERS_DNS);
         if (file != null) {
             try {
-                members = MembersList.read(file);
+                members = MembersFileReader.read(file);
             } catch (IllegalArgumentException e) {
                 refuse(e.getMessage(), SettingTable.MEMBERS_FILE);
             }
@@ -246,15 +246,15 @@ final class SettingsAssembler {
                                 + " choose " + (maxVoters - 1) + " or " + (maxVoters + 1)
                         : null,
                 SettingTable.MEMBERS_VOTERS);
-        LostMajority lostMajority = required(SettingTable.LOST_MAJORITY);
+        LostMajorityPolicy lostMajority = required(SettingTable.LOST_MAJORITY);
         refuse(
-                lostMajority == LostMajority.START_EMPTY && maxVoters != ClusterSettings.ALL
+                lostMajority == LostMajorityPolicy.START_EMPTY && maxVoters != ClusterSettings.ALL
                         ? "lost-majority is start-empty, but with dynamic membership (members.voters) a lost majority cannot be detected; remove one of the two settings"
                         : null,
                 SettingTable.LOST_MAJORITY,
                 SettingTable.MEMBERS_VOTERS);
         refuse(
-                lostMajority == LostMajority.START_EMPTY && required(SettingTable.JOIN)
+                lostMajority == LostMajorityPolicy.START_EMPTY && required(SettingTable.JOIN)
                         ? "lost-majority is start-empty, but join is true: members that an operator adds are not in the initial member list; remove one of the two settings"
                         : null,
                 SettingTable.LOST_MAJORITY,
@@ -267,25 +267,25 @@ final class SettingsAssembler {
             return null;
         }
         try {
-            Topology topology =
-                    new Topology(Dns.ofThisMachine(), ClusterSettings.memberOf(value(SettingTable.DIRECTORY)));
+            MemberResolver topology =
+                    new MemberResolver(Dns.system(), ClusterSettings.memberOf(value(SettingTable.DIRECTORY)));
             int voters = Math.toIntExact(required(SettingTable.MEMBERS_VOTERS));
             long count = required(SettingTable.MEMBERS_COUNT);
             boolean isDynamic = voters != ClusterSettings.ALL;
             List<Member> all = members != null
                     ? members
                     : isDynamic
-                            ? topology.lookUpAll(Objects.requireNonNull(dns), count)
+                            ? topology.lookUpDynamic(Objects.requireNonNull(dns), count)
                             : topology.lookUp(Objects.requireNonNull(dns), count);
             String named = value(SettingTable.MEMBER);
-            Member unlisted = isDynamic && named != null ? Topology.unlisted(all, named) : null;
+            Member unlisted = isDynamic && named != null ? MemberResolver.unlisted(all, named) : null;
             // Members that DNS does not list may still have disks, so a short list must not bootstrap a durable
             // cluster.
             boolean mayMissDisks =
                     isDynamic && members == null && all.size() < count && value(SettingTable.DIRECTORY) != null;
             boolean isLate = unlisted != null || mayMissDisks;
             return new ClusterSettings(
-                    unlisted == null ? Topology.self(all, named) : unlisted,
+                    unlisted == null ? MemberResolver.self(all, named) : unlisted,
                     unlisted == null
                             ? all
                             : Stream.concat(all.stream(), Stream.of(unlisted)).toList(),
@@ -294,12 +294,12 @@ final class SettingsAssembler {
                     required(SettingTable.MEMBERS_AWAY),
                     lostMajority);
         } catch (IllegalArgumentException e) {
-            refuse(e.getMessage(), namesMembers(), SettingTable.MEMBER);
+            refuse(e.getMessage(), memberListSetting(), SettingTable.MEMBER);
             throw e;
         }
     }
 
-    private Setting<?> namesMembers() {
+    private Setting<?> memberListSetting() {
         return value(SettingTable.MEMBERS_DNS) != null
                 ? SettingTable.MEMBERS_DNS
                 : value(SettingTable.MEMBERS_FILE) != null ? SettingTable.MEMBERS_FILE : SettingTable.MEMBERS;
@@ -336,7 +336,7 @@ final class SettingsAssembler {
                         : null,
                 SettingTable.ACCESS_FILE,
                 SettingTable.TLS);
-        Security.Limits limits = new Security.Limits(
+        SecuritySettings.Limits limits = new SecuritySettings.Limits(
                 Math.toIntExact(required(SettingTable.CONNECTION_LIMIT)),
                 Math.toIntExact(required(SettingTable.ADDRESS_LIMIT)),
                 Math.toIntExact(required(SettingTable.CACHE_LIMIT)));
@@ -349,7 +349,7 @@ final class SettingsAssembler {
                 cluster,
                 required(SettingTable.READ_LEASE),
                 required(SettingTable.LINK_COMPRESSION),
-                new Security(tls, required(SettingTable.PLAINTEXT).equals("allowed"), access, limits),
+                new SecuritySettings(tls, required(SettingTable.PLAINTEXT).equals("allowed"), access, limits),
                 required(SettingTable.OPERATION_TIMEOUT),
                 new SnapshotTriggers(
                         required(SettingTable.SNAPSHOT_ENTRIES),
@@ -377,7 +377,7 @@ final class SettingsAssembler {
             return directory == null
                     ? null
                     : "durability is " + word + ", which keeps nothing on disk, but directory is "
-                            + Text.quote(directory.toString())
+                            + MessageText.quote(directory.toString())
                             + "; choose durability disk or fsync to keep the entries there, or remove directory";
         }
         return directory != null

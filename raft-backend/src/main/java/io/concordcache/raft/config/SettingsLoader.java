@@ -95,7 +95,7 @@ public final class SettingsLoader {
      *     the file cannot be read
      */
     public ConcordSettings load(@Nullable URI uri, ClassLoader loader, @Nullable Properties properties) {
-        ConcordUri target = ConcordUri.parse(ManagerUri.given(uri == null ? DEFAULT_URI : uri));
+        ConcordUri target = ConcordUri.parse(ManagerUri.decode(uri == null ? DEFAULT_URI : uri));
         List<RawValue> all = new ArrayList<>();
         switch (target.kind()) {
             case LOCAL -> {}
@@ -134,11 +134,11 @@ public final class SettingsLoader {
         Set<String> known = new TreeSet<>(keysByVariable().keySet());
         new TreeMap<>(environment).forEach((name, text) -> {
             if (isSettingVariable(name, text) && !known.contains(name)) {
-                SpellingSuggester.to(name, known)
+                SpellingSuggester.suggest(name, known)
                         .ifPresent(nearest -> LOG.warn(
                                 "the environment variable {} is not a setting and is ignored; did you mean {}?",
-                                Text.shorten(name),
-                                Text.quote(nearest)));
+                                MessageText.shorten(name),
+                                MessageText.quote(nearest)));
             }
         });
     }
@@ -157,7 +157,7 @@ public final class SettingsLoader {
     }
 
     /** Returns a loader that sees only the variables and system properties of these settings. */
-    SettingsLoader of(Collection<Setting<?>> some) {
+    SettingsLoader restrictedTo(Collection<Setting<?>> some) {
         Map<String, String> variables = new TreeMap<>(environment);
         variables
                 .keySet()
@@ -177,11 +177,11 @@ public final class SettingsLoader {
     }
 
     private static ConfigurationException unknown(String written, Origin origin, Collection<String> known) {
-        String help = SpellingSuggester.to(written, known)
-                .map(nearest -> "did you mean " + Text.quote(nearest) + "?")
+        String help = SpellingSuggester.suggest(written, known)
+                .map(nearest -> "did you mean " + MessageText.quote(nearest) + "?")
                 .orElseGet(
-                        () -> "the known settings are " + known.stream().map(Text::shorten).collect(Collectors.joining(", ")));
-        return new ConfigurationException("unknown setting " + Text.quote(written) + " (" + origin + "); " + help);
+                        () -> "the known settings are " + known.stream().map(MessageText::shorten).collect(Collectors.joining(", ")));
+        return new ConfigurationException("unknown setting " + MessageText.quote(written) + " (" + origin + "); " + help);
     }
 
     /** Returns the keys that this one may be a misspelling of: those of the cache that it names, or else all. */
@@ -204,7 +204,7 @@ public final class SettingsLoader {
                 CacheNames.check(SettingTable.cacheIn(value.key()));
             } catch (IllegalArgumentException e) {
                 throw new ConfigurationException(
-                        Text.quote(value.key()) + " (" + value.origin() + "): " + e.getMessage(), e);
+                        MessageText.quote(value.key()) + " (" + value.origin() + "): " + e.getMessage(), e);
             }
         }
         setting.parse(value);
@@ -235,20 +235,20 @@ public final class SettingsLoader {
     private static boolean isSettingVariable(String name, String text) {
         return name.startsWith(SettingTable.ENVIRONMENT_PREFIX)
                 && !OTHER_VARIABLES.contains(name)
-                && !isOfKubernetes(name, text);
+                && !isKubernetesVariable(name, text);
     }
 
     private static ConfigurationException unknownVariable(String name, Origin origin, Collection<String> known) {
         if (name.startsWith(Setting.variable(SettingTable.CACHES))
                 && !name.startsWith(Setting.variable(SettingTable.CACHES + SettingTable.DEFAULT_CACHE))) {
-            return new ConfigurationException("unknown setting " + Text.quote(name) + " (" + origin
+            return new ConfigurationException("unknown setting " + MessageText.quote(name) + " (" + origin
                     + "); a variable cannot name a cache, only CONCORD_CACHES_DEFAULT_… exist: configure individual caches in"
                     + " the file, the URI, system properties or properties");
         }
         return unknown(name, origin, known);
     }
 
-    private static boolean isOfKubernetes(String name, String text) {
+    private static boolean isKubernetesVariable(String name, String text) {
         return SERVICE_VARIABLE.matcher(name).matches()
                 || (SERVICE_PORT_VARIABLE.matcher(name).matches()
                         && SERVICE_PORT_VALUE.matcher(text).matches());
@@ -266,14 +266,14 @@ public final class SettingsLoader {
 
     private static List<RawValue> fromProperties(Properties properties) {
         properties.forEach((name, value) -> {
-            if (name instanceof String text && isOwn(text) && !(value instanceof String)) {
-                throw new ConfigurationException("the properties contain " + Text.quote(text)
+            if (name instanceof String text && isSettingProperty(text) && !(value instanceof String)) {
+                throw new ConfigurationException("the properties contain " + MessageText.quote(text)
                         + ", whose value is not a String; pass it as a String");
             }
         });
         Map<String, RawValue> values = new LinkedHashMap<>();
         for (String name : new TreeSet<>(properties.stringPropertyNames())) {
-            if (!isOwn(name)) {
+            if (!isSettingProperty(name)) {
                 continue;
             }
             String text = Objects.requireNonNull(properties.getProperty(name));
@@ -288,7 +288,7 @@ public final class SettingsLoader {
     }
 
     /** Returns whether a property name is a setting or a likely misspelling of one. */
-    private static boolean isOwn(String name) {
+    private static boolean isSettingProperty(String name) {
         return name.startsWith(SettingTable.PROPERTY_PREFIX)
                 || SettingTable.find(name) != null
                 || candidates(name).stream()

@@ -17,7 +17,7 @@ final class SpellingSuggester {
      * word that contains the given one ({@code timeout} suggests {@code operation-timeout}), has the same last segment,
      * or is contained in it.
      */
-    static Optional<String> to(String word, Collection<String> known) {
+    static Optional<String> suggest(String word, Collection<String> known) {
         if (word.length() > LONGEST_WORD) {
             return Optional.empty();
         }

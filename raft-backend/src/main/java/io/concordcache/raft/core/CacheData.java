@@ -14,9 +14,9 @@ import org.jspecify.annotations.Nullable;
  * <p>While a {@link StateView} is open, the writer passes replaced entries to it.
  */
 final class CacheData {
-    private record Due(long deadline, Bytes key) implements Comparable<Due> {
+    private record ExpiryKey(long deadline, Bytes key) implements Comparable<ExpiryKey> {
         @Override
-        public int compareTo(Due other) {
+        public int compareTo(ExpiryKey other) {
             int order = Long.compare(deadline, other.deadline);
             return order != 0 ? order : key.compareTo(other.key);
         }
@@ -30,10 +30,10 @@ final class CacheData {
         ExpiryRule expiryRule();
 
         /** Reports an entry's expiry time. */
-        void deadline(long millis);
+        void scheduleExpiry(long millis);
 
         /** Records the last write of a key that has no entry to carry the timestamp. */
-        void absent(Bytes key, long written);
+        void recordAbsentWrite(Bytes key, long written);
 
         /** Returns whether a key without an entry has certainly not been written after this timestamp. */
         boolean isUnwrittenSince(Bytes key, long stamp);
@@ -49,7 +49,7 @@ final class CacheData {
     /**
      * Expiry index. The value is the key instance in {@link #entries}, so that an update does not retain a second one.
      */
-    private final TreeMap<Due, Bytes> due = new TreeMap<>();
+    private final TreeMap<ExpiryKey, Bytes> due = new TreeMap<>();
 
     private final SortedMap<Bytes, Lock> locks = new TreeMap<>();
 
@@ -104,7 +104,7 @@ final class CacheData {
         if (isLockedAgainst(write, stamp)) {
             return new Outcome(Outcome.Status.LOCKED, 0, null, 0);
         }
-        Entry before = live(key, stamp, changes);
+        Entry before = unexpiredEntry(key, stamp, changes);
         long beforeVersion = before == null ? 0 : before.version();
         Bytes returned = before == null || write.returning() == Command.Returning.NOTHING ? null : before.value();
         if (!write.when().holds(before) || isStale(key, write.when())) {
@@ -117,12 +117,12 @@ final class CacheData {
         Entry after = write.then().applyTo(before, owner.expiryRule(), stamp);
         if (before != null || after != null) {
             set(key, before, after);
-            tell(write.then(), key, before, after, stamp, changes);
+            recordChange(write.then(), key, before, after, stamp, changes);
         }
         if (after == null) {
             // Eviction and touch are not writes, so they do not make a concurrent load stale.
             boolean isWrite = write.then() instanceof Mutation.Put || write.then() instanceof Mutation.Remove;
-            owner.absent(key, isWrite ? stamp : beforeVersion);
+            owner.recordAbsentWrite(key, isWrite ? stamp : beforeVersion);
         }
         return new Outcome(Outcome.Status.HELD, beforeVersion, returned, after == null ? 0 : after.version());
     }
@@ -139,14 +139,14 @@ final class CacheData {
 
     Outcome fenceLoads(List<Bytes> keys, long stamp) {
         if (keys.isEmpty()) {
-            guard().clear(stamp);
+            validator().clear(stamp);
         }
-        keys.forEach(key -> owner.absent(key, stamp));
+        keys.forEach(key -> owner.recordAbsentWrite(key, stamp));
         return new Outcome(Outcome.Status.HELD, 0, null, stamp);
     }
 
     /** Records the change. A put that expires immediately yields an update followed by an expiration. */
-    private void tell(
+    private void recordChange(
             Mutation then, Bytes key, @Nullable Entry before, @Nullable Entry after, long stamp, List<Change> changes) {
         if (after == null && then instanceof Mutation.Put put) {
             Entry ended = Entry.of(put.value(), stamp, Stamp.millis(stamp));
@@ -158,7 +158,7 @@ final class CacheData {
     }
 
     /** Returns the unexpired entry, or null. An expired entry is removed first, as a separate change. */
-    private @Nullable Entry live(Bytes key, long stamp, List<Change> changes) {
+    private @Nullable Entry unexpiredEntry(Bytes key, long stamp, List<Change> changes) {
         Entry entry = entries.get(key);
         if (entry == null || !entry.isExpiredAt(Stamp.millis(stamp))) {
             return entry;
@@ -169,7 +169,7 @@ final class CacheData {
 
     private void expire(Bytes key, Entry entry, long stamp, List<Change> changes) {
         set(key, entry, null);
-        owner.absent(key, entry.version());
+        owner.recordAbsentWrite(key, entry.version());
         changes.add(new Change(Change.Kind.EXPIRED, info.id(), key, entry, null, stamp));
     }
 
@@ -204,7 +204,7 @@ final class CacheData {
         if (before != null) {
             footprint.removed(key, before);
             if (before.expiresAtMillis() != Expiry.NEVER) {
-                stored = Objects.requireNonNullElse(due.remove(new Due(before.expiresAtMillis(), key)), key);
+                stored = Objects.requireNonNullElse(due.remove(new ExpiryKey(before.expiresAtMillis(), key)), key);
             }
         }
         revisions.changing(key, entries.size());
@@ -213,8 +213,8 @@ final class CacheData {
         } else {
             footprint.added(key, after);
             if (after.expiresAtMillis() != Expiry.NEVER) {
-                due.put(new Due(after.expiresAtMillis(), stored), stored);
-                owner.deadline(after.expiresAtMillis());
+                due.put(new ExpiryKey(after.expiresAtMillis(), stored), stored);
+                owner.scheduleExpiry(after.expiresAtMillis());
             }
             entries.put(key, after);
         }
@@ -248,14 +248,14 @@ final class CacheData {
         long deadline = Expiry.after(ttlMillis).deadline(now, Expiry.NEVER);
         locks.put(key, new Lock(stamp, deadline));
         firstLockDeadline = Math.min(firstLockDeadline, deadline);
-        Entry entry = live(key, stamp, changes);
+        Entry entry = unexpiredEntry(key, stamp, changes);
         return entry == null
                 ? new Outcome(Outcome.Status.HELD, 0, null, stamp)
                 : new Outcome(Outcome.Status.HELD, entry.version(), entry.value(), stamp);
     }
 
     /** Returns the validator, creating it lazily. Loads that started before the cache was created are stale. */
-    PutFromLoadValidator guard() {
+    PutFromLoadValidator validator() {
         if (guard == null) {
             guard = new PutFromLoadValidator(info.id(), total);
         }
@@ -263,18 +263,18 @@ final class CacheData {
     }
 
     @Nullable
-    PutFromLoadValidator guardIfAny() {
+    PutFromLoadValidator validatorOrNull() {
         return guard;
     }
 
     /** Takes over the validator of the cache that this one replaces. */
-    CacheData guardedBy(PutFromLoadValidator from) {
+    CacheData withValidator(PutFromLoadValidator from) {
         guard = from;
         return this;
     }
 
     private void remove(Bytes key, long stamp, List<Change> changes) {
-        Entry before = live(key, stamp, changes);
+        Entry before = unexpiredEntry(key, stamp, changes);
         if (before != null) {
             set(key, before, null);
             changes.add(new Change(Change.Kind.REMOVED, info.id(), key, before, null, stamp));
@@ -282,24 +282,24 @@ final class CacheData {
     }
 
     private void fill(Bytes key, Bytes value, long stamp, List<Change> changes) {
-        Entry before = live(key, stamp, changes);
+        Entry before = unexpiredEntry(key, stamp, changes);
         Mutation put = new Mutation.Put(value, Expiry.BY_RULE);
         Entry after = put.applyTo(before, owner.expiryRule(), stamp);
         if (before != null || after != null) {
             set(key, before, after);
-            tell(put, key, before, after, stamp, changes);
+            recordChange(put, key, before, after, stamp, changes);
         }
     }
 
     void softLock(Bytes key, long stamp, List<Change> changes) {
-        guard().hold(key);
+        validator().hold(key);
         remove(key, stamp, changes);
     }
 
     /** Releases one soft lock on the key; {@code value} is null if the holder has no value or does not know it. */
     void softUnlock(Bytes key, @Nullable Bytes value, long stamp, List<Change> changes) {
-        boolean sure = guard().isHeldAlone(key) && guard().isNewer(key, stamp);
-        guard().release(key, stamp);
+        boolean sure = validator().isHeldAlone(key) && validator().isNewer(key, stamp);
+        validator().release(key, stamp);
         if (sure && value != null) {
             fill(key, value, stamp, changes);
         }
@@ -307,19 +307,19 @@ final class CacheData {
 
     /** Stores an empty value unless the key is soft-locked, so that its version is the time of the last change. */
     void mark(Bytes key, long stamp, List<Change> changes) {
-        if (!guard().isHeld(key) && guard().isNewer(key, stamp + 1)) {
+        if (!validator().isHeld(key) && validator().isNewer(key, stamp + 1)) {
             fill(key, Bytes.EMPTY, stamp, changes);
         }
     }
 
     Outcome putFromLoad(Bytes key, long began, Bytes value, long stamp, List<Change> changes) {
-        if (guard().isHeld(key)) {
+        if (validator().isHeld(key)) {
             return new Outcome(Outcome.Status.LOCKED, 0, null, stamp);
         }
-        if (!guard().isNewer(key, began)) {
+        if (!validator().isNewer(key, began)) {
             return new Outcome(Outcome.Status.FAILED, 0, null, stamp);
         }
-        Entry before = live(key, stamp, changes);
+        Entry before = unexpiredEntry(key, stamp, changes);
         ExpiryRule rule = owner.expiryRule();
         boolean hasNewTtl = !rule.equals(ExpiryRule.ETERNAL)
                 && !rule.equals(info.definition().expiry());
@@ -333,8 +333,8 @@ final class CacheData {
     }
 
     Outcome invalidate(Bytes key, long stamp, List<Change> changes) {
-        guard().contend(key);
-        guard().write(key, stamp);
+        validator().contend(key);
+        validator().write(key, stamp);
         remove(key, stamp, changes);
         return new Outcome(Outcome.Status.HELD, 0, null, stamp);
     }
@@ -349,7 +349,7 @@ final class CacheData {
     }
 
     /** Starts passing replaced and removed entries to a view. */
-    void keepAside(RetainedEntries kept) {
+    void startRetaining(RetainedEntries kept) {
         retained = kept;
     }
 
@@ -361,7 +361,7 @@ final class CacheData {
         }
     }
 
-    void keepNoMore() {
+    void stopRetaining() {
         retained = null;
     }
 }

@@ -49,7 +49,7 @@ public final class CacheMachine {
         List<Change> changes = new ArrayList<>();
         tick(entry.leaderMillis(), changes);
         long now = Stamp.millis(state.lastStamp());
-        forgetIdle(now);
+        expireIdleSessions(now);
 
         if (entry.client().equals(ClientId.NONE)) {
             return new Applied(Applied.Result.APPLIED, run(entry, changes), changes);
@@ -66,7 +66,7 @@ public final class CacheMachine {
             return new Applied(Applied.Result.REPEATED, known, changes);
         }
         long sessionBytes = session.heapBytes();
-        session.used(entry.acknowledged(), now);
+        session.touch(entry.acknowledged(), now);
         List<List<Outcome>> outcomes = run(entry, changes);
         session.remember(entry.sequence(), outcomes);
         state.footprint().add(Footprint.Counter.SESSIONS, session.heapBytes() - sessionBytes);
@@ -89,7 +89,7 @@ public final class CacheMachine {
         state.expireDue(stamp, EXPIRED_PER_LOG_ENTRY, changes);
     }
 
-    private void forgetIdle(long now) {
+    private void expireIdleSessions(long now) {
         Iterator<Session> oldestFirst = state.sessions().values().iterator();
         while (oldestFirst.hasNext()) {
             Session oldest = oldestFirst.next();
@@ -172,7 +172,7 @@ public final class CacheMachine {
         @Override
         public void transferPart(long id, int count, long deadlineMillis, Bytes content) {
             state.transfers()
-                    .computeIfAbsent(id, unknown -> new Transfer(count, deadlineMillis))
+                    .computeIfAbsent(id, unknown -> new ChunkedTransfer(count, deadlineMillis))
                     .add(content);
             state.dueBy(deadlineMillis);
         }
@@ -189,12 +189,12 @@ public final class CacheMachine {
 
         @Override
         public void guard(long cacheId, long floor) {
-            existing(cacheId).guardedBy(new PutFromLoadValidator(floor, state.footprint()));
+            existing(cacheId).withValidator(new PutFromLoadValidator(floor, state.footprint()));
         }
 
         @Override
         public void lastWrite(long cacheId, Bytes key, long stamp) {
-            existing(cacheId).guard().write(key, stamp);
+            existing(cacheId).validator().write(key, stamp);
         }
 
         @Override
@@ -209,7 +209,7 @@ public final class CacheMachine {
 
         @Override
         public void contended(long cacheId, Bytes key) {
-            existing(cacheId).guard().contend(key);
+            existing(cacheId).validator().contend(key);
         }
 
         @Override

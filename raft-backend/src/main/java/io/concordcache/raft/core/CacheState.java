@@ -47,7 +47,7 @@ public final class CacheState {
     private long nextDeadline = Expiry.NEVER;
 
     /** Incomplete chunked commands, by transfer id. */
-    private final SortedMap<Long, Transfer> transfers = new ConcurrentSkipListMap<>();
+    private final SortedMap<Long, ChunkedTransfer> transfers = new ConcurrentSkipListMap<>();
 
     /** In access order, so that idle sessions come first. */
     private final Map<ClientId, Session> sessions = new LinkedHashMap<>(16, 0.75f, true);
@@ -81,7 +81,7 @@ public final class CacheState {
      */
     public long guardBytes(long cacheId) {
         CacheData cache = data(cacheId);
-        PutFromLoadValidator guard = cache == null ? null : cache.guardIfAny();
+        PutFromLoadValidator guard = cache == null ? null : cache.validatorOrNull();
         return guard == null ? 0 : guard.heapBytes();
     }
 
@@ -267,11 +267,11 @@ public final class CacheState {
         if (nextDeadline > Stamp.millis(stamp)) {
             return;
         }
-        softLocks.endDue(Stamp.millis(stamp)).forEach(lock -> endUnreleased(lock, stamp));
+        softLocks.removeExpired(Stamp.millis(stamp)).forEach(lock -> expireSoftLock(lock, stamp));
         int left = limit;
         transfers.values().removeIf(transfer -> transfer.deadlineMillis() <= Stamp.millis(stamp));
         long next = softLocks.nextDeadline();
-        for (Transfer transfer : transfers.values()) {
+        for (ChunkedTransfer transfer : transfers.values()) {
             next = Math.min(next, transfer.deadlineMillis());
         }
         for (CacheData cache : all()) {
@@ -299,12 +299,12 @@ public final class CacheState {
                     }
 
                     @Override
-                    public void deadline(long millis) {
+                    public void scheduleExpiry(long millis) {
                         dueBy(millis);
                     }
 
                     @Override
-                    public void absent(Bytes key, long written) {
+                    public void recordAbsentWrite(Bytes key, long written) {
                         recordWrite(info.id(), key, written);
                     }
 
@@ -391,8 +391,8 @@ public final class CacheState {
         if (cache == null || data == null) {
             return Outcome.NO_CACHE;
         }
-        data.guard().clear(stamp);
-        CacheData empty = empty(data.info(), cache.revisions()).guardedBy(data.guard());
+        data.validator().clear(stamp);
+        CacheData empty = empty(data.info(), cache.revisions()).withValidator(data.validator());
         if (level >= FeatureLevel.GUARDED_LOADS) {
             empty.locks().putAll(data.locks()); // their holders may be writing to a database
         }
@@ -427,24 +427,24 @@ public final class CacheState {
         for (long cacheId : lock.caches()) {
             if (all.add(cacheId)) {
                 clear(cacheId, stamp, changes);
-                Objects.requireNonNull(data(cacheId)).guard().holdAll();
+                Objects.requireNonNull(data(cacheId)).validator().holdAll();
             }
         }
         long deadline = Expiry.after(lock.ttlMillis()).deadline(Stamp.millis(stamp), Expiry.NEVER);
-        holds(lock.id(), new SoftLocks.Lock(deadline, lock.ttlMillis(), List.copyOf(slots), List.copyOf(all)));
+        putSoftLock(lock.id(), new SoftLocks.Lock(deadline, lock.ttlMillis(), List.copyOf(slots), List.copyOf(all)));
         return new Outcome(Outcome.Status.HELD, 0, null, stamp);
     }
 
-    private void holds(LockId id, SoftLocks.Lock lock) {
+    private void putSoftLock(LockId id, SoftLocks.Lock lock) {
         softLocks.put(id, lock);
         dueBy(lock.deadlineMillis());
     }
 
     /** Restores a soft lock from a snapshot. */
     void restore(LockId id, SoftLocks.Lock lock) {
-        forEachSlot(lock, (cache, key) -> cache.guard().hold(key));
-        forEachCache(lock, cache -> cache.guard().holdAll());
-        holds(id, lock);
+        forEachSlot(lock, (cache, key) -> cache.validator().hold(key));
+        forEachCache(lock, cache -> cache.validator().holdAll());
+        putSoftLock(id, lock);
     }
 
     Outcome softUnlock(Command.SoftUnlock unlock, long stamp, List<Change> changes) {
@@ -461,7 +461,7 @@ public final class CacheState {
                 cache.softUnlock(slot.key(), fills.get(slot), stamp, changes);
             }
         }
-        forEachCache(lock, cache -> cache.guard().releaseAll(stamp));
+        forEachCache(lock, cache -> cache.validator().releaseAll(stamp));
         for (Slot mark : unlock.marks()) {
             CacheData cache = data(mark.cacheId());
             if (cache != null) {
@@ -472,10 +472,10 @@ public final class CacheState {
     }
 
     /** Expires a soft lock. Its owner may still commit, so loads are refused for another TTL. */
-    private void endUnreleased(SoftLocks.Lock lock, long stamp) {
+    private void expireSoftLock(SoftLocks.Lock lock, long stamp) {
         long until = Stamp.next(stamp, Expiry.after(lock.ttlMillis()).deadline(Stamp.millis(stamp), Expiry.NEVER));
-        forEachSlot(lock, (cache, key) -> cache.guard().release(key, until));
-        forEachCache(lock, cache -> cache.guard().releaseAll(until));
+        forEachSlot(lock, (cache, key) -> cache.validator().release(key, until));
+        forEachCache(lock, cache -> cache.validator().releaseAll(until));
     }
 
     private void forEachSlot(SoftLocks.Lock lock, BiConsumer<CacheData, Bytes> then) {
@@ -527,7 +527,7 @@ public final class CacheState {
         return new Outcome(Outcome.Status.HELD, 0, null, 0);
     }
 
-    SortedMap<Long, Transfer> transfers() {
+    SortedMap<Long, ChunkedTransfer> transfers() {
         return transfers;
     }
 
@@ -544,7 +544,7 @@ public final class CacheState {
         }
         // Read the clock first: a transfer that starts after this has a later timestamp as its id.
         boolean begun = last.transfer() < lastStamp;
-        Transfer transfer = transfers.get(last.transfer());
+        ChunkedTransfer transfer = transfers.get(last.transfer());
         if (transfer != null && transfer.isNext(last.index(), last.count())) {
             return transfer.completedWith(last.content(), reader);
         }
@@ -556,7 +556,7 @@ public final class CacheState {
 
     /** Returns the bytes received so far of this chunk's command, including this chunk. Thread-safe. */
     public long bytesWith(Command.Part part) {
-        Transfer before = part.index() == 0 ? null : transfers.get(part.transfer());
+        ChunkedTransfer before = part.index() == 0 ? null : transfers.get(part.transfer());
         return part.content().length() + (before == null ? 0 : before.bytes());
     }
 
@@ -564,7 +564,7 @@ public final class CacheState {
     public long transferBytes() {
         return transfers.isEmpty()
                 ? 0
-                : transfers.values().stream().mapToLong(Transfer::expectedBytes).sum();
+                : transfers.values().stream().mapToLong(ChunkedTransfer::expectedBytes).sum();
     }
 
     List<Outcome> receive(Command.Part part, long stamp, List<Change> changes) {
@@ -572,10 +572,10 @@ public final class CacheState {
         transfers.values().removeIf(transfer -> transfer.deadlineMillis() <= now);
         long id = part.index() == 0 ? stamp : part.transfer();
         if (part.index() == 0) {
-            transfers.put(id, new Transfer(part.count(), now + TRANSFER_MILLIS));
+            transfers.put(id, new ChunkedTransfer(part.count(), now + TRANSFER_MILLIS));
             dueBy(now + TRANSFER_MILLIS);
         }
-        Transfer transfer = transfers.get(id);
+        ChunkedTransfer transfer = transfers.get(id);
         if (transfer == null || !transfer.isNext(part.index(), part.count())) {
             return List.of(new Outcome(Outcome.Status.FAILED, 0, null, 0));
         }

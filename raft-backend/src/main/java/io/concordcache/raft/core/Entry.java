@@ -14,10 +14,10 @@ public sealed class Entry {
         this.version = version;
     }
 
-    private static final class Ending extends Entry {
+    private static final class Expiring extends Entry {
         private final long expiresAtMillis;
 
-        Ending(byte[] value, long version, long expiresAtMillis) {
+        Expiring(byte[] value, long version, long expiresAtMillis) {
             super(value, version);
             this.expiresAtMillis = expiresAtMillis;
         }
@@ -43,7 +43,7 @@ public sealed class Entry {
     private static Entry of(byte[] value, long version, long expiresAtMillis) {
         return expiresAtMillis == Expiry.NEVER
                 ? new Entry(value, version)
-                : new Ending(value, version, expiresAtMillis);
+                : new Expiring(value, version, expiresAtMillis);
     }
 
     public Bytes value() {

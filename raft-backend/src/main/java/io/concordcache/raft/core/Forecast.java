@@ -33,7 +33,7 @@ public final class Forecast {
                         entry.client(),
                         entry.sequence(),
                         entry.acknowledged(),
-                        known(entry.commands(), first))
+                        resolveVersions(entry.commands(), first))
                 : entry;
     }
 
@@ -51,14 +51,14 @@ public final class Forecast {
         return write.when() instanceof Condition.VersionIs is ? is.placesBefore() : 0;
     }
 
-    private static List<Command> known(List<Command> commands, long first) {
+    private static List<Command> resolveVersions(List<Command> commands, long first) {
         List<Command> known = new ArrayList<>(commands.size());
         for (Command command : commands) {
             int places = command instanceof Command.Write write ? placesBefore(write) : 0;
             boolean isThere = places > 0
                     && places <= known.size()
                     && known.subList(known.size() - places + 1, known.size()).stream()
-                            .allMatch(between -> leaves((Command.Write) command, between));
+                            .allMatch(between -> isUnaffectedBy((Command.Write) command, between));
             known.add(
                     isThere && command instanceof Command.Write write
                             ? write.when(new Condition.VersionIs(first + 1 + known.size() - places))
@@ -68,7 +68,7 @@ public final class Forecast {
     }
 
     /** Returns whether the other command certainly does not change this write's entry. */
-    private static boolean leaves(Command.Write write, Command other) {
+    private static boolean isUnaffectedBy(Command.Write write, Command other) {
         return other instanceof Command.Write of
                 ? of.cacheId() != write.cacheId() || !of.key().equals(write.key())
                 : other instanceof Command.LockKey

@@ -15,17 +15,17 @@ final class Revisions {
     private static final int KEYS_EACH = 4;
 
     /** Base and stripes only grow, so their sum is unchanged only while both are. */
-    private record Numbers(long base, AtomicLongArray stripes) {
+    private record Counters(long base, AtomicLongArray stripes) {
         int stripe(Bytes key) {
             return key.hashCode() & (stripes.length() - 1);
         }
     }
 
-    private volatile Numbers numbers = new Numbers(0, new AtomicLongArray(SMALLEST));
+    private volatile Counters numbers = new Counters(0, new AtomicLongArray(SMALLEST));
 
     /** Returns the revision of a key; odd while it is being changed. */
     long of(Bytes key) {
-        Numbers now = numbers;
+        Counters now = numbers;
         return now.base + now.stripes.getAcquire(now.stripe(key));
     }
 
@@ -43,22 +43,22 @@ final class Revisions {
     }
 
     private void add(Bytes key) {
-        Numbers now = numbers;
+        Counters now = numbers;
         int stripe = now.stripe(key);
         now.stripes.setRelease(stripe, now.stripes.getPlain(stripe) + 1);
     }
 
     private void grow() {
-        Numbers now = numbers;
+        Counters now = numbers;
         long highest = 0;
         for (int i = 0; i < now.stripes.length(); i++) {
             highest = Math.max(highest, now.stripes.getPlain(i));
         }
-        numbers = new Numbers(now.base + highest + 2, new AtomicLongArray(2 * now.stripes.length()));
+        numbers = new Counters(now.base + highest + 2, new AtomicLongArray(2 * now.stripes.length()));
     }
 
     /** Called before and after all keys change. */
     void changeAll() {
-        numbers = new Numbers(numbers.base + 1, numbers.stripes);
+        numbers = new Counters(numbers.base + 1, numbers.stripes);
     }
 }

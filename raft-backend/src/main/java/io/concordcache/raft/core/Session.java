@@ -41,7 +41,7 @@ final class Session {
         return outcomes.get(sequence);
     }
 
-    void used(long acknowledgedNow, long millis) {
+    void touch(long acknowledgedNow, long millis) {
         if (acknowledgedNow > acknowledged) {
             acknowledged = acknowledgedNow;
             while (!outcomes.isEmpty() && outcomes.firstKey() <= acknowledgedNow) {

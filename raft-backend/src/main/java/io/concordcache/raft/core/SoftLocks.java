@@ -28,18 +28,18 @@ final class SoftLocks {
         }
     }
 
-    private record Due(long deadlineMillis, LockId id) implements Comparable<Due> {
-        private static final Comparator<Due> ORDER =
-                Comparator.comparingLong(Due::deadlineMillis).thenComparing(Due::id);
+    private record ExpiryKey(long deadlineMillis, LockId id) implements Comparable<ExpiryKey> {
+        private static final Comparator<ExpiryKey> ORDER =
+                Comparator.comparingLong(ExpiryKey::deadlineMillis).thenComparing(ExpiryKey::id);
 
         @Override
-        public int compareTo(Due other) {
+        public int compareTo(ExpiryKey other) {
             return ORDER.compare(this, other);
         }
     }
 
     private final SortedMap<LockId, Lock> locks = new TreeMap<>();
-    private final TreeSet<Due> due = new TreeSet<>();
+    private final TreeSet<ExpiryKey> due = new TreeSet<>();
     /**
      * The ids of locks that expired or were unlocked before being acquired, each with the time at which it may be
      * forgotten.
@@ -67,14 +67,14 @@ final class SoftLocks {
     void put(LockId id, Lock lock) {
         remove(id);
         locks.put(id, lock);
-        due.add(new Due(lock.deadlineMillis, id));
+        due.add(new ExpiryKey(lock.deadlineMillis, id));
     }
 
     @Nullable
     Lock remove(LockId id) {
         Lock lock = locks.remove(id);
         if (lock != null) {
-            due.remove(new Due(lock.deadlineMillis, id));
+            due.remove(new ExpiryKey(lock.deadlineMillis, id));
         }
         return lock;
     }
@@ -98,7 +98,7 @@ final class SoftLocks {
     }
 
     /** Removes and returns the expired locks, earliest first. */
-    List<Lock> endDue(long nowMillis) {
+    List<Lock> removeExpired(long nowMillis) {
         List<Lock> over = new ArrayList<>();
         while (nextDeadline() <= nowMillis) {
             LockId id = due.first().id;

@@ -66,7 +66,7 @@ public final class StateView implements AutoCloseable {
             CacheData data, int size, RetainedEntries retained, SortedMap<Bytes, CacheData.Lock> locks) {
 
         void close() {
-            data.keepNoMore();
+            data.stopRetaining();
             retained.close();
         }
     }
@@ -82,7 +82,7 @@ public final class StateView implements AutoCloseable {
     private final List<WriteHistory.Generation> history;
     private final Map<ClientId, Session> sessions = new LinkedHashMap<>();
     private final SortedMap<String, Long> leases;
-    private final SortedMap<Long, Transfer> transfers = new TreeMap<>();
+    private final SortedMap<Long, ChunkedTransfer> transfers = new TreeMap<>();
     /** The caches that have not been drained yet. */
     private final Queue<CacheView> caches = new ConcurrentLinkedQueue<>();
 
@@ -102,9 +102,9 @@ public final class StateView implements AutoCloseable {
         state.transfers().forEach((id, transfer) -> transfers.put(id, transfer.copy()));
         for (CacheData data : state.all()) {
             RetainedEntries retained = new RetainedEntries(lastStamp, state.footprint(), retainedBytes);
-            data.keepAside(retained);
+            data.startRetaining(retained);
             caches.add(new CacheView(data, data.size(), retained, new TreeMap<>(data.locks())));
-            PutFromLoadValidator guard = data.guardIfAny();
+            PutFromLoadValidator guard = data.validatorOrNull();
             if (guard != null) {
                 guards.put(data.info().id(), guard.copy());
             }
@@ -164,8 +164,8 @@ public final class StateView implements AutoCloseable {
         for (Map.Entry<String, Long> of : leases.entrySet()) {
             visitor.lease(of.getKey(), of.getValue());
         }
-        for (Map.Entry<Long, Transfer> of : transfers.entrySet()) {
-            Transfer transfer = of.getValue();
+        for (Map.Entry<Long, ChunkedTransfer> of : transfers.entrySet()) {
+            ChunkedTransfer transfer = of.getValue();
             for (Bytes part : transfer.parts()) {
                 visitor.transferPart(of.getKey(), transfer.count(), transfer.deadlineMillis(), part);
             }

@@ -5,5 +5,5 @@ import io.concordcache.raft.core.CacheDefinition;
 /** Is notified of evictions and their cause. Must not block. */
 public interface EvictionListener {
     /** Called when this many entries of a cache have been chosen for eviction. */
-    void evicting(CacheDefinition cache, Bound bound, int entries);
+    void evicting(CacheDefinition cache, EvictionCause bound, int entries);
 }

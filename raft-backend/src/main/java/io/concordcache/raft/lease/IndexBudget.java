@@ -16,7 +16,7 @@ public record IndexBudget(HeapLayout layout, LongSupplier limit, LongConsumer co
     public static final IndexBudget UNLIMITED =
             new IndexBudget(HeapLayout.COMPRESSED, () -> Long.MAX_VALUE, delta -> {});
 
-    /** Returns the bytes of one key in the {@link CopyIndex}, however many clients hold it. */
+    /** Returns the bytes of one key in the {@link KeyHolderIndex}, however many clients hold it. */
     long keyBytes(int keyLength) {
         return layout.bytes(keyLength)
                 + layout.object(1, Long.BYTES) // slot
@@ -27,11 +27,11 @@ public record IndexBudget(HeapLayout layout, LongSupplier limit, LongConsumer co
     }
 
     /** Returns the bytes needed to track one client's entry without a TTL. */
-    long noteBytes() {
+    long registrationBytes() {
         return layout.object(2, 2 * Long.BYTES) + hashEntry(5) + layout.referenceBytes();
     }
 
-    /** Returns the bytes that a TTL adds to {@link #noteBytes}. */
+    /** Returns the bytes that a TTL adds to {@link #registrationBytes}. */
     long expiryBytes() {
         return layout.object(5, 1);
     }

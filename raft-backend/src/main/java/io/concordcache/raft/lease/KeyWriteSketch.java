@@ -41,7 +41,7 @@ final class KeyWriteSketch {
     }
 
     /** Returns whether this reader should cache the key. Each refusal counts down the backoff. */
-    boolean isWorthACopy(Slot key) {
+    boolean shouldCache(Slot key) {
         int stripe = stripe(key.cacheId(), key.key());
         if (readsToSkip[stripe] == 0) {
             return true;
@@ -51,7 +51,7 @@ final class KeyWriteSketch {
     }
 
     /** Records that a write invalidated a near-cache entry, and whether that entry had served a read. */
-    void dropped(Slot key, boolean served) {
+    void recordInvalidation(Slot key, boolean served) {
         int stripe = stripe(key.cacheId(), key.key());
         int wasted = served ? 0 : Math.min(MAX_UNSERVED, unserved[stripe] + 1);
         unserved[stripe] = (byte) wasted;

@@ -15,13 +15,13 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The client must follow this protocol:
  * <ul>
- * <li>Before each read, call {@link #ask}. If it returns a lease request, send that asynchronously and pass the
+ * <li>Before each read, call {@link #nextLeaseRequest}. If it returns a lease request, send that asynchronously and pass the
  *     response to {@link #granted}.
- * <li>To read a key, call {@link Copies#get}. On a miss, call {@link Copies#begin}, read from the member that granted
- *     the lease, and call {@link Copies#loaded} if the member allows caching the entry.
+ * <li>To read a key, call {@link CacheView#get}. On a miss, call {@link CacheView#begin}, read from the member that granted
+ *     the lease, and call {@link CacheView#loaded} if the member allows caching the entry.
  * <li>On an {@link Invalidation}, call {@link #drop} and then acknowledge it. Application threads must not be able to
  *     delay this.
- * <li>When the connection is lost or the client switches members, call {@link #lost}, and if possible notify the
+ * <li>When the connection is lost or the client switches members, call {@link #abandonLease}, and if possible notify the
  *     previous member that the lease is released.
  * </ul>
  *
@@ -47,10 +47,10 @@ public final class LeasedCopies {
     }
 
     /** A generation of one cache's entries. Replacing it invalidates all of them at once. */
-    private static final class Scope {
+    private static final class Generation {
         final Lease lease;
 
-        Scope(Lease lease) {
+        Generation(Lease lease) {
             this.lease = lease;
         }
     }
@@ -60,13 +60,13 @@ public final class LeasedCopies {
      *
      * @param <V> the type of an entry
      */
-    public static final class Copy<V> {
+    public static final class CachedRead<V> {
         private final @Nullable V entry;
-        private final Scope scope;
+        private final Generation scope;
         /** Readers write it only if it is not yet set. */
         private boolean served;
 
-        private Copy(@Nullable V entry, Scope scope) {
+        private CachedRead(@Nullable V entry, Generation scope) {
             this.entry = entry;
             this.scope = scope;
         }
@@ -83,15 +83,15 @@ public final class LeasedCopies {
      * @param lease the number of the client's current lease; {@link SubLeases#NONE} for none
      * @param since the time at which the request was created
      */
-    public record Ask(long lease, long since) {}
+    public record LeaseRequest(long lease, long since) {}
 
     /** A read in flight to the member. */
     public static final class Load {
         private final Bytes key;
-        private final Scope scope;
+        private final Generation scope;
         private final long drops;
 
-        private Load(Bytes key, Scope scope, long drops) {
+        private Load(Bytes key, Generation scope, long drops) {
             this.key = key;
             this.scope = scope;
             this.drops = drops;
@@ -104,12 +104,12 @@ public final class LeasedCopies {
     }
 
     private final long timeout;
-    private final Map<Long, Copies<?>> caches = new HashMap<>();
+    private final Map<Long, CacheView<?>> caches = new HashMap<>();
     /** The number of invalidations received per stripe of keys. */
     private final AtomicLongArray drops = new AtomicLongArray(STRIPES);
 
     private @Nullable Lease lease;
-    private @Nullable Ask asked;
+    private @Nullable LeaseRequest asked;
     private volatile boolean begun;
     private volatile long nextAsk;
 
@@ -124,11 +124,11 @@ public final class LeasedCopies {
      * Returns the lease request to send now, or null. Only readers call this, so idle clients hold no lease and delay
      * no writes.
      */
-    public @Nullable Ask ask(long now) {
-        return begun && now - nextAsk < 0 ? null : askNow(now);
+    public @Nullable LeaseRequest nextLeaseRequest(long now) {
+        return begun && now - nextAsk < 0 ? null : createLeaseRequest(now);
     }
 
-    private synchronized @Nullable Ask askNow(long now) {
+    private synchronized @Nullable LeaseRequest createLeaseRequest(long now) {
         if (begun && now - nextAsk < 0) {
             return null; // another thread was faster
         }
@@ -139,19 +139,19 @@ public final class LeasedCopies {
             end();
             known = null;
         }
-        Ask next = new Ask(known == null ? SubLeases.NONE : known.number, now);
+        LeaseRequest next = new LeaseRequest(known == null ? SubLeases.NONE : known.number, now);
         asked = next;
-        askAt(now + timeout);
+        scheduleLeaseRequest(now + timeout);
         return next;
     }
 
-    private void askAt(long time) {
+    private void scheduleLeaseRequest(long time) {
         nextAsk = time;
         begun = true;
     }
 
     /** Handles the member's {@link SubLeases.Granted} response. */
-    public synchronized void granted(Ask ask, long number, long nanos, long now) {
+    public synchronized void granted(LeaseRequest ask, long number, long nanos, long now) {
         if (!ask.equals(asked)) {
             return; // it is for an earlier lease, or another response arrived first
         }
@@ -159,7 +159,7 @@ public final class LeasedCopies {
         Lease known = lease;
         if (number == SubLeases.NONE) {
             end();
-            askAt(now + nanos);
+            scheduleLeaseRequest(now + nanos);
             return;
         }
         if (known == null || known.number != number || now - known.end >= 0) {
@@ -168,12 +168,12 @@ public final class LeasedCopies {
         } else if (ask.since + nanos - known.end > 0) {
             known.end = ask.since + nanos;
         }
-        askAt(now + Math.max(nanos / RENEWALS, timeout / MAX_RENEWALS_PER_TIMEOUT));
+        scheduleLeaseRequest(now + Math.max(nanos / RENEWALS, timeout / MAX_RENEWALS_PER_TIMEOUT));
     }
 
     private void begin(Lease next) {
         lease = next;
-        caches.values().forEach(copies -> copies.scope = new Scope(next));
+        caches.values().forEach(copies -> copies.scope = new Generation(next));
     }
 
     /**
@@ -182,7 +182,7 @@ public final class LeasedCopies {
      *
      * @return the number of that lease; {@link SubLeases#NONE} if there was none
      */
-    public synchronized long lost() {
+    public synchronized long abandonLease() {
         long ended = lease == null ? SubLeases.NONE : lease.number;
         asked = null;
         begun = false;
@@ -193,7 +193,7 @@ public final class LeasedCopies {
     private void end() {
         if (lease != null) {
             lease = null;
-            caches.values().forEach(Copies::end);
+            caches.values().forEach(CacheView::end);
         }
     }
 
@@ -210,14 +210,14 @@ public final class LeasedCopies {
             return false; // the entries of that lease are already gone
         }
         if (drop.everything()) {
-            var unused = lost();
+            var unused = abandonLease();
             return true;
         }
         boolean served = false;
         for (long cacheId : drop.caches()) {
-            Copies<?> copies = caches.get(cacheId);
+            CacheView<?> copies = caches.get(cacheId);
             if (copies != null) {
-                copies.scope = new Scope(known);
+                copies.scope = new Generation(known);
                 copies.map.clear();
                 served = true;
             }
@@ -225,7 +225,7 @@ public final class LeasedCopies {
         for (Slot slot : drop.keys()) {
             // Count first, so that a read in flight cannot store its result after the removal.
             drops.incrementAndGet(stripe(slot.key()));
-            Copies<?> copies = caches.get(slot.cacheId());
+            CacheView<?> copies = caches.get(slot.cacheId());
             served |= copies != null && copies.remove(slot.key());
         }
         return served;
@@ -243,10 +243,10 @@ public final class LeasedCopies {
      *
      * @param map the backing map; its {@code compute} must lock the key, as Caffeine's does
      */
-    public synchronized <V> Copies<V> copies(long cacheId, ConcurrentMap<Bytes, Copy<V>> map) {
-        Copies<V> copies = new Copies<>(map);
-        copies.scope = lease == null ? null : new Scope(lease);
-        Copies<?> before = caches.put(cacheId, copies);
+    public synchronized <V> CacheView<V> open(long cacheId, ConcurrentMap<Bytes, CachedRead<V>> map) {
+        CacheView<V> copies = new CacheView<>(map);
+        copies.scope = lease == null ? null : new Generation(lease);
+        CacheView<?> before = caches.put(cacheId, copies);
         if (before != null) {
             before.end(); // it would no longer receive invalidations
         }
@@ -255,7 +255,7 @@ public final class LeasedCopies {
 
     /** Closes the near cache of a cache. */
     public synchronized void close(long cacheId) {
-        Copies<?> copies = caches.remove(cacheId);
+        CacheView<?> copies = caches.remove(cacheId);
         if (copies != null) {
             copies.end();
         }
@@ -266,12 +266,12 @@ public final class LeasedCopies {
      *
      * @param <V> the type of an entry
      */
-    public final class Copies<V> {
-        private final ConcurrentMap<Bytes, Copy<V>> map;
+    public final class CacheView<V> {
+        private final ConcurrentMap<Bytes, CachedRead<V>> map;
         /** Null while there is no lease. */
-        private volatile @Nullable Scope scope;
+        private volatile @Nullable Generation scope;
 
-        private Copies(ConcurrentMap<Bytes, Copy<V>> map) {
+        private CacheView(ConcurrentMap<Bytes, CachedRead<V>> map) {
             this.map = map;
         }
 
@@ -281,14 +281,14 @@ public final class LeasedCopies {
          *
          * @param now a time taken after the read started
          */
-        public @Nullable Copy<V> get(Bytes key, long now) {
+        public @Nullable CachedRead<V> get(Bytes key, long now) {
             // Check the lease before the entry: a write after that check is concurrent with this read, and need not be
             // seen.
-            Scope current = scope;
+            Generation current = scope;
             if (current == null || now - current.lease.end >= 0) {
                 return null;
             }
-            Copy<V> copy = map.get(key);
+            CachedRead<V> copy = map.get(key);
             if (copy == null || copy.scope != current) {
                 return null;
             }
@@ -303,7 +303,7 @@ public final class LeasedCopies {
          * under.
          */
         public @Nullable Load begin(Bytes key) {
-            Scope current = scope;
+            Generation current = scope;
             return current == null ? null : new Load(key, current, drops.get(stripe(key)));
         }
 
@@ -318,12 +318,12 @@ public final class LeasedCopies {
             map.compute(
                     load.key,
                     (key, present) -> scope == load.scope && drops.get(stripe(key)) == load.drops
-                            ? new Copy<>(entry, load.scope)
+                            ? new CachedRead<>(entry, load.scope)
                             : present);
         }
 
         private boolean remove(Bytes key) {
-            Copy<V> copy = map.remove(key);
+            CachedRead<V> copy = map.remove(key);
             return copy != null && copy.served;
         }
 

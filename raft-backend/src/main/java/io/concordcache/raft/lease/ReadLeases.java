@@ -96,7 +96,7 @@ public final class ReadLeases {
      * Returns the remaining nanoseconds of this member's lease, 0 if it has none. This is recorded as a read, since
      * clients depend on the lease.
      */
-    public long left(long now) {
+    public long remainingNanos(long now) {
         Grant grant = held;
         return isHeldForRead(now) && grant != null ? Math.max(0, grant.end - now) : 0;
     }
@@ -107,7 +107,7 @@ public final class ReadLeases {
      * Call before accepting a message from the leader of this term. A new term revokes the lease, because a former
      * leader has not tracked the entries in its own log; the next grant follows all of them.
      */
-    public synchronized void follows(long term) {
+    public synchronized void onLeaderTerm(long term) {
         if (term > followed) {
             followed = term;
             revoke();
@@ -129,7 +129,7 @@ public final class ReadLeases {
     }
 
     /** Records the leader's commit index, which is stable. This member's log must contain that index. */
-    public synchronized void told(long index) {
+    public synchronized void advanceStable(long index) {
         if (index > stable) {
             stable = index;
             settle();
@@ -238,7 +238,7 @@ public final class ReadLeases {
     }
 
     /** Returns the nanoseconds until the next lease of another member expires; 0 if there is none. */
-    public synchronized long untilNextEnd(long now) {
+    public synchronized long nanosUntilNextExpiry(long now) {
         long first = 0;
         for (Map.Entry<String, Long> holder : holders.entrySet()) {
             long left = holder.getValue() - now;

@@ -26,15 +26,15 @@ import org.jspecify.annotations.Nullable;
  * <p>The member must follow this protocol:
  * <ul>
  * <li>When a client requests or renews a lease, call {@link #renew}.
- * <li>When a client wants to cache what it reads, call {@link #keep} after the linearizable read.
+ * <li>When a client wants to cache what it reads, call {@link #tryRegister} after the linearizable read.
  * <li>Before appending entries to the log, as follower or leader, call {@link #appending}. Send the
- *     {@link Invalidation}s to the clients, and pass their acknowledgements to {@link #dropped}.
+ *     {@link Invalidation}s to the clients, and pass their acknowledgements to {@link #acknowledge}.
  * <li>Never acknowledge an index beyond {@link #confirmed} to a leader, not even in response to a heartbeat or a
  *     snapshot installation. As the leader, treat nothing beyond it as stable: pass the lower index to
  *     {@link ReadLeases#stabilize}.
  * <li>Before a snapshot replaces the log, call {@link #replacing}.
  * <li>To release the member's own lease, or if its clock may have been suspended, revoke that lease locally and then
- *     call {@link #callBack}. Release it only once {@link #areOver} is true.
+ *     call {@link #revokeAll}. Release it only once {@link #allLeasesEnded} is true.
  * </ul>
  *
  * <p>A leader change needs no action, because the new leader also waits for this member. One instance lives as long as
@@ -78,13 +78,13 @@ public final class SubLeases {
     public record Granted(long lease, long nanos, @Nullable Invalidation surplus) {}
 
     /** Records that a client may have cached a key. */
-    private static final class Note {
+    private static final class Registration {
         final Lease lease;
-        final CopyIndex.Held<Lease> held;
+        final KeyHolderIndex.HeldKey<Lease> held;
         final long number;
         final long expiresAtMillis;
 
-        Note(Lease lease, CopyIndex.Held<Lease> held, long number, long expiresAtMillis) {
+        Registration(Lease lease, KeyHolderIndex.HeldKey<Lease> held, long number, long expiresAtMillis) {
             this.lease = lease;
             this.held = held;
             this.number = number;
@@ -93,15 +93,15 @@ public final class SubLeases {
     }
 
     /** An unacknowledged invalidation. */
-    private static final class Told {
+    private static final class PendingInvalidation {
         final Invalidation drop;
         final long since;
         /** The first log index that is held back; {@link Long#MAX_VALUE} for none. */
         long index;
         /** The surplus entries that the client may hold until it acknowledges. */
-        final List<Note> surplus;
+        final List<Registration> surplus;
 
-        Told(Invalidation drop, long since, long index, List<Note> surplus) {
+        PendingInvalidation(Invalidation drop, long since, long index, List<Registration> surplus) {
             this.drop = drop;
             this.since = since;
             this.index = index;
@@ -113,9 +113,9 @@ public final class SubLeases {
         final long number;
         final String client;
         /** Least recently granted first. */
-        final Map<CopyIndex.Held<Lease>, Note> copies = new LinkedHashMap<>();
+        final Map<KeyHolderIndex.HeldKey<Lease>, Registration> copies = new LinkedHashMap<>();
         /** Unacknowledged invalidations by number, oldest first. */
-        final Map<Long, Told> told = new LinkedHashMap<>();
+        final Map<Long, PendingInvalidation> told = new LinkedHashMap<>();
 
         long end;
         boolean calledBack;
@@ -132,11 +132,11 @@ public final class SubLeases {
     }
 
     /** A client on probation, because writes had to wait for its lease to expire. */
-    private static final class Late {
+    private static final class Probation {
         long since;
         long heard;
 
-        Late(long now) {
+        Probation(long now) {
             since = now;
             heard = now;
         }
@@ -147,12 +147,12 @@ public final class SubLeases {
     private final int mostCopies;
     private final IndexBudget budget;
     private final Map<Long, Lease> leases = new HashMap<>();
-    private final CopyIndex<Lease> holders = new CopyIndex<>();
-    private final TreeSet<Note> expiring = new TreeSet<>(
-            Comparator.<Note>comparingLong(note -> note.expiresAtMillis).thenComparingLong(note -> note.number));
+    private final KeyHolderIndex<Lease> holders = new KeyHolderIndex<>();
+    private final TreeSet<Registration> expiring = new TreeSet<>(
+            Comparator.<Registration>comparingLong(note -> note.expiresAtMillis).thenComparingLong(note -> note.number));
     private final KeyWriteSketch writeSketch = new KeyWriteSketch();
-    private final Map<String, Late> late = new HashMap<>();
-    private final Touching touching = new Touching();
+    private final Map<String, Probation> late = new HashMap<>();
+    private final InvalidationCollector touching = new InvalidationCollector();
 
     /** The log indexes that are held back, each with its number of unacknowledged invalidations. */
     private final TreeMap<Long, Integer> heldBack = new TreeMap<>();
@@ -175,7 +175,7 @@ public final class SubLeases {
     /**
      * Creates the sub-leases of a starting member.
      *
-     * @param own maps a time to the remaining nanoseconds of this member's own lease: {@link ReadLeases#left}, or
+     * @param own maps a time to the remaining nanoseconds of this member's own lease: {@link ReadLeases#remainingNanos}, or
      *     {@link Long#MAX_VALUE} for a single node. Called under this object's lock; must not block
      * @param first a random number, so that lease numbers of another member or an earlier process are not mistaken for
      *     these
@@ -202,11 +202,11 @@ public final class SubLeases {
     /**
      * Holds back the whole log until any leases granted before a restart have expired. Call it before this member
      * acknowledges any index. The member can detect such leases by a marker on disk, written before the first grant and
-     * removed at shutdown if {@link #areOver}.
+     * removed at shutdown if {@link #allLeasesEnded}.
      *
      * @param nanos the maximum duration of those leases
      */
-    public synchronized void forgot(long nanos, long now) {
+    public synchronized void awaitEarlierLeases(long nanos, long now) {
         quiet = true;
         quietUntil = now + nanos;
         holdsBack = true;
@@ -222,7 +222,7 @@ public final class SubLeases {
      * @param now a time taken after the request arrived
      */
     public synchronized Granted renew(String client, long number, long now) {
-        endWhatIsOver(now);
+        expireLeases(now);
         // Under the lock, so that a thread that revokes the member's lease and then the sub-leases sees all that relied
         // on it.
         long length = Math.min(longest, own.applyAsLong(now));
@@ -259,7 +259,7 @@ public final class SubLeases {
 
     private boolean isOnProbation(String client, long now) {
         late.values().removeIf(each -> now - each.heard > PROBATION * PROBATION * longest);
-        Late known = late.get(client);
+        Probation known = late.get(client);
         if (known == null) {
             return false;
         }
@@ -279,10 +279,10 @@ public final class SubLeases {
         if (many <= 0 || lease.told.values().stream().anyMatch(told -> !told.surplus.isEmpty())) {
             return null;
         }
-        List<Note> oldest = lease.copies.values().stream().limit(many).toList();
+        List<Registration> oldest = lease.copies.values().stream().limit(many).toList();
         List<Slot> keys = oldest.stream().map(note -> note.held.slot).toList();
         Invalidation drop = new Invalidation(lease.client, lease.number, ++lastNumber, keys, List.of(), false);
-        return tell(lease, new Told(drop, now, Long.MAX_VALUE, oldest));
+        return addPending(lease, new PendingInvalidation(drop, now, Long.MAX_VALUE, oldest));
     }
 
     /**
@@ -318,7 +318,7 @@ public final class SubLeases {
     }
 
     /** Removes a lease that its client has released and no longer serves reads under. */
-    public synchronized void ended(long number) {
+    public synchronized void releaseLease(long number) {
         Lease lease = leases.get(number);
         if (lease != null) {
             forget(lease);
@@ -332,7 +332,7 @@ public final class SubLeases {
         lease.told.clear();
     }
 
-    private void endWhatIsOver(long now) {
+    private void expireLeases(long now) {
         if (leases.isEmpty() || now - nextEnd <= 0) {
             return;
         }
@@ -340,7 +340,7 @@ public final class SubLeases {
         for (Lease lease : List.copyOf(leases.values())) {
             if (now - lease.end > 0) {
                 if (lease.told.values().stream().anyMatch(told -> told.index != Long.MAX_VALUE)) {
-                    late.put(lease.client, new Late(now));
+                    late.put(lease.client, new Probation(now));
                 }
                 forget(lease);
             } else if (next - lease.end > 0) {
@@ -360,7 +360,7 @@ public final class SubLeases {
      * @param applied this member's applied index before the key was read
      * @param expiresAtMillis the entry's expiry time; {@link Expiry#NEVER} for a miss
      */
-    public synchronized boolean keep(long number, Slot key, long applied, long expiresAtMillis, long now) {
+    public synchronized boolean tryRegister(long number, Slot key, long applied, long expiresAtMillis, long now) {
         Lease lease = leases.get(number);
         if (lease == null
                 || lease.calledBack
@@ -369,16 +369,16 @@ public final class SubLeases {
                 || indexBytes >= budget.limit().getAsLong()
                 || writeSketch.writtenAt(key) > applied // the value may already be stale
                 || expiresAtMillis <= newestMillis
-                || !writeSketch.isWorthACopy(key)) {
+                || !writeSketch.shouldCache(key)) {
             return false;
         }
-        CopyIndex.Held<Lease> held = holders.hold(key);
-        Note before = lease.copies.get(held);
+        KeyHolderIndex.HeldKey<Lease> held = holders.hold(key);
+        Registration before = lease.copies.get(held);
         if (before != null) {
             forget(before); // the new one goes to the end
             held = holders.hold(key);
         }
-        Note note = new Note(lease, held, ++lastNumber, expiresAtMillis);
+        Registration note = new Registration(lease, held, ++lastNumber, expiresAtMillis);
         count(note, 1);
         held.holders.add(lease);
         lease.copies.put(held, note);
@@ -389,8 +389,8 @@ public final class SubLeases {
     }
 
     /** Adds a note to the budget or subtracts it. Its lease must not be among the key's holders at this point. */
-    private void count(Note note, int sign) {
-        long bytes = budget.noteBytes()
+    private void count(Registration note, int sign) {
+        long bytes = budget.registrationBytes()
                 + (note.expiresAtMillis == Expiry.NEVER ? 0 : budget.expiryBytes())
                 + (note.held.holders.isEmpty()
                         ? budget.keyBytes(note.held.slot.key().length())
@@ -400,7 +400,7 @@ public final class SubLeases {
         budget.count().accept(sign * bytes);
     }
 
-    private void forget(Note note) {
+    private void forget(Registration note) {
         if (note.lease.copies.remove(note.held, note)) {
             holders.release(note.held, note.lease);
             count(note, -1);
@@ -419,7 +419,7 @@ public final class SubLeases {
      * @return the invalidations to send
      */
     public synchronized List<Invalidation> appending(long at, long leaderMillis, List<Command> commands, long now) {
-        endWhatIsOver(now);
+        expireLeases(now);
         reached(at);
         newestMillis = Math.max(newestMillis, leaderMillis);
         if (leases.isEmpty()) {
@@ -432,20 +432,20 @@ public final class SubLeases {
             if (!(command instanceof Command.Part part)) {
                 command.touches(touching);
             } else if (part.isAtomicOverKeys()) { // the last chunk applies the whole command, whose keys are unknown
-                return callBackFrom(at, now);
+                return revokeAllFrom(at, now);
             }
         }
         while (!expiring.isEmpty() && expiring.first().expiresAtMillis <= newestMillis) {
             touching.drop(expiring.first());
         }
-        return touching.told.isEmpty() ? List.of() : touching.tell(now);
+        return touching.told.isEmpty() ? List.of() : touching.drain(now);
     }
 
     /** Handles log truncation: invalidations that held back a later index now hold back the rewritten one. */
     private void reached(long at) {
         if (at <= newestIndex && !heldBack.isEmpty() && heldBack.lastKey() > at) {
             for (Lease lease : leases.values()) {
-                for (Told told : lease.told.values()) {
+                for (PendingInvalidation told : lease.told.values()) {
                     if (told.index > at && told.index != Long.MAX_VALUE) {
                         release(told.index);
                         told.index = at;
@@ -458,17 +458,17 @@ public final class SubLeases {
     }
 
     /** Unregisters the keys that a log entry writes, and collects the invalidations to send. */
-    private final class Touching implements Command.Touched {
+    private final class InvalidationCollector implements Command.Touched {
         final Set<Lease> told = new LinkedHashSet<>();
         long index;
 
         @Override
         public void key(long cacheId, Bytes key) {
             writeSketch.write(cacheId, key, index);
-            CopyIndex.Held<Lease> held = holders.find(cacheId, key);
+            KeyHolderIndex.HeldKey<Lease> held = holders.find(cacheId, key);
             if (held != null) {
                 for (Lease lease : List.copyOf(held.holders)) {
-                    Note note = lease.copies.get(held);
+                    Registration note = lease.copies.get(held);
                     if (note != null) {
                         drop(note);
                     }
@@ -476,7 +476,7 @@ public final class SubLeases {
             }
         }
 
-        void drop(Note note) {
+        void drop(Registration note) {
             forget(note);
             note.lease.keys.add(note.held.slot);
             told.add(note.lease);
@@ -485,9 +485,9 @@ public final class SubLeases {
         @Override
         public void cache(long cacheId) {
             writeSketch.writeAll(index);
-            for (CopyIndex.Held<Lease> held : List.copyOf(holders.ofCache(cacheId))) {
+            for (KeyHolderIndex.HeldKey<Lease> held : List.copyOf(holders.ofCache(cacheId))) {
                 for (Lease lease : List.copyOf(held.holders)) {
-                    Note note = lease.copies.get(held);
+                    Registration note = lease.copies.get(held);
                     if (note != null) {
                         forget(note);
                     }
@@ -497,7 +497,7 @@ public final class SubLeases {
             }
         }
 
-        List<Invalidation> tell(long now) {
+        List<Invalidation> drain(long now) {
             List<Invalidation> drops = new ArrayList<>(told.size());
             for (Lease lease : told) {
                 Invalidation drop = new Invalidation(
@@ -509,7 +509,7 @@ public final class SubLeases {
                         false);
                 lease.keys.clear();
                 lease.caches.clear();
-                drops.add(SubLeases.this.tell(lease, new Told(drop, now, index, List.of())));
+                drops.add(SubLeases.this.addPending(lease, new PendingInvalidation(drop, now, index, List.of())));
             }
             told.clear();
             return drops;
@@ -523,7 +523,7 @@ public final class SubLeases {
      */
     public synchronized List<Invalidation> replacing(long lastIndex, long now) {
         writeSketch.writeAll(lastIndex);
-        return callBack(now);
+        return revokeAll(now);
     }
 
     /**
@@ -532,12 +532,12 @@ public final class SubLeases {
      *
      * @return the invalidations to send
      */
-    public synchronized List<Invalidation> callBack(long now) {
-        endWhatIsOver(now);
-        return callBackFrom(0, now);
+    public synchronized List<Invalidation> revokeAll(long now) {
+        expireLeases(now);
+        return revokeAllFrom(0, now);
     }
 
-    private List<Invalidation> callBackFrom(long at, long now) {
+    private List<Invalidation> revokeAllFrom(long at, long now) {
         touching.told.clear();
         writeSketch.writeAll(at);
         List<Invalidation> drops = new ArrayList<>();
@@ -549,13 +549,13 @@ public final class SubLeases {
                 List.copyOf(lease.copies.values()).forEach(this::forget);
                 Invalidation drop =
                         new Invalidation(lease.client, lease.number, ++lastNumber, List.of(), List.of(), true);
-                drops.add(tell(lease, new Told(drop, now, at, List.of())));
+                drops.add(addPending(lease, new PendingInvalidation(drop, now, at, List.of())));
             }
         }
         return drops;
     }
 
-    private Invalidation tell(Lease lease, Told told) {
+    private Invalidation addPending(Lease lease, PendingInvalidation told) {
         invalidationsSent++;
         lease.told.put(told.drop.number(), told);
         hold(told.index);
@@ -583,9 +583,9 @@ public final class SubLeases {
      * @param number the number of the {@link Invalidation}
      * @param served whether any invalidated entry had served a read
      */
-    public synchronized void dropped(long lease, long number, boolean served) {
+    public synchronized void acknowledge(long lease, long number, boolean served) {
         Lease of = leases.get(lease);
-        Told told = of == null ? null : of.told.remove(number);
+        PendingInvalidation told = of == null ? null : of.told.remove(number);
         if (of == null || told == null) {
             return;
         }
@@ -593,7 +593,7 @@ public final class SubLeases {
         if (told.drop.everything()) {
             forget(of);
         } else if (told.surplus.isEmpty()) {
-            told.drop.keys().forEach(key -> writeSketch.dropped(key, served));
+            told.drop.keys().forEach(key -> writeSketch.recordInvalidation(key, served));
         } else {
             told.surplus.forEach(this::forget); // keeps the keys that were read again since
         }
@@ -610,7 +610,7 @@ public final class SubLeases {
     }
 
     private synchronized long lowestHeldBack(long now) {
-        endWhatIsOver(now);
+        expireLeases(now);
         if (quiet && now - quietUntil > 0) {
             quiet = false;
             holdsBack = !heldBack.isEmpty();
@@ -622,8 +622,8 @@ public final class SubLeases {
      * Returns the nanoseconds after which {@link #confirmed} may advance even without an acknowledgement; 0 if nothing
      * is held back.
      */
-    public synchronized long untilNextEnd(long now) {
-        endWhatIsOver(now);
+    public synchronized long nanosUntilNextExpiry(long now) {
+        expireLeases(now);
         if (!holdsBack) {
             return 0;
         }
@@ -631,7 +631,7 @@ public final class SubLeases {
     }
 
     /** Returns whether no client has a lease, and none from before a restart may still be valid. */
-    public synchronized boolean areOver(long now) {
+    public synchronized boolean allLeasesEnded(long now) {
         return confirmed(now) == Long.MAX_VALUE && leases.isEmpty();
     }
 }

@@ -82,7 +82,7 @@ public final class StoreBean implements StoreMXBean {
         return member == null ? 0 : of.applyAsLong(member);
     }
 
-    private Map<String, Long> ofCaches(ToLongFunction<Stored> of) {
+    private Map<String, Long> byCache(ToLongFunction<Stored> of) {
         Map<String, Long> all = new TreeMap<>();
         for (StoreMetrics.CacheMetrics cache : store.metrics().caches()) {
             Stored stored = cache.stored();
@@ -241,11 +241,11 @@ public final class StoreBean implements StoreMXBean {
 
     @Override
     public Map<String, Long> getEntriesOfCaches() {
-        return ofCaches(Stored::entries);
+        return byCache(Stored::entries);
     }
 
     @Override
     public Map<String, Long> getBytesOfCaches() {
-        return ofCaches(Stored::bytes);
+        return byCache(Stored::bytes);
     }
 }

@@ -73,7 +73,7 @@ public final class ClassFilter {
     private final ClassValue<Verdict> verdicts = new ClassValue<>() {
         @Override
         protected Verdict computeValue(Class<?> type) {
-            return judge(type);
+            return verdictFor(type);
         }
     };
 
@@ -144,10 +144,10 @@ public final class ClassFilter {
      * checked separately.
      */
     public boolean allows(Class<?> type) {
-        return verdicts.get(element(type)) != Verdict.DENIED || onlyWarnsOf(element(type));
+        return verdicts.get(element(type)) != Verdict.DENIED || onlyWarnsAbout(element(type));
     }
 
-    private boolean onlyWarnsOf(Class<?> element) {
+    private boolean onlyWarnsAbout(Class<?> element) {
         return mode == FilterMode.WARN && !Proxy.isProxyClass(element);
     }
 
@@ -168,15 +168,15 @@ public final class ClassFilter {
     }
 
     /** Starts the check of one object graph. */
-    Pass pass() {
-        return new Pass();
+    GraphCheck newGraphCheck() {
+        return new GraphCheck();
     }
 
     /**
      * The check of one object graph. Not thread-safe. Classes must be passed in stream order: an object's class before
      * those of its fields.
      */
-    final class Pass {
+    final class GraphCheck {
         /** The classes whose declared field types are allowed. */
         private @Nullable Set<Class<?>> owners;
 
@@ -186,7 +186,7 @@ public final class ClassFilter {
                 return;
             }
             Class<?> element = element(type);
-            if (!onlyWarnsOf(element)) {
+            if (!onlyWarnsAbout(element)) {
                 throw refused(element);
             }
             addOwner(element);
@@ -215,7 +215,7 @@ public final class ClassFilter {
             if (verdict == Verdict.ALLOWED || (type.isArray() && element == URL.class)) {
                 return true;
             }
-            if (verdict == Verdict.DENIED && !isBrought(element)) {
+            if (verdict == Verdict.DENIED && !isAllowedAsField(element)) {
                 return false;
             }
             addOwner(element);
@@ -229,7 +229,7 @@ public final class ClassFilter {
             owners.add(element);
         }
 
-        private boolean isBrought(Class<?> element) {
+        private boolean isAllowedAsField(Class<?> element) {
             if (owners == null || Proxy.isProxyClass(element)) {
                 return false;
             }
@@ -265,7 +265,7 @@ public final class ClassFilter {
                 + " (for example " + SETTING + "=" + String.join(",", names) + ")");
     }
 
-    private Verdict judge(Class<?> type) {
+    private Verdict verdictFor(Class<?> type) {
         if (Proxy.isProxyClass(type)) {
             return Verdict.DENIED;
         }
@@ -297,7 +297,7 @@ public final class ClassFilter {
         return admitsData()
                 && !JdkClasses.isJdk(type)
                 && types.stream().anyMatch(each -> !JdkClasses.isJdk(each) && each.isAssignableFrom(type))
-                && !DeserializationAnalyzer.givesControlAway(type);
+                && !DeserializationAnalyzer.canRunArbitraryCode(type);
     }
 
     private static Class<?> element(Class<?> type) {

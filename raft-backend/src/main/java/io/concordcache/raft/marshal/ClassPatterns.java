@@ -21,11 +21,11 @@ final class ClassPatterns {
             if (pattern.equals("**")) {
                 all = true;
             } else if (pattern.endsWith(".**")) {
-                prefixes.add(named(pattern, 3) + ".");
+                prefixes.add(stripWildcard(pattern, 3) + ".");
             } else if (pattern.endsWith(".*")) {
-                packages.add(named(pattern, 2));
+                packages.add(stripWildcard(pattern, 2));
             } else {
-                classes.add(named(pattern, 0));
+                classes.add(stripWildcard(pattern, 0));
             }
         }
         everything = all;
@@ -44,7 +44,7 @@ final class ClassPatterns {
                 || prefixes.stream().anyMatch(name::startsWith);
     }
 
-    private static String named(String pattern, int wildcardLength) {
+    private static String stripWildcard(String pattern, int wildcardLength) {
         String name = pattern.substring(0, pattern.length() - wildcardLength);
         for (String part : name.split("\\.", -1)) {
             if (!isIdentifier(part)) {

@@ -66,7 +66,7 @@ final class ClassResolver {
 
     private static List<ClassLoader> applicationLoaders(ClassLoader loader) {
         ClassLoader context = Thread.currentThread().getContextClassLoader();
-        return isAbove(loader, context) ? List.of(context, loader) : List.of(loader);
+        return isAncestor(loader, context) ? List.of(context, loader) : List.of(loader);
     }
 
     /**
@@ -80,7 +80,7 @@ final class ClassResolver {
     private static void add(ClassLoader loader, List<ClassLoader> all) {
         if (!all.contains(loader)) {
             int place = 0;
-            while (place < all.size() && !isAbove(all.get(place), loader)) {
+            while (place < all.size() && !isAncestor(all.get(place), loader)) {
                 place++;
             }
             all.add(place, loader);
@@ -88,7 +88,7 @@ final class ClassResolver {
     }
 
     /** Returns whether {@code parent} is an ancestor of {@code child}. */
-    private static boolean isAbove(ClassLoader parent, @Nullable ClassLoader child) {
+    private static boolean isAncestor(ClassLoader parent, @Nullable ClassLoader child) {
         for (ClassLoader each = child == null ? null : child.getParent(); each != null; each = each.getParent()) {
             if (each.equals(parent)) {
                 return true;

@@ -24,7 +24,7 @@ public record DepthLimit(int written) {
      * Returns the depth that a reader accepts. It is higher because a reader also counts class hierarchies, and a
      * writer checks only every {@link #stride} objects.
      */
-    public int read() {
+    public int readLimit() {
         return (int) Math.min(Integer.MAX_VALUE, (long) written + Math.max(MIN_MARGIN, written / 9));
     }
 

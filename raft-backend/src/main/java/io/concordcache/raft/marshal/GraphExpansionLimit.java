@@ -30,9 +30,9 @@ final class GraphExpansionLimit {
      *
      * @throws MarshalException if its expanded size exceeds {@link GraphLimits#REFERENCES}
      */
-    void completed(Object object) {
+    void afterReading(Object object) {
         if (isContainer(object)) {
-            sizes.put(object, sum(object, this::known));
+            sizes.put(object, sum(object, this::knownSize));
         }
     }
 
@@ -60,7 +60,7 @@ final class GraphExpansionLimit {
     }
 
     /** Returns the recorded size; 0 for a non-container, or for an enclosing container that is still being read. */
-    private int known(@Nullable Object element) {
+    private int knownSize(@Nullable Object element) {
         return element != null && isContainer(element) ? sizes.getOrDefault(element, 0) : 0;
     }
 

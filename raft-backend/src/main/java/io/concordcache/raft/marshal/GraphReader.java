@@ -23,7 +23,7 @@ final class GraphReader extends ObjectInputStream {
     private static final int HEADER_BYTES = 4;
 
     private final ClassResolver resolver;
-    private final ClassFilter.Pass pass;
+    private final ClassFilter.GraphCheck pass;
     private final long length;
     private final DepthLimit depthLimit;
     private final GraphExpansionLimit expansionLimit;
@@ -33,7 +33,7 @@ final class GraphReader extends ObjectInputStream {
     private long references;
     private long firstCheckNanos;
 
-    GraphReader(ByteArrayInputStream bytes, ClassResolver resolver, ClassFilter.Pass pass, DepthLimit depthLimit)
+    GraphReader(ByteArrayInputStream bytes, ClassResolver resolver, ClassFilter.GraphCheck pass, DepthLimit depthLimit)
             throws IOException {
         super(bytes);
         this.depthLimit = depthLimit;
@@ -62,7 +62,7 @@ final class GraphReader extends ObjectInputStream {
 
     @Override
     protected Object resolveObject(Object object) {
-        expansionLimit.completed(object);
+        expansionLimit.afterReading(object);
         return object;
     }
 
@@ -72,7 +72,7 @@ final class GraphReader extends ObjectInputStream {
             throw new MarshalException("a cache key or value was refused by the serial filter of this JVM"
                     + " (the system property jdk.serialFilter): " + info.serialClass());
         }
-        if (info.depth() > depthLimit.read()) {
+        if (info.depth() > depthLimit.readLimit()) {
             throw depthLimit.exceeded();
         }
         if (info.references() > GraphLimits.REFERENCES) {

@@ -21,7 +21,7 @@ final class GraphWriter extends ObjectOutputStream {
         }
     };
 
-    private final ClassFilter.Pass pass;
+    private final ClassFilter.GraphCheck pass;
     private final DepthLimit depthLimit;
     private final GraphExpansionLimit expansionLimit;
     private final Consumer<Object> parts;
@@ -31,7 +31,7 @@ final class GraphWriter extends ObjectOutputStream {
     private @Nullable MarshalException refusal;
 
     /** @param parts receives each object that is written */
-    GraphWriter(OutputStream out, ClassFilter.Pass pass, DepthLimit depthLimit, Consumer<Object> parts)
+    GraphWriter(OutputStream out, ClassFilter.GraphCheck pass, DepthLimit depthLimit, Consumer<Object> parts)
             throws IOException {
         super(out);
         this.pass = pass;
@@ -88,7 +88,7 @@ final class GraphWriter extends ObjectOutputStream {
 
     private void checkLimits(Object object) {
         Class<?> type = object.getClass();
-        LostFields.warnOf(type);
+        LostFieldWarner.warnOnce(type);
         if (type.isArray() && Array.getLength(object) > GraphLimits.ARRAY_LENGTH) {
             throw GraphLimits.exceeded("more array elements", GraphLimits.ARRAY_LENGTH);
         }

@@ -67,13 +67,13 @@ public final class ImmutableTypes {
         Class<?> type = object.getClass();
         return JdkClasses.isJdk(type)
                 && (contains(type)
-                        || isOfJavaTime(type)
+                        || isJavaTime(type)
                         || LEAVES.contains(type)
                         || object instanceof Path
                         || object instanceof InetAddress);
     }
 
-    public static boolean isOfJavaTime(Class<?> type) {
+    public static boolean isJavaTime(Class<?> type) {
         return !type.isArray() && type.getPackageName().equals("java.time") && !Throwable.class.isAssignableFrom(type);
     }
 
@@ -84,7 +84,7 @@ public final class ImmutableTypes {
                             .map(RecordComponent::getType)
                             .allMatch(component -> isImmutable(component, within));
         }
-        BuiltIn<?> builtIn = BuiltIn.of(type);
+        BuiltInCodec<?> builtIn = BuiltInCodec.of(type);
         return type.isPrimitive()
                 || Enum.class.isAssignableFrom(type)
                 || FURTHER.contains(type)

@@ -60,7 +60,7 @@ public final class KeyTypes {
     private static final ClassValue<Boolean> EQUAL_AS_STORED = new ClassValue<>() {
         @Override
         protected Boolean computeValue(Class<?> type) {
-            BuiltIn<?> builtIn = BuiltIn.of(type);
+            BuiltInCodec<?> builtIn = BuiltInCodec.of(type);
             return type == String.class
                     || type == Boolean.class
                     || Enum.class.isAssignableFrom(type)
@@ -88,7 +88,7 @@ public final class KeyTypes {
      * Returns whether equal instances always serialize to identical bytes. False if a field holds an enum constant: a
      * string that is the same instance as the constant's name is written as a back reference.
      */
-    public static boolean hasOneForm(Class<?> type) {
+    public static boolean hasUniqueSerializedForm(Class<?> type) {
         return ONE_FORM.get(type);
     }
 
@@ -126,7 +126,7 @@ public final class KeyTypes {
                                     .allMatch(component -> component != Date.class // which may hold a Timestamp
                                             && hasOwnStableEncoding(component, within)));
         }
-        BuiltIn<?> builtIn = BuiltIn.of(type);
+        BuiltInCodec<?> builtIn = BuiltInCodec.of(type);
         return type.isPrimitive()
                 || Enum.class.isAssignableFrom(type)
                 || type == String.class

@@ -192,6 +192,6 @@ public final class RecordShape {
                 || type == String.class
                 || type == String[].class
                 || type == Boolean.class
-                || BuiltIn.of(type) != null;
+                || BuiltInCodec.of(type) != null;
     }
 }

@@ -32,7 +32,7 @@ final class RejectedClassCollector {
         if (!first.isRefusal()) {
             return first;
         }
-        Writer writer = new Writer(filter.pass());
+        Writer writer = new Writer(filter.newGraphCheck());
         try (ObjectOutputStream out = writer.stream()) {
             out.writeObject(value);
         } catch (IOException | RuntimeException | StackOverflowError e) {
@@ -47,13 +47,13 @@ final class RejectedClassCollector {
             return first;
         }
         Set<String> names = new LinkedHashSet<>();
-        try (Names in = new Names(bytes, names)) {
+        try (ClassNameCollector in = new ClassNameCollector(bytes, names)) {
             var unused = in.readObject();
         } catch (IOException | ClassNotFoundException | RuntimeException | StackOverflowError e) {
             // Expected, since no class is resolved.
         }
         Set<Class<?>> refused = new LinkedHashSet<>();
-        ClassFilter.Pass pass = filter.pass();
+        ClassFilter.GraphCheck pass = filter.newGraphCheck();
         for (String name : names) {
             try {
                 pass.collect(resolver.resolve(name), refused);
@@ -73,10 +73,10 @@ final class RejectedClassCollector {
     /** Collects rejected classes by serializing to a null stream. */
     private static final class Writer {
         private final Set<Class<?>> refused = new LinkedHashSet<>();
-        private final ClassFilter.Pass pass;
+        private final ClassFilter.GraphCheck pass;
         private int objects;
 
-        Writer(ClassFilter.Pass pass) {
+        Writer(ClassFilter.GraphCheck pass) {
             this.pass = pass;
         }
 
@@ -108,13 +108,13 @@ final class RejectedClassCollector {
     }
 
     /** Collects the class names in a stream, instantiating only strings and primitive arrays. */
-    private static final class Names extends ObjectInputStream {
+    private static final class ClassNameCollector extends ObjectInputStream {
         private final Set<String> names;
 
-        Names(byte[] bytes, Set<String> names) throws IOException {
+        ClassNameCollector(byte[] bytes, Set<String> names) throws IOException {
             super(new ByteArrayInputStream(bytes, 1, bytes.length - 1));
             this.names = names;
-            setObjectInputFilter(info -> info.depth() > DepthLimit.CLASSIC.read()
+            setObjectInputFilter(info -> info.depth() > DepthLimit.CLASSIC.readLimit()
                             || info.references() > MAX_OBJECTS
                             || info.arrayLength() > bytes.length
                     ? ObjectInputFilter.Status.REJECTED

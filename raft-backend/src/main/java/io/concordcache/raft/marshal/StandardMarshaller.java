@@ -85,7 +85,7 @@ public final class StandardMarshaller implements Marshaller {
     /** @param parts receives each record and each serialized object */
     byte[] marshal(Object value, Consumer<Object> parts) {
         try {
-            return encode(value, filter.pass(), parts, 1);
+            return encode(value, filter.newGraphCheck(), parts, 1);
         } catch (MarshalException e) {
             throw RejectedClassCollector.complete(e, value, filter);
         } catch (StackOverflowError e) {
@@ -105,7 +105,7 @@ public final class StandardMarshaller implements Marshaller {
             return StringCodec.decode(bytes, 0, bytes.length);
         }
         try {
-            return decode(bytes, 0, bytes.length, filter.pass(), 1);
+            return decode(bytes, 0, bytes.length, filter.newGraphCheck(), 1);
         } catch (MarshalException e) {
             // A renamed or removed class indicates another version of the application.
             throw e.getCause() instanceof ClassNotFoundException
@@ -127,11 +127,11 @@ public final class StandardMarshaller implements Marshaller {
         return ImmutableTypes.contains(type);
     }
 
-    private byte[] encode(Object value, ClassFilter.Pass pass, Consumer<Object> parts, int depth) {
+    private byte[] encode(Object value, ClassFilter.GraphCheck pass, Consumer<Object> parts, int depth) {
         if (depth > depthLimit.written()) {
             throw depthLimit.exceeded();
         }
-        BuiltIn<?> builtIn = BuiltIn.of(value.getClass());
+        BuiltInCodec<?> builtIn = BuiltInCodec.of(value.getClass());
         if (builtIn != null) {
             return builtIn.encode(value);
         }
@@ -156,8 +156,8 @@ public final class StandardMarshaller implements Marshaller {
         return serialize(value, pass, parts);
     }
 
-    private Object decode(byte[] bytes, int from, int end, ClassFilter.Pass pass, int depth) {
-        if (depth > depthLimit.read()) {
+    private Object decode(byte[] bytes, int from, int end, ClassFilter.GraphCheck pass, int depth) {
+        if (depth > depthLimit.readLimit()) {
             throw depthLimit.exceeded();
         }
         byte tag = bytes[from];
@@ -177,7 +177,7 @@ public final class StandardMarshaller implements Marshaller {
                         "the value is JSON, and this node does not have the setting marshaller=json for the cache",
                         null);
             default -> {
-                BuiltIn<?> builtIn = BuiltIn.of(tag);
+                BuiltInCodec<?> builtIn = BuiltInCodec.of(tag);
                 if (builtIn == null) {
                     throw new MarshalException("the bytes are corrupt, or were written by a newer version of Concord or"
                             + " by another marshaller: unknown tag " + tag);
@@ -187,7 +187,7 @@ public final class StandardMarshaller implements Marshaller {
         };
     }
 
-    private static byte[] encodeEnum(Enum<?> constant, ClassFilter.Pass pass) {
+    private static byte[] encodeEnum(Enum<?> constant, ClassFilter.GraphCheck pass) {
         Class<?> type = constant.getDeclaringClass();
         pass.check(type);
         return new EncodingWriter(Tag.ENUM, 63)
@@ -196,7 +196,7 @@ public final class StandardMarshaller implements Marshaller {
                 .toBytes();
     }
 
-    private Object decodeEnum(byte[] bytes, EncodingReader body, ClassFilter.Pass pass) {
+    private Object decodeEnum(byte[] bytes, EncodingReader body, ClassFilter.GraphCheck pass) {
         Class<?> type = resolver.resolve(nestedString(bytes, body));
         pass.check(type);
         String name = nestedString(bytes, body);
@@ -243,7 +243,7 @@ public final class StandardMarshaller implements Marshaller {
     }
 
     private byte[] encodeRecord(
-            Object instance, RecordShape shape, ClassFilter.Pass pass, Consumer<Object> parts, int depth) {
+            Object instance, RecordShape shape, ClassFilter.GraphCheck pass, Consumer<Object> parts, int depth) {
         pass.check(instance.getClass());
         parts.accept(instance);
         byte[] header = shape.headerBytes();
@@ -255,7 +255,7 @@ public final class StandardMarshaller implements Marshaller {
         return out.toBytes();
     }
 
-    private Object decodeRecord(byte[] bytes, EncodingReader body, ClassFilter.Pass pass, int depth) {
+    private Object decodeRecord(byte[] bytes, EncodingReader body, ClassFilter.GraphCheck pass, int depth) {
         int start = body.position();
         Class<?> type = resolver.resolve(nestedString(bytes, body));
         pass.check(type);
@@ -297,7 +297,7 @@ public final class StandardMarshaller implements Marshaller {
         return targets;
     }
 
-    private byte[] serialize(Object value, ClassFilter.Pass pass, Consumer<Object> parts) {
+    private byte[] serialize(Object value, ClassFilter.GraphCheck pass, Consumer<Object> parts) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream(512);
         bytes.write(Tag.SERIALIZED);
         try (GraphWriter out = new GraphWriter(bytes, pass, depthLimit, parts)) {
@@ -318,12 +318,12 @@ public final class StandardMarshaller implements Marshaller {
         return bytes.toByteArray();
     }
 
-    private Object deserialize(byte[] bytes, int from, int end, ClassFilter.Pass pass) {
-        Object common = ObjectInputFilter.Config.getSerialFilter() == null ? StringLists.read(bytes, from, end) : null;
+    private Object deserialize(byte[] bytes, int from, int end, ClassFilter.GraphCheck pass) {
+        Object common = ObjectInputFilter.Config.getSerialFilter() == null ? StringListReader.read(bytes, from, end) : null;
         return common == null ? deserializeGraph(bytes, from, end, pass) : common;
     }
 
-    private Object deserializeGraph(byte[] bytes, int from, int end, ClassFilter.Pass pass) {
+    private Object deserializeGraph(byte[] bytes, int from, int end, ClassFilter.GraphCheck pass) {
         try (GraphReader in =
                 new GraphReader(new ByteArrayInputStream(bytes, from, end - from), resolver, pass, depthLimit)) {
             Object value = in.readObject();

@@ -71,7 +71,7 @@ final class StoredForm implements Serializable {
      * Returns the object to serialize, usually the argument itself. A non-serializable view of a JDK collection, whose
      * class no field can declare, is replaced by a copy of its contents.
      */
-    static Object of(Object object, ClassFilter.Pass pass) {
+    static Object of(Object object, ClassFilter.GraphCheck pass) {
         if (StoredEntityProxy.isHibernateForm(object)) {
             return pass.admits(object.getClass()) ? object : StoredEntityProxy.of(object);
         } else if (object instanceof Serializable) {
@@ -92,7 +92,7 @@ final class StoredForm implements Serializable {
         } else if (SpringPages.isUnpaged(object)) {
             return new StoredForm(UNPAGED, SpringPages.sortOf(object));
         }
-        return isView(object.getClass()) ? shownBy(object) : object;
+        return isView(object.getClass()) ? copyOfView(object) : object;
     }
 
     /**
@@ -114,7 +114,7 @@ final class StoredForm implements Serializable {
         return JdkClasses.isJdk(type) && !Modifier.isPublic(type.getModifiers());
     }
 
-    private static Object shownBy(Object view) {
+    private static Object copyOfView(Object view) {
         if (view instanceof List<?> list) {
             return new ArrayList<>(list);
         } else if (view instanceof SortedSet<?> set) {

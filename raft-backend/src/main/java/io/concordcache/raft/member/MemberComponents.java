@@ -1,13 +1,13 @@
 package io.concordcache.raft.member;
 
-import io.concordcache.raft.access.Access;
+import io.concordcache.raft.access.AccessFileWatcher;
 import io.concordcache.raft.commit.CircuitBreaker;
 import io.concordcache.raft.commit.GroupCommit;
 import io.concordcache.raft.commit.LeaderClock;
 import io.concordcache.raft.commit.LifecycleLogger;
-import io.concordcache.raft.commit.Threads;
-import io.concordcache.raft.commit.Ticker;
-import io.concordcache.raft.commit.Writes;
+import io.concordcache.raft.commit.StoreThreads;
+import io.concordcache.raft.commit.ExpiryTicker;
+import io.concordcache.raft.commit.WritePipeline;
 import io.concordcache.raft.core.Applied;
 import io.concordcache.raft.core.CacheState;
 import io.concordcache.raft.core.Change;
@@ -56,7 +56,7 @@ import io.concordcache.raft.ratis.RatisMember;
 import io.concordcache.raft.ratis.lease.ClientLeaseManager;
 import io.concordcache.raft.ratis.lease.ReadLeaseManager;
 import io.concordcache.raft.ratis.link.LinkCompression;
-import io.concordcache.raft.ratis.link.MemberCheck;
+import io.concordcache.raft.ratis.link.MemberAuthenticator;
 import io.concordcache.raft.ratis.link.ReplyBuffers;
 import io.concordcache.raft.ratis.statemachine.RatisStateMachine;
 import io.concordcache.raft.ratis.storage.SnapshotRepair;
@@ -111,11 +111,11 @@ final class MemberComponents {
     private final Subscriptions subscriptions;
     final MemberMeters meters;
 
-    final @Nullable Access access;
+    final @Nullable AccessFileWatcher access;
     final @Nullable Tls tls;
     final LinkCompression linkCompression;
     final PeerClient forwarding;
-    private final MemberCheck memberCheck;
+    private final MemberAuthenticator memberCheck;
 
     private final LeaderClock clock = new LeaderClock(System::currentTimeMillis, System::nanoTime);
     private final LogWriter writer;
@@ -124,8 +124,8 @@ final class MemberComponents {
     /** Commits evictions, ticks and read leases separately, so that callers do not wait for them. */
     final GroupCommit backgroundCommit;
 
-    final Writes writes;
-    private final Ticker ticker;
+    final WritePipeline writes;
+    private final ExpiryTicker ticker;
 
     final Replica replica;
     final ReplicaSupervisor replicaSupervisor;
@@ -174,39 +174,39 @@ final class MemberComponents {
         this.directory = directory;
         TlsSettings secured = settings.security().tls();
         Path accessFile = settings.security().accessFile();
-        access = accessFile == null || cluster == null ? null : Access.open(accessFile);
+        access = accessFile == null || cluster == null ? null : AccessFileWatcher.open(accessFile);
         tls = secured == null || cluster == null ? null : Tls.open(secured);
-        scheduler = Threads.timer("concord-timer");
-        snapshotWriter = Executors.newSingleThreadExecutor(Threads.daemon("concord-snapshot"));
+        scheduler = StoreThreads.timer("concord-timer");
+        snapshotWriter = Executors.newSingleThreadExecutor(StoreThreads.daemon("concord-snapshot"));
         linkCompression = new LinkCompression(settings.linkCompression());
         forwarding = new PeerClient(settings.clusterName(), linkCompression, tls, traces);
         buffers = new BufferPool(registrations.memory());
         clients = new ClientLeaseManager(
                 cluster == null ? Duration.ZERO : settings.readLease(),
-                this::ownLease,
+                this::leaseRemainingNanos,
                 scheduler,
                 settings.logDurability() == Durability.MEMORY ? null : directory.path(),
-                this::confirmed,
+                this::onClientsConfirmed,
                 buffers);
         replica = new Replica(
-                settings, registrations.memory(), directory.path(), clock, clients, snapshotWriter, new News());
-        replicaSupervisor = new ReplicaSupervisor(replica, new Starter());
+                settings, registrations.memory(), directory.path(), clock, clients, snapshotWriter, new ReplicaEventDispatcher());
+        replicaSupervisor = new ReplicaSupervisor(replica, new RaftServerStarter());
 
         budgets = new MemberBudgets(cluster == null ? null : cluster.self(), registrations.memory(), forwarding.channels());
         pressure = new MemoryPressure(this::dataLimit, registrations.memory());
         WriteAdmission admission = new WriteAdmission(
-                () -> replica.isLeading() ? replica.state() : null, this::dataLimit, this::growing, registrations.memory());
+                () -> replica.isLeading() ? replica.state() : null, this::dataLimit, this::onDataGrowth, registrations.memory());
         writer = new LogWriter(
                 cluster, replica::stateMachine, replica::memberOrNull, forwarding, observers, traces, admission);
         commit = groupCommit(registrations.breaker());
         backgroundCommit = groupCommit(CircuitBreaker.disabled());
-        writes = new Writes(commit, settings.limits(), settings.operationTimeout(), observers);
-        ticker = new Ticker(clock, scheduler, backgroundCommit);
+        writes = new WritePipeline(commit, settings.limits(), settings.operationTimeout(), observers);
+        ticker = new ExpiryTicker(clock, scheduler, backgroundCommit);
 
         PeerConnections others = new PeerConnections(cluster, replica, forwarding);
         barrier = new ReadBarrier(others, scheduler);
         reconnector = new PeerReconnector(others);
-        evictor = new Evictor(backgroundCommit, forwarding.channels(), scheduler, replica::state, new Lead(), pressure);
+        evictor = new Evictor(backgroundCommit, forwarding.channels(), scheduler, replica::state, new LocalLeaderLocator(), pressure);
         statusReporter = new MemberStatusReporter(settings, directory, replica, barrier, meters, clients, registrations);
         leases = new ReadLeaseManager(
                 cluster == null ? "" : cluster.self().id(),
@@ -216,15 +216,15 @@ final class MemberComponents {
                 scheduler,
                 backgroundCommit,
                 clients);
-        consistency = new ReadConsistency(settings, replica, leases::wanted, barrier, clock, writes, registrations);
+        consistency = new ReadConsistency(settings, replica, leases::requestIfDue, barrier, clock, writes, registrations);
         reads = new MemberReads(consistency, replica, evictor, cluster == null);
         changeStreams = new ChangeStreams(subscriptions, replica, consistency, buffers, settings.limits());
-        snapshots = new MemberSnapshots(replica, backgroundCommit, group());
+        snapshots = new MemberSnapshots(replica, backgroundCommit, groupDirectory());
         copy = new StateExport(writes, replica, directory);
 
         registrations.memory().trackData(this::dataSize);
         if (cluster == null) {
-            memberCheck = MemberCheck.none();
+            memberCheck = MemberAuthenticator.none();
             identity = null;
             admin = null;
             monitor = null;
@@ -236,8 +236,8 @@ final class MemberComponents {
             return;
         }
         memberCheck = tls == null
-                ? MemberCheck.none()
-                : MemberCheck.of(new KnownMembers(cluster, this::currentMembers, forwarding.channels()));
+                ? MemberAuthenticator.none()
+                : MemberAuthenticator.of(new KnownMembers(cluster, this::currentMembers, forwarding.channels()));
         identity = IdentityFile.of(directory.path(), cluster.self());
         voterReconciler = new VoterReconciler(cluster, replica);
         boolean hasDisk = settings.durability() != Durability.MEMORY;
@@ -264,14 +264,14 @@ final class MemberComponents {
                                 monitor,
                                 leases.notifier(),
                                 snapshots,
-                                () -> Files.isDirectory(group())),
-                        (request, caller) -> answerFromSettings(request),
+                                () -> Files.isDirectory(groupDirectory())),
+                        (request, caller) -> handleSettingsRequest(request),
                         new ReadHandler(replica, consistency, reads, meters, evictor, clients)),
                 admin,
                 new ReplyBuffers(buffers.account(), settings.limits().valueBytes()));
     }
 
-    private @Nullable Response answerFromSettings(Request request) {
+    private @Nullable Response handleSettingsRequest(Request request) {
         if (request instanceof Request.ServerDefinition asked && !asked.cache().isEmpty()) {
             return new Response.ServerDefinition(registrations.serverDefinitions().apply(asked.cache()));
         }
@@ -281,13 +281,13 @@ final class MemberComponents {
     }
 
     /** Returns the remaining nanoseconds of this member's read lease, which bounds the leases of its clients. */
-    private long ownLease(long now) {
-        if (replica.leadsAlone()) {
+    private long leaseRemainingNanos(long now) {
+        if (replica.isSoleMemberAndLeader()) {
             return Long.MAX_VALUE;
         }
-        long left = replica.stateMachine().leases().left(now);
+        long left = replica.stateMachine().leases().remainingNanos(now);
         if (left == 0) {
-            leases.wanted();
+            leases.requestIfDue();
         }
         return left;
     }
@@ -314,8 +314,8 @@ final class MemberComponents {
         return budgets.lowest(replica.state().footprint().surplusBytes());
     }
 
-    private void growing(long demand) {
-        pressure.growing(demand);
+    private void onDataGrowth(long demand) {
+        pressure.recordGrowth(demand);
         evictor.checkPressure(replica.state());
     }
 
@@ -326,11 +326,11 @@ final class MemberComponents {
             evictor.checkPressure(replica.state());
         } else if (cluster != null
                 && replica.membership().isVoter(cluster.self().id())) {
-            budgets.complete(replica.members());
+            budgets.refreshStale(replica.members());
         }
     }
 
-    private void confirmed() {
+    private void onClientsConfirmed() {
         leases.stabilize();
     }
 
@@ -345,17 +345,17 @@ final class MemberComponents {
     }
 
     /** Returns Ratis' storage directory for the Raft group. */
-    private Path group() {
+    private Path groupDirectory() {
         return RatisMember.groupDirectory(directory.path(), settings.clusterName());
     }
 
     /** Starts this member's Raft server. */
-    private final class Starter implements ReplicaSupervisor.Starter {
+    private final class RaftServerStarter implements ReplicaSupervisor.Starter {
         @Override
         public RatisMember start(RatisStateMachine machine) {
             machine.retainFilesIn(directory.restoreFiles());
             if (cluster == null) {
-                return RatisLauncher.startAlone(settings, directory.path(), machine);
+                return RatisLauncher.startSingleNode(settings, directory.path(), machine);
             }
             RatisMember started = RatisLauncher.startInCluster(
                     settings,
@@ -380,10 +380,10 @@ final class MemberComponents {
 
         /** Replaces a corrupt snapshot with one from another member. */
         @Override
-        public boolean mend() {
+        public boolean repair() {
             return cluster != null
-                    && new SnapshotRepair(settings.clusterName(), cluster, group(), forwarding.channels(), closed::get)
-                            .mend();
+                    && new SnapshotRepair(settings.clusterName(), cluster, groupDirectory(), forwarding.channels(), closed::get)
+                            .repair();
         }
 
         @Override
@@ -397,7 +397,7 @@ final class MemberComponents {
     }
 
     /** Dispatches the replica's events to the other components. */
-    private final class News implements Replica.Listener {
+    private final class ReplicaEventDispatcher implements Replica.Listener {
         @Override
         public void changed(List<Change> changes) {
             subscriptions.publish(changes);
@@ -415,7 +415,7 @@ final class MemberComponents {
             changeStreams.applied(index, clock);
             if (replica.isLeading()) {
                 evictor.applied(applied.changes(), state);
-                ticker.due(state.nextDeadline());
+                ticker.scheduleAt(state.nextDeadline());
             }
         }
 
@@ -433,7 +433,7 @@ final class MemberComponents {
             if (cluster != null) {
                 budgets.refresh(replica.members());
             }
-            ticker.due(state.nextDeadline());
+            ticker.scheduleAt(state.nextDeadline());
         }
 
         @Override
@@ -449,7 +449,7 @@ final class MemberComponents {
         }
 
         @Override
-        public void ended() {
+        public void serverStopped() {
             evictor.notLeading();
         }
 
@@ -471,14 +471,14 @@ final class MemberComponents {
     }
 
     /** Locates the leader for the evictor, which reports reads of bounded caches to it. */
-    private final class Lead implements Evictor.Lead {
+    private final class LocalLeaderLocator implements Evictor.LeaderLocator {
         @Override
-        public boolean isHere() {
+        public boolean isLocal() {
             return replica.isLeading();
         }
 
         @Override
-        public @Nullable Member member() {
+        public @Nullable Member leader() {
             return statusReporter.leader();
         }
     }

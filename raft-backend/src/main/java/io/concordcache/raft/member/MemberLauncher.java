@@ -1,6 +1,6 @@
 package io.concordcache.raft.member;
 
-import io.concordcache.raft.log.EngineLog;
+import io.concordcache.raft.log.RatisLogging;
 import io.concordcache.raft.marshal.MarshalException;
 import io.concordcache.raft.marshal.compress.Compression;
 import io.concordcache.raft.member.identity.IncarnationFiles;
@@ -41,7 +41,7 @@ final class MemberLauncher {
      */
     static MemberLifecycle open(MemberSettings settings, StoreRegistrations registrations, Handover handover) {
         RatisVersion.require();
-        EngineLog.quiet();
+        RatisLogging.quiet();
         requireLibrary(settings.linkCompression());
         StoreDirectory directory = settings.durability() == Durability.MEMORY
                 ? StoreDirectory.temporary(
@@ -53,7 +53,7 @@ final class MemberLauncher {
             lifecycle = new MemberLifecycle(
                     cluster == null
                             ? new MemberComponents(settings, directory, registrations, null)
-                            : incarnate(settings, cluster, directory, registrations, handover));
+                            : createIncarnation(settings, cluster, directory, registrations, handover));
         } catch (RuntimeException | Error e) {
             directory.close();
             throw e;
@@ -67,7 +67,7 @@ final class MemberLauncher {
         }
     }
 
-    private static MemberComponents incarnate(
+    private static MemberComponents createIncarnation(
             MemberSettings settings,
             ClusterSettings cluster,
             StoreDirectory directory,

@@ -1,7 +1,7 @@
 package io.concordcache.raft.member;
 
-import io.concordcache.raft.access.Access;
-import io.concordcache.raft.commit.Threads;
+import io.concordcache.raft.access.AccessFileWatcher;
+import io.concordcache.raft.commit.StoreThreads;
 import io.concordcache.raft.core.Stamp;
 import io.concordcache.raft.log.Log;
 import io.concordcache.raft.member.admin.ErrorWatchdog;
@@ -19,7 +19,7 @@ import io.concordcache.raft.settings.Durability;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.StartException;
 import io.concordcache.raft.store.StoreException;
-import io.concordcache.raft.tls.FileWatch;
+import io.concordcache.raft.tls.FileChangeDetector;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Locale;
@@ -70,7 +70,7 @@ final class MemberLifecycle {
         this.watchdog = new ErrorWatchdog(components.registrations.errors(), components.replicaSupervisor, components.admin);
     }
 
-    MemberComponents parts() {
+    MemberComponents components() {
         return components;
     }
 
@@ -103,7 +103,7 @@ final class MemberLifecycle {
     boolean awaitService() {
         ClusterSettings cluster = components.cluster;
         if (cluster == null) {
-            components.replicaSupervisor.awaitLead();
+            components.replicaSupervisor.awaitLeadership();
         } else if (!awaitCluster(cluster)) {
             return false;
         }
@@ -112,49 +112,49 @@ final class MemberLifecycle {
                 : components.monitor.hasBootstrapped();
         components.commit.start();
         components.backgroundCommit.start();
-        if (cluster == null || !isToBeAdded(cluster)) {
+        if (cluster == null || !needsOperatorToAdd(cluster)) {
             components.levelReconciler.start(isNew);
             repeat(components.levelReconciler::reconcile, FeatureLevelReconciler.INTERVAL_MILLIS);
         }
         repeat(
-                components.snapshots::shortenIdleLog,
+                components.snapshots::snapshotIfIdle,
                 components.settings.snapshots().interval().toMillis());
         repeat(components::pollBudgets, MemberBudgets.POLL_MILLIS);
         if (components.cluster != null) {
             repeat(this::supervise, SUPERVISE_MILLIS);
         }
-        Access access = components.access;
+        AccessFileWatcher access = components.access;
         if (access != null) {
-            repeat(() -> lookAt(access), FileWatch.LOOK_MILLIS);
+            repeat(() -> reloadAccess(access), FileChangeDetector.LOOK_MILLIS);
         }
         watchdog.start();
-        tellTheLog();
+        logStartup();
         served = true;
         return true;
     }
 
     /** Returns whether an operator has to add this member. */
-    private static boolean isToBeAdded(ClusterSettings cluster) {
-        return cluster.joining() && !cluster.takesIn() && !cluster.self().isLaterLife();
+    private static boolean needsOperatorToAdd(ClusterSettings cluster) {
+        return cluster.joining() && !cluster.hasDynamicMembership() && !cluster.self().isLaterLife();
     }
 
-    private void tellTheLog() {
+    private void logStartup() {
         String data = components.settings.durability() == Durability.MEMORY
                 ? "data is lost when " + (components.cluster == null ? "it stops" : "a majority of the members stops")
-                        + " (durability memory)" + temporaryFiles()
+                        + " (durability memory)" + describeTemporaryFiles()
                 : "data in " + components.directory.path() + " (durability "
                         + components.settings.durability().name().toLowerCase(Locale.ROOT) + ")";
         if (components.cluster == null) {
-            components.log.serves("cluster '" + components.settings.clusterName() + "', single node", null, data);
+            components.log.started("cluster '" + components.settings.clusterName() + "', single node", null, data);
             return;
         }
         String who = "member " + components.cluster.self() + " of cluster '" + components.settings.clusterName() + "'";
-        if (isToBeAdded(components.cluster)) {
-            components.log.waits(who, "to be added");
+        if (needsOperatorToAdd(components.cluster)) {
+            components.log.waiting(who, "to be added");
             return;
         }
         Member leads = components.statusReporter.leader();
-        components.log.serves(
+        components.log.started(
                 who,
                 leads,
                 "members " + components.replica.members() + ", " + (leads == null ? "nobody" : leads.id()) + " leads; "
@@ -165,7 +165,7 @@ final class MemberLifecycle {
      * Describes the files that a cluster member writes despite durability {@code memory}. A single node writes no
      * entries.
      */
-    private String temporaryFiles() {
+    private String describeTemporaryFiles() {
         return components.cluster == null
                 ? ""
                 : "; until this member stops, its entries are also in unencrypted temporary files in "
@@ -174,8 +174,8 @@ final class MemberLifecycle {
                         + " MB plus up to twice the size of a snapshot";
     }
 
-    private void lookAt(Access access) {
-        if (access.look()) {
+    private void reloadAccess(AccessFileWatcher access) {
+        if (access.reloadIfChanged()) {
             components.changeStreams.checkAll();
         }
     }
@@ -193,7 +193,7 @@ final class MemberLifecycle {
             if (ended().isDone()) {
                 return false;
             }
-            if (isToBeAdded(cluster) && member != null && member.hasGroup()) {
+            if (needsOperatorToAdd(cluster) && member != null && member.hasGroup()) {
                 return true;
             }
             components.replicaSupervisor.superviseStart();
@@ -239,7 +239,7 @@ final class MemberLifecycle {
             if (voters == null || components.reconnector.areOpen(voters.others())) {
                 return;
             }
-            components.reconnector.look(voters.others());
+            components.reconnector.checkConnections(voters.others());
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(CONNECT_PAUSE_MILLIS));
         }
     }
@@ -267,15 +267,15 @@ final class MemberLifecycle {
         RatisMember started = components.replica.memberOrNull();
         Voters voters = started == null ? null : started.voters();
         if (voters != null) {
-            components.reconnector.look(voters.others());
+            components.reconnector.checkConnections(voters.others());
         }
         components.directory.checkFiles();
         components.replicaSupervisor.supervise();
         if (components.voterReconciler != null) {
-            components.voterReconciler.look();
+            components.voterReconciler.reconcile();
         }
         if (voters != null) {
-            components.log.leads(components.statusReporter.leader());
+            components.log.reportLeader(components.statusReporter.leader());
         }
     }
 
@@ -291,7 +291,7 @@ final class MemberLifecycle {
         }
         RatisMember running = components.replica.memberOrNull();
         if (running != null && components.cluster != null) {
-            components.leases.giveBack();
+            components.leases.release();
             if (components.gracefulShutdown != null) {
                 components.gracefulShutdown.run(running, served ? LEAVE_TIMEOUT : Duration.ZERO);
             }
@@ -301,7 +301,7 @@ final class MemberLifecycle {
         components.backgroundCommit.close();
         components.barrier.close();
         components.scheduler.shutdownNow();
-        Thread closer = Threads.daemon("concord-close").newThread(() -> {
+        Thread closer = StoreThreads.daemon("concord-close").newThread(() -> {
             components.forwarding.close();
             if (monitor != null) {
                 monitor.awaitClosed();
@@ -309,7 +309,7 @@ final class MemberLifecycle {
             RatisMember ending = components.replicaSupervisor.awaitStart();
             if (ending != null) {
                 ending.close();
-                components.replicaSupervisor.awaitEnd(); // or the next store in this directory could find files still being written
+                components.replicaSupervisor.awaitTermination(); // or the next store in this directory could find files still being written
             }
             if (components.tls != null) {
                 components.tls.close();
@@ -320,8 +320,8 @@ final class MemberLifecycle {
             components.directory.close();
         });
         closer.start();
-        if (hasEnded(closer)) {
-            components.log.ended();
+        if (awaitTermination(closer)) {
+            components.log.stopped();
         } else {
             LOG.warn("the store in {} is still closing", components.directory.path());
         }
@@ -331,7 +331,7 @@ final class MemberLifecycle {
      * Waits for the closing thread; briefly even if interrupted, because the next store needs the directory and the
      * port.
      */
-    private static boolean hasEnded(Thread closer) {
+    private static boolean awaitTermination(Thread closer) {
         try {
             closer.join(CLOSE_TIMEOUT_MILLIS);
         } catch (InterruptedException e) {

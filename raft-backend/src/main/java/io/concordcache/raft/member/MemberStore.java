@@ -2,8 +2,8 @@ package io.concordcache.raft.member;
 
 import io.concordcache.raft.commit.CircuitBreaker;
 import io.concordcache.raft.commit.FatalErrors;
-import io.concordcache.raft.commit.Threads;
-import io.concordcache.raft.commit.Writes;
+import io.concordcache.raft.commit.StoreThreads;
+import io.concordcache.raft.commit.WritePipeline;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.CacheDefinition;
 import io.concordcache.raft.core.CacheInfo;
@@ -83,7 +83,7 @@ public final class MemberStore implements CacheStore {
 
     /** Waits for the constructor, because a read request can arrive before it has returned. */
     private CircuitBreaker.Probe probe() {
-        return new QuorumProbe(() -> constructed.join().latest().parts());
+        return new QuorumProbe(() -> constructed.join().latest().components());
     }
 
     /**
@@ -131,11 +131,11 @@ public final class MemberStore implements CacheStore {
 
     private static MemberStore open(MemberSettings settings, Function<String, CacheDefinition> serverDefinitions) {
         FatalErrors errors = new FatalErrors();
-        return Threads.ownedBy(errors, () -> new MemberStore(settings, serverDefinitions, errors));
+        return StoreThreads.ownedBy(errors, () -> new MemberStore(settings, serverDefinitions, errors));
     }
 
     void awaitService() {
-        var unused = Threads.ownedBy(registrations.errors(), () -> {
+        var unused = StoreThreads.ownedBy(registrations.errors(), () -> {
             supervisor.awaitService();
             return this;
         });
@@ -150,13 +150,13 @@ public final class MemberStore implements CacheStore {
 
     // Internals, also used by tests
 
-    MemberComponents parts() {
+    MemberComponents components() {
         return supervisor.serving();
     }
 
     /** Returns the newest incarnation, which may not serve yet. */
     private MemberComponents latest() {
-        return supervisor.latest().parts();
+        return supervisor.latest().components();
     }
 
     /** As {@link io.concordcache.raft.member.replica.Replica#member}. */
@@ -187,7 +187,7 @@ public final class MemberStore implements CacheStore {
     @Override
     public Outcome execute(Command command) {
         if (command instanceof Command.CreateCache create) {
-            LogEntryValidator.requireRoom(create, parts().replica.state(), parts().settings);
+            LogEntryValidator.checkCacheLimit(create, components().replica.state(), components().settings);
         }
         return writesFor(command).execute(command);
     }
@@ -197,48 +197,48 @@ public final class MemberStore implements CacheStore {
         return writesFor(batch).executeAll(batch);
     }
 
-    private Writes writesFor(Command command) {
-        MemberComponents components = parts();
+    private WritePipeline writesFor(Command command) {
+        MemberComponents components = components();
         LogEntryValidator.requireLevel(command, components.replica.level());
         return components.writes;
     }
 
     @Override
     public @Nullable Entry get(long cacheId, Bytes key, ReadLevel level) {
-        return parts().reads.reader(cacheId).get(key, level);
+        return components().reads.reader(cacheId).get(key, level);
     }
 
     @Override
     public EntryReader reader(long cacheId, @Nullable NearBounds near) {
         // A member reads its local replica, so it needs no near cache.
         return settings.cluster() != null
-                ? new LastingReader(cacheId)
-                : parts().reads.reader(cacheId);
+                ? new CurrentIncarnationReader(cacheId)
+                : components().reads.reader(cacheId);
     }
 
     @Override
     public List<@Nullable Entry> getAll(long cacheId, List<Bytes> keys, ReadLevel level) {
-        return parts().reads.getAll(cacheId, keys, level);
+        return components().reads.getAll(cacheId, keys, level);
     }
 
     @Override
     public Iterator<Bytes> keys(long cacheId, ReadLevel level) {
-        return parts().reads.keys(cacheId, level);
+        return components().reads.keys(cacheId, level);
     }
 
     @Override
     public long size(long cacheId) {
-        return parts().reads.size(cacheId);
+        return components().reads.size(cacheId);
     }
 
     @Override
     public @Nullable CacheInfo cache(String name) {
-        return parts().reads.cache(name);
+        return components().reads.cache(name);
     }
 
     @Override
     public @Nullable CacheInfo cache(String name, ReadLevel level) {
-        return parts().reads.cache(name, level);
+        return components().reads.cache(name, level);
     }
 
     @Override
@@ -248,12 +248,12 @@ public final class MemberStore implements CacheStore {
 
     @Override
     public List<CacheInfo> caches() {
-        return parts().reads.caches();
+        return components().reads.caches();
     }
 
     @Override
     public void checkLinearizableRead(Duration timeout) {
-        parts().consistency.checkLinearizableRead(timeout);
+        components().consistency.checkLinearizableRead(timeout);
     }
 
     @Override
@@ -273,13 +273,13 @@ public final class MemberStore implements CacheStore {
 
     @Override
     public Subscription subscribe(long cacheId, ChangeListener listener) {
-        parts().consistency.ready(ReadLevel.EVENTUAL);
+        components().consistency.awaitReady(ReadLevel.EVENTUAL);
         return registrations.subscriptions().add(cacheId, listener);
     }
 
     @Override
     public void copyTo(OutputStream out) throws IOException {
-        parts().copy.copyTo(out);
+        components().copy.copyTo(out);
     }
 
     @Override
@@ -295,12 +295,12 @@ public final class MemberStore implements CacheStore {
 
     @Override
     public long lastStamp() {
-        return parts().replica.state().lastStamp();
+        return components().replica.state().lastStamp();
     }
 
     @Override
     public long loadStamp() {
-        return parts().replica.loadStamp();
+        return components().replica.loadStamp();
     }
 
     @Override
@@ -382,26 +382,26 @@ public final class MemberStore implements CacheStore {
     }
 
     /** Reads from the replica of whichever incarnation is serving. */
-    private final class LastingReader implements EntryReader {
+    private final class CurrentIncarnationReader implements EntryReader {
         private record Current(MemberComponents of, MemberReader reader) {}
 
         private final long cacheId;
         private volatile Current current;
 
-        LastingReader(long cacheId) {
+        CurrentIncarnationReader(long cacheId) {
             this.cacheId = cacheId;
-            this.current = renewed();
+            this.current = resolve();
         }
 
-        private Current renewed() {
-            MemberComponents now = parts();
+        private Current resolve() {
+            MemberComponents now = components();
             return new Current(now, now.reads.reader(cacheId));
         }
 
         private MemberReader now() {
             Current known = current;
-            if (known.of != parts()) {
-                known = renewed();
+            if (known.of != components()) {
+                known = resolve();
                 current = known;
             }
             return known.reader;

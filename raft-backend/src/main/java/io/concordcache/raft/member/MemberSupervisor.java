@@ -1,6 +1,6 @@
 package io.concordcache.raft.member;
 
-import io.concordcache.raft.commit.Threads;
+import io.concordcache.raft.commit.StoreThreads;
 import io.concordcache.raft.log.Log;
 import io.concordcache.raft.member.replica.StoreRegistrations;
 import io.concordcache.raft.membership.Decision;
@@ -57,7 +57,7 @@ final class MemberSupervisor implements AutoCloseable {
     MemberComponents serving() {
         MemberComponents components = serving;
         if (components == null) {
-            String problem = latest.parts().statusReporter.problem();
+            String problem = latest.components().statusReporter.problem();
             throw new StoreUnavailableException(
                     "this member is still starting" + (problem == null ? "" : ": " + problem));
         }
@@ -74,9 +74,9 @@ final class MemberSupervisor implements AutoCloseable {
             restartUntilServing();
         }
         MemberLifecycle started = latest;
-        serving = started.parts();
+        serving = started.components();
         var unused = started.ended().thenAccept(decision -> {
-            Thread thread = Threads.daemon("concord-rejoin").newThread(() -> replace(started, decision));
+            Thread thread = StoreThreads.daemon("concord-rejoin").newThread(() -> replace(started, decision));
             rejoining = thread;
             thread.start();
         });
@@ -91,7 +91,7 @@ final class MemberSupervisor implements AutoCloseable {
             if (decision instanceof Decision.Stop || System.nanoTime() - began >= RESTARTS_NANOS) {
                 throw new StartException(cannotServe(ended, decision));
             }
-            announce(decision);
+            logRestart(decision);
             ended.close();
             open(handover(ended, decision));
         } while (!latest.awaitService());
@@ -109,7 +109,7 @@ final class MemberSupervisor implements AutoCloseable {
 
     private static MemberLauncher.Handover handover(MemberLifecycle ended, Decision decision) {
         return new MemberLauncher.Handover(
-                decision, Objects.requireNonNull(ended.parts().monitor).predecessor());
+                decision, Objects.requireNonNull(ended.components().monitor).predecessor());
     }
 
     private void replace(MemberLifecycle ended, Decision decision) {
@@ -118,9 +118,9 @@ final class MemberSupervisor implements AutoCloseable {
         if (isFinal) {
             LOG.error("{}", message);
         } else {
-            announce(decision);
+            logRestart(decision);
         }
-        ended.parts().replicaSupervisor.retire(new StoreUnavailableException(isFinal ? message : message + ". It is rejoining"));
+        ended.components().replicaSupervisor.retire(new StoreUnavailableException(isFinal ? message : message + ". It is rejoining"));
         MemberLauncher.Handover handover = handover(ended, decision);
         while (!isFinal && !closed) {
             try {
@@ -145,10 +145,10 @@ final class MemberSupervisor implements AutoCloseable {
      */
     private static MemberLauncher.Handover afterFailure(MemberLifecycle failed) {
         return new MemberLauncher.Handover(
-                null, Objects.requireNonNull(failed.parts().monitor).predecessor());
+                null, Objects.requireNonNull(failed.components().monitor).predecessor());
     }
 
-    private void announce(Decision decision) {
+    private void logRestart(Decision decision) {
         if (decision instanceof Decision.Retire retire) {
             LOG.warn(
                     "{}. It rejoins as a new incarnation{}",
@@ -159,15 +159,15 @@ final class MemberSupervisor implements AutoCloseable {
         } else if (decision instanceof Decision.Discard discard && !discard.isExpected()) {
             LOG.warn("{}", discard.why());
         } else {
-            LOG.info("{}", why(decision));
+            LOG.info("{}", reasonOf(decision));
         }
     }
 
     private static String cannotServe(MemberLifecycle lifecycle, Decision decision) {
-        return "the member in " + lifecycle.parts().directory.path() + " cannot serve: " + why(decision);
+        return "the member in " + lifecycle.components().directory.path() + " cannot serve: " + reasonOf(decision);
     }
 
-    private static String why(Decision decision) {
+    private static String reasonOf(Decision decision) {
         if (decision instanceof Decision.Stop stop) {
             return stop.why();
         } else if (decision instanceof Decision.Retire retire) {

@@ -36,7 +36,7 @@ public final class AdmissionPolicy {
             if (!sameName && !known.address().equals(added.address())) {
                 continue;
             }
-            if (!added.isLaterLife() || !(sameName || cluster.takesIn())) {
+            if (!added.isLaterLife() || !(sameName || cluster.hasDynamicMembership())) {
                 return new Refused("there is already a member " + known);
             }
             if (isRunning.test(known)) {
@@ -48,7 +48,7 @@ public final class AdmissionPolicy {
             Membership next = now.replacing(replaced.get(0), added);
             return new Admitted(replaced.size() == 1 ? next : next.without(replaced.get(1)));
         }
-        if (cluster.takesIn()) {
+        if (cluster.hasDynamicMembership()) {
             return new Admitted(now.withReplica(added));
         }
         if (cluster.startsEmpty()) {

@@ -3,7 +3,7 @@ package io.concordcache.raft.membership;
 import io.concordcache.raft.settings.ClusterSettings;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.wire.ClusterId;
-import io.concordcache.raft.wire.Response.Here;
+import io.concordcache.raft.wire.Response.ProbeResult;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -30,16 +30,16 @@ final class BootstrapPolicy {
     }
 
     /** Returns the bootstrap in which another member has included this one, or null. */
-    Decision.@Nullable Bootstrap follow(Peers peers) {
+    Decision.@Nullable Bootstrap follow(ProbeResults peers) {
         Member self = context.self();
-        for (Here here : peers.others()) {
+        for (ProbeResult here : peers.others()) {
             Member listed = here.all().stream()
                     .filter(member -> member.name().equals(self.name())
                             && member.address().equals(self.address()))
                     .findFirst()
                     .orElse(null);
             // The id of a later incarnation implies its directory; that of a first one does not.
-            boolean isMeant = here.knows() == peers.own().incarnation() || (self.isLaterLife() && self.equals(listed));
+            boolean isMeant = here.callerIncarnation() == peers.own().incarnation() || (self.isLaterLife() && self.equals(listed));
             if (listed != null && isMeant) {
                 return new Decision.Bootstrap(
                         listed,
@@ -56,14 +56,14 @@ final class BootstrapPolicy {
      *
      * @param list all initial members, this one included
      */
-    Decision.@Nullable Bootstrap lead(List<Member> list, Peers peers, long nowNanos) {
-        Map<String, Here> without = new HashMap<>();
+    Decision.@Nullable Bootstrap initiate(List<Member> list, ProbeResults peers, long nowNanos) {
+        Map<String, ProbeResult> without = new HashMap<>();
         for (Member member : list) {
-            Here here = peers.at(member);
+            ProbeResult here = peers.at(member);
             if (here != null
                     && !here.hasGroup()
                     && here.member().name().equals(member.name())
-                    && PeerSeedLists.covers(here.list(), List.of(context.self()))) { // else it could not follow
+                    && PeerSeedLists.covers(here.configuredMembers(), List.of(context.self()))) { // else it could not follow
                 without.put(member.name(), here);
             }
         }
@@ -73,7 +73,7 @@ final class BootstrapPolicy {
         }
         boolean isLed = peers.others().stream().anyMatch(here -> here.leader() != null);
         boolean isMajority = context.cluster().startsEmpty() && without.size() > list.size() / 2;
-        if (all ? mayContinue(peers) : isLed || !isMajority) {
+        if (all ? existingClusterMayContinue(peers) : isLed || !isMajority) {
             empty = Set.of();
             return null;
         }
@@ -92,7 +92,7 @@ final class BootstrapPolicy {
      * Returns whether members outside the list have a cluster that takes precedence. With disks any data does, since a
      * recovery can use it. Without disks, a cluster whose voters have all restarted is lost.
      */
-    private boolean mayContinue(Peers peers) {
+    private boolean existingClusterMayContinue(ProbeResults peers) {
         return !peers.surviving(ClusterId.NONE).isEmpty()
                 || (context.hasDisk()
                         && peers.others().stream()
@@ -105,7 +105,7 @@ final class BootstrapPolicy {
      */
     private Duration delay(boolean all) {
         ClusterSettings cluster = context.cluster();
-        if (all && !cluster.takesIn()) {
+        if (all && !cluster.hasDynamicMembership()) {
             return Duration.ZERO;
         }
         Duration least = all ? PeerSeedLists.ANNOUNCEMENT_TIMEOUT : cluster.away();
@@ -113,12 +113,12 @@ final class BootstrapPolicy {
     }
 
     /** If other members may still have data, each member gets an id that no configuration has had. */
-    private Decision.Bootstrap bootstrap(List<Member> list, Map<String, Here> without, boolean all) {
+    private Decision.Bootstrap bootstrap(List<Member> list, Map<String, ProbeResult> without, boolean all) {
         Member self = context.self();
         List<Member> members = new ArrayList<>();
         Map<String, Long> directories = new HashMap<>();
         for (Member listed : list) {
-            Here here = without.get(listed.name());
+            ProbeResult here = without.get(listed.name());
             Member member = all && here != null
                     ? here.member()
                     : listed.nextLife((int) context.random().getAsLong());
@@ -129,7 +129,7 @@ final class BootstrapPolicy {
                 directories.put(here.member().id(), here.incarnation());
             }
         }
-        int voters = context.cluster().takesIn() ? context.cluster().voters() : members.size();
+        int voters = context.cluster().hasDynamicMembership() ? context.cluster().voters() : members.size();
         return new Decision.Bootstrap(self, Membership.of(members, voters), context.newClusterId(0), directories);
     }
 }

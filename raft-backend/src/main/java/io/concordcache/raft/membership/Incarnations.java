@@ -46,7 +46,7 @@ public final class Incarnations {
     /** Returns the incarnation for an empty directory. */
     public static Member forEmptyDirectory(ClusterSettings cluster, LongSupplier random) {
         Member first = first(cluster.self());
-        return cluster.startsEmpty() || (cluster.takesIn() && cluster.joining())
+        return cluster.startsEmpty() || (cluster.hasDynamicMembership() && cluster.joining())
                 ? first.nextLife((int) random.getAsLong())
                 : first;
     }

@@ -3,7 +3,7 @@ package io.concordcache.raft.membership;
 import io.concordcache.raft.settings.ClusterSettings;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.wire.ClusterId;
-import io.concordcache.raft.wire.Response.Here;
+import io.concordcache.raft.wire.Response.ProbeResult;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -35,23 +35,23 @@ final class JoinPolicy {
         return seeds.members();
     }
 
-    Decision decide(Peers peers, long nowNanos) {
+    Decision decide(ProbeResults peers, long nowNanos) {
         Predecessor predecessor = context.predecessor();
         if (predecessor != null) {
             return join(peers, predecessor.clusterId());
         }
-        if (cluster.joining() && !cluster.takesIn()) {
+        if (cluster.joining() && !cluster.hasDynamicMembership()) {
             return cluster.others().isEmpty()
                     ? new Decision.Stop(cluster.self() + " is to join a cluster, but the setting members names no other member; add the address of a running member")
                     : join(peers, ClusterId.NONE);
         }
-        if (cluster.takesIn() && !cluster.joining() && seeds.learn(lists(peers))) {
+        if (cluster.hasDynamicMembership() && !cluster.joining() && seeds.merge(lists(peers))) {
             return Decision.NONE;
         }
         Decision.Bootstrap decided = bootstrap.follow(peers);
         if (decided == null && !cluster.joining()) {
-            decided = bootstrap.lead(list(), peers, nowNanos);
-            if (cluster.takesIn() && !seeds.isAgreed(lists(peers))) {
+            decided = bootstrap.initiate(list(), peers, nowNanos);
+            if (cluster.hasDynamicMembership() && !seeds.isAgreed(lists(peers))) {
                 decided = null;
             }
         }
@@ -66,8 +66,8 @@ final class JoinPolicy {
         return isFirstStart ? firstStart(peers) : join(peers, ClusterId.NONE);
     }
 
-    private List<List<Member>> lists(Peers peers) {
-        return others().map(peers::at).filter(Objects::nonNull).map(Here::list).toList();
+    private List<List<Member>> lists(ProbeResults peers) {
+        return others().map(peers::at).filter(Objects::nonNull).map(ProbeResult::configuredMembers).toList();
     }
 
     private Stream<Member> others() {
@@ -78,19 +78,19 @@ final class JoinPolicy {
      * Describes how the fixed lists of empty members differ; null if they agree, or if there will be no bootstrap. A
      * member that noticed the difference first has exited, so its last probe is used.
      */
-    private @Nullable String mismatch(Peers peers) {
+    private @Nullable String mismatch(ProbeResults peers) {
         boolean hasData =
                 peers.others().stream().anyMatch(here -> !here.members().isEmpty());
-        if (cluster.takesIn() || (hasData && !cluster.startsEmpty())) {
+        if (cluster.hasDynamicMembership() || (hasData && !cluster.startsEmpty())) {
             return null;
         }
         for (Member other : cluster.others()) {
-            Here here = peers.at(other);
+            ProbeResult here = peers.at(other);
             if (here != null && !Incarnations.first(here.member()).equals(other) && !here.hasGroup()) {
                 return "the member at " + other.address() + " is " + here.member() + ", but the list says " + other
                         + "; give all members the same list";
             }
-            List<Member> list = here == null ? peerSeeds.listOf(other) : here.hasGroup() ? null : here.list();
+            List<Member> list = here == null ? peerSeeds.listOf(other) : here.hasGroup() ? null : here.configuredMembers();
             if (list != null && !names(list).equals(names(cluster.members()))) {
                 return "the member lists differ: " + cluster.self() + " was started with "
                         + cluster.members() + ", " + other + " with " + list + "; give all members the same list";
@@ -104,13 +104,13 @@ final class JoinPolicy {
     }
 
     /** A first incarnation can only take part in a bootstrap; if a cluster exists, a later incarnation replaces it. */
-    private Decision firstStart(Peers peers) {
+    private Decision firstStart(ProbeResults peers) {
         Member self = cluster.self();
-        List<Here> existing = peers.others().stream()
+        List<ProbeResult> existing = peers.others().stream()
                 .filter(here -> !here.members().isEmpty())
                 .toList();
-        for (Here here : existing) {
-            if (knowsName(here) || (!cluster.takesIn() && names(here.list()).contains(self.name()))) {
+        for (ProbeResult here : existing) {
+            if (knowsName(here) || (!cluster.hasDynamicMembership() && names(here.configuredMembers()).contains(self.name()))) {
                 return lostDirectory(here);
             }
         }
@@ -118,18 +118,18 @@ final class JoinPolicy {
             return new Decision.Wait(withoutCluster(peers));
         }
         Member other = existing.get(0).member();
-        return cluster.takesIn()
+        return cluster.hasDynamicMembership()
                 ? new Decision.Discard(self + " joins the cluster of " + other, context.nextIncarnation(), true)
                 : new Decision.Stop("the cluster of " + other + " already exists and " + self.id()
                         + " is not a member; start it with join, then run: concord members add " + self);
     }
 
-    private boolean knowsName(Here here) {
+    private boolean knowsName(ProbeResult here) {
         return here.all().stream()
                 .anyMatch(known -> known.name().equals(cluster.self().name()));
     }
 
-    private Decision lostDirectory(Here witness) {
+    private Decision lostDirectory(ProbeResult witness) {
         return new Decision.Discard(
                 "the member " + cluster.self().name() + " has lost its directory: " + witness.member()
                         + " knows it with other data. It rejoins as a new incarnation",
@@ -137,8 +137,8 @@ final class JoinPolicy {
                 false);
     }
 
-    private Decision join(Peers peers, ClusterId wanted) {
-        Here running = peers.running(wanted);
+    private Decision join(ProbeResults peers, ClusterId wanted) {
+        ProbeResult running = peers.running(wanted);
         if (running == null) {
             return new Decision.Wait(whyNotJoined(context, peers, wanted, withoutCluster(peers)));
         }
@@ -154,27 +154,27 @@ final class JoinPolicy {
      *
      * @param otherwise the reason if no member has data
      */
-    static String whyNotJoined(MemberContext context, Peers peers, ClusterId wanted, String otherwise) {
-        Here other = peers.running(ClusterId.NONE);
+    static String whyNotJoined(MemberContext context, ProbeResults peers, ClusterId wanted, String otherwise) {
+        ProbeResult other = peers.running(ClusterId.NONE);
         if (other != null) {
-            return Advice.otherCluster(context, other);
+            return OperatorAdvice.otherCluster(context, other);
         }
         return peers.all()
                 .filter(here -> !here.members().isEmpty() && here.clusterId().matches(wanted))
-                .max(Peers.BY_CONFIGURATION)
-                .map(newest -> Advice.noQuorum(context, peers, newest))
+                .max(ProbeResults.BY_CONFIGURATION)
+                .map(newest -> OperatorAdvice.noQuorum(context, peers, newest))
                 .orElse(otherwise);
     }
 
-    private String withoutCluster(Peers peers) {
+    private String withoutCluster(ProbeResults peers) {
         List<Member> missing = others().filter(member -> {
-                    Here here = peers.at(member);
+                    ProbeResult here = peers.at(member);
                     return here == null || !here.member().name().equals(member.name());
                 })
                 .toList();
         if (context.predecessor() != null) {
             return "no member of this member's cluster responds. Start them; if the cluster is gone for good, "
-                    + Advice.reset(context);
+                    + OperatorAdvice.reset(context);
         }
         if (cluster.joining()) {
             return "there is no cluster to join at " + cluster.others()

@@ -1,7 +1,7 @@
 package io.concordcache.raft.membership;
 
 import io.concordcache.raft.store.Member;
-import io.concordcache.raft.wire.Response.Here;
+import io.concordcache.raft.wire.Response.ProbeResult;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -23,11 +23,11 @@ public final class LevelPolicy {
      * On the leader: returns null if every member of its configuration, learners included, has confirmed that it
      * supports the level.
      */
-    public static @Nullable Blocked raise(Peers peers, int target) {
-        Here own = peers.own();
+    public static @Nullable Blocked raise(ProbeResults peers, int target) {
+        ProbeResult own = peers.own();
         List<Member> older = own.all().stream()
                 .filter(member -> {
-                    Here here = peers.from(member, own.clusterId());
+                    ProbeResult here = peers.from(member, own.clusterId());
                     return here != null && here.maxLevel() < target;
                 })
                 .toList();
@@ -46,7 +46,7 @@ public final class LevelPolicy {
     }
 
     /** Returns why a member cannot join a cluster at this level, or null if it can. */
-    public static @Nullable String joinRefusal(Here joining, int level) {
+    public static @Nullable String joinRefusal(ProbeResult joining, int level) {
         return joining.maxLevel() >= level
                 ? null
                 : "the cluster is at feature level " + level + ", but the release of " + joining.member()

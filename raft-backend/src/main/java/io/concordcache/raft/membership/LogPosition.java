@@ -1,10 +1,10 @@
 package io.concordcache.raft.membership;
 
-import io.concordcache.raft.wire.Response.Here;
+import io.concordcache.raft.wire.Response.ProbeResult;
 
 /** The term and index of the last entry of a log. */
 public record LogPosition(long term, long index) {
-    static LogPosition of(Here member) {
+    static LogPosition of(ProbeResult member) {
         return new LogPosition(member.lastTerm(), member.status().lastIndex());
     }
 

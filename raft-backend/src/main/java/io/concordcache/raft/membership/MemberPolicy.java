@@ -3,7 +3,7 @@ package io.concordcache.raft.membership;
 import io.concordcache.raft.store.ClusterStatus.Role;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.wire.ClusterId;
-import io.concordcache.raft.wire.Response.Here;
+import io.concordcache.raft.wire.Response.ProbeResult;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Makes the membership decisions of one incarnation of a member. The caller probes the {@link #contacts} and their
- * {@link Peers#referrals} whenever {@link #needsProbes} says so, and carries out the {@link Decision}. Not thread-safe.
+ * {@link ProbeResults#referrals} whenever {@link #needsProbes} says so, and carries out the {@link Decision}. Not thread-safe.
  */
 public final class MemberPolicy {
     /** The interval between decisions once a member has a Raft group. */
@@ -68,7 +68,7 @@ public final class MemberPolicy {
     }
 
     /** Returns the members to probe first, possibly with duplicates and this member. */
-    public List<Member> contacts(Here own, long nowNanos) {
+    public List<Member> contacts(ProbeResult own, long nowNanos) {
         List<Member> contacts = new ArrayList<>(list());
         contacts.addAll(own.all());
         contacts.addAll(peerSeeds.contacts(nowNanos));
@@ -80,7 +80,7 @@ public final class MemberPolicy {
     }
 
     /** A follower that is in contact with its leader learns everything from the log. */
-    public boolean needsProbes(Here own) {
+    public boolean needsProbes(ProbeResult own) {
         return !hasProbed || !wasMember || own.leader() == null || own.status().role() == Role.LEADER;
     }
 
@@ -101,7 +101,7 @@ public final class MemberPolicy {
      * Returns whether a recovery has to wait for a member that survived the loss of the leader and has only just
      * stopped responding. It may be restarting for a recovery of its own, and two recoveries would cause split brain.
      */
-    public boolean awaitsSurvivor(Peers peers, long nowNanos) {
+    public boolean awaitsSurvivor(ProbeResults peers, long nowNanos) {
         return survivorsSeenAt.entrySet().stream()
                 .anyMatch(seen -> !hasPassed(SETTLE_TIMEOUT, seen.getValue(), nowNanos)
                         && peers.others().stream()
@@ -112,7 +112,7 @@ public final class MemberPolicy {
      * Returns whether this incarnation has received only a prefix of the log, which ends before the log of the retired
      * data.
      */
-    private boolean isBehindRetiredData(Here own) {
+    private boolean isBehindRetiredData(ProbeResult own) {
         LogPosition retired = context.retired();
         return retired != null
                 && !wasMember
@@ -121,7 +121,7 @@ public final class MemberPolicy {
     }
 
     /** Decides a request to recover. */
-    public RecoveryPolicy.Outcome recover(Peers peers, long nowNanos) {
+    public RecoveryPolicy.Outcome recover(ProbeResults peers, long nowNanos) {
         RecoveryPolicy.Outcome outcome = RecoveryPolicy.decide(peers, isElectionStalled(nowNanos));
         return outcome instanceof RecoveryPolicy.Proceed && isBehindRetiredData(peers.own())
                 ? new RecoveryPolicy.Refused(RESTORES_RETIRED_DATA + "; try again then")
@@ -134,8 +134,8 @@ public final class MemberPolicy {
      * @param peers has no responses if no probes were needed
      * @param hasGroup whether the member has opened its Raft group
      */
-    public Decision decide(Peers peers, boolean hasGroup, long nowNanos) {
-        Here own = peers.own();
+    public Decision decide(ProbeResults peers, boolean hasGroup, long nowNanos) {
+        ProbeResult own = peers.own();
         if (!hasGroup) {
             Decision decision = join.decide(peers, nowNanos);
             mayVote = decision instanceof Decision.Bootstrap || decision instanceof Decision.Join;
@@ -145,7 +145,7 @@ public final class MemberPolicy {
                 notRefusedAt = nowNanos;
                 electionPossibleSince = nowNanos;
             }
-            Here running =
+            ProbeResult running =
                     decision instanceof Decision.Join && waitsForOperator() ? peers.running(ClusterId.NONE) : null;
             if (running != null) {
                 joinedAfter = running.configurationIndex();
@@ -176,7 +176,7 @@ public final class MemberPolicy {
     }
 
     /** Retired data could serve a recovery, unless an earlier recovery has superseded it. */
-    private boolean mayNeedRetiredData(Peers peers) {
+    private boolean mayNeedRetiredData(ProbeResults peers) {
         Predecessor predecessor = context.predecessor();
         return predecessor != null
                 && context.hasDisk()
@@ -186,10 +186,10 @@ public final class MemberPolicy {
                                         > predecessor.clusterId().epoch());
     }
 
-    private Decision awaitAdmission(Peers peers, long nowNanos) {
-        Here own = peers.own();
+    private Decision awaitAdmission(ProbeResults peers, long nowNanos) {
+        ProbeResult own = peers.own();
         mayVote = true;
-        Here running = peers.running(own.clusterId());
+        ProbeResult running = peers.running(own.clusterId());
         if (running == null) {
             notRefusedAt = nowNanos;
             boolean isPartial = isBehindRetiredData(own);
@@ -214,7 +214,7 @@ public final class MemberPolicy {
         }
         Member leader = peers.surviving(own.clusterId()).stream()
                 .filter(here -> here.status().role() == Role.LEADER)
-                .map(Here::member)
+                .map(ProbeResult::member)
                 .findFirst()
                 .orElse(null);
         return leader == null
@@ -230,15 +230,15 @@ public final class MemberPolicy {
      *
      * @param refusal null if the request succeeded or may succeed later
      */
-    public void admissionAnswered(@Nullable String refusal, long nowNanos) {
+    public void onAdmissionResponse(@Nullable String refusal, long nowNanos) {
         admissionFailure = refusal;
         if (refusal == null) {
             notRefusedAt = nowNanos;
         }
     }
 
-    private Decision asMember(Peers peers, long nowNanos) {
-        Here own = peers.own();
+    private Decision asMember(ProbeResults peers, long nowNanos) {
+        ProbeResult own = peers.own();
         ClusterId missed = missedEpoch(peers);
         if (missed != null) {
             return new Decision.AssignId(missed, own.status().term());
@@ -268,29 +268,29 @@ public final class MemberPolicy {
      * Returns the id after a recovery that this member's log includes, but that it did not record because it ran
      * release 0.2.0; or null.
      */
-    private static @Nullable ClusterId missedEpoch(Peers peers) {
-        Here own = peers.own();
+    private static @Nullable ClusterId missedEpoch(ProbeResults peers) {
+        ProbeResult own = peers.own();
         return peers.others().stream()
                 .filter(here -> here.clusterId().matches(own.clusterId())
                         && here.clusterId().epoch() > own.clusterId().epoch()
                         && own.all().contains(here.member())
                         && here.configurationIndex() <= own.configurationIndex()
                         && here.lastTerm() <= own.lastTerm())
-                .map(Here::clusterId)
+                .map(ProbeResult::clusterId)
                 .findFirst()
                 .orElse(null);
     }
 
     /** A cluster of release 0.2.0 gets its id when all members report, in this term, that they are upgraded and have none. */
-    private Decision assignId(Peers peers) {
-        Here own = peers.own();
+    private Decision assignId(ProbeResults peers) {
+        ProbeResult own = peers.own();
         if (own.clusterId().isKnown()) {
             return Decision.NONE;
         }
         long term = own.status().term();
         boolean allUpgraded = true;
         for (Member member : own.all()) {
-            Here here = peers.from(member, ClusterId.NONE);
+            ProbeResult here = peers.from(member, ClusterId.NONE);
             if (here == null || here.details() == null || here.status().term() != term) {
                 allUpgraded = false;
             } else if (here.clusterId().isKnown() && own.member().id().equals(here.leader())) {
@@ -307,9 +307,9 @@ public final class MemberPolicy {
                 : Decision.NONE;
     }
 
-    private Decision withoutLeader(Peers peers, boolean hasMoved, long nowNanos) {
-        Here own = peers.own();
-        Here other = peers.otherCluster();
+    private Decision withoutLeader(ProbeResults peers, boolean hasMoved, long nowNanos) {
+        ProbeResult own = peers.own();
+        ProbeResult other = peers.otherCluster();
         if (peers.isLost(own)) {
             if (own.status().lastIndex() < 0) {
                 return hasPassed(SETTLE_TIMEOUT, leaderSeenAt, nowNanos) // they may be slow to follow the bootstrap
@@ -321,7 +321,7 @@ public final class MemberPolicy {
                         context, "a majority of " + own.members() + " have lost their data", own, List.of());
             }
         }
-        Here running = peers.running(own.clusterId());
+        ProbeResult running = peers.running(own.clusterId());
         if (hasMoved) {
             String moved = "the cluster knows this member as "
                     + Membership.of(own).find(own.member().id()) + ", but its address is "
@@ -333,7 +333,7 @@ public final class MemberPolicy {
                 return new Decision.Wait(moved
                         + ". It rejoins by itself once the others have a quorum. If they have moved too,"
                         + " correct the list of members and restart this member; else start it at its old address, or "
-                        + (context.cluster().startsEmpty() ? Advice.reset(context) : "run: " + Advice.recover(own)));
+                        + (context.cluster().startsEmpty() ? OperatorAdvice.reset(context) : "run: " + OperatorAdvice.recover(own)));
             }
         }
         if (running != null && running.leader() != null) {
@@ -341,20 +341,20 @@ public final class MemberPolicy {
                     + own.member().address() + "; check the network and the leader's log");
         }
         if (other != null) {
-            return new Decision.Wait(Advice.otherCluster(context, other));
+            return new Decision.Wait(OperatorAdvice.otherCluster(context, other));
         }
         if (!peers.hasQuorum(own)) {
-            return new Decision.Wait(Advice.noQuorum(context, peers, own));
+            return new Decision.Wait(OperatorAdvice.noQuorum(context, peers, own));
         }
         return isElectionStalled(nowNanos)
                 ? new Decision.Wait("a quorum is running but elects no leader. Check the status of each member and the"
                         + " network between them, and start the members that are down; if that does not help, run: "
-                        + Advice.recover(own))
+                        + OperatorAdvice.recover(own))
                 : Decision.NONE;
     }
 
     /** Decides for a member whose applied entries conflict with the leader's log. */
-    public Decision.Retire diverged(Here own, String why) {
+    public Decision.Retire diverged(ProbeResult own, String why) {
         return RemovalPolicy.retire(context, why, own, own.all());
     }
 
@@ -364,7 +364,7 @@ public final class MemberPolicy {
 
     private boolean waitsForOperator() {
         return context.cluster().joining()
-                && !context.cluster().takesIn()
+                && !context.cluster().hasDynamicMembership()
                 && !context.self().isLaterLife();
     }
 

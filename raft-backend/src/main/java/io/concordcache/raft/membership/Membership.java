@@ -29,7 +29,7 @@ public record Membership(List<Member> voters, List<Member> replicas) {
     }
 
     /** Returns the configuration that a member reports. */
-    public static Membership of(Response.Here member) {
+    public static Membership of(Response.ProbeResult member) {
         return new Membership(member.members(), member.replicas());
     }
 

@@ -2,7 +2,7 @@ package io.concordcache.raft.membership;
 
 import io.concordcache.raft.store.ClusterStatus.Role;
 import io.concordcache.raft.store.Member;
-import io.concordcache.raft.wire.Response.Here;
+import io.concordcache.raft.wire.Response.ProbeResult;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -35,12 +35,12 @@ public final class RecoveryPolicy {
      *
      * @param isElectionStalled see {@link MemberPolicy#isElectionStalled}
      */
-    public static Outcome decide(Peers peers, boolean isElectionStalled) {
-        Here own = peers.own();
-        List<Here> survivors = peers.all()
+    public static Outcome decide(ProbeResults peers, boolean isElectionStalled) {
+        ProbeResult own = peers.own();
+        List<ProbeResult> survivors = peers.all()
                 .filter(here -> here.clusterId().matches(own.clusterId()))
                 .toList();
-        for (Here here : survivors) {
+        for (ProbeResult here : survivors) {
             if (here.status().role() == Role.LEADER) {
                 return new Refused("the cluster has a leader, " + here.member() + ", so there is nothing to recover");
             }
@@ -49,13 +49,13 @@ public final class RecoveryPolicy {
                         + here.status().problem() + "); repair or stop it first");
             }
         }
-        Here other = otherCluster(peers);
+        ProbeResult other = otherCluster(peers);
         if (other != null) {
             return new Refused(
                     other.member() + " belongs to another cluster of the same name, and a recovery would"
                             + " cause split brain. Stop the members of the cluster that you abandon; concord status shows their cluster ids");
         }
-        Here best = survivors.stream()
+        ProbeResult best = survivors.stream()
                 .filter(here -> !here.members().isEmpty())
                 .max(byLog(survivors))
                 .orElse(null);
@@ -75,8 +75,8 @@ public final class RecoveryPolicy {
     }
 
     /** Returns a member with data of a different cluster than this member's or the others', or null. */
-    private static @Nullable Here otherCluster(Peers peers) {
-        List<Here> withData =
+    private static @Nullable ProbeResult otherCluster(ProbeResults peers) {
+        List<ProbeResult> withData =
                 peers.all().filter(here -> !here.members().isEmpty()).toList();
         return withData.stream()
                 .filter(here -> !here.clusterId().matches(peers.own().clusterId())
@@ -89,9 +89,9 @@ public final class RecoveryPolicy {
      * Compares by term first (Raft, 5.4.1), unless a member of an older release does not report it. All survivors get
      * the same order.
      */
-    private static Comparator<Here> byLog(List<Here> survivors) {
+    private static Comparator<ProbeResult> byLog(List<ProbeResult> survivors) {
         boolean knowsTerms = survivors.stream().allMatch(here -> here.details() != null);
-        return Comparator.<Here>comparingLong(here -> here.clusterId().epoch())
+        return Comparator.<ProbeResult>comparingLong(here -> here.clusterId().epoch())
                 .thenComparingLong(here -> knowsTerms ? here.lastTerm() : 0)
                 .thenComparingLong(here -> here.status().lastIndex())
                 .thenComparing(here -> Membership.of(here).isVoter(here.member().id()))
@@ -102,13 +102,13 @@ public final class RecoveryPolicy {
      * Returns this member, the voters that would vote for it, and the learners. Ratis can neither change a member's
      * address nor demote a running voter, so all others are dropped and rejoin as new incarnations.
      */
-    private static Membership remaining(Peers peers) {
-        Here own = peers.own();
+    private static Membership remaining(ProbeResults peers) {
+        ProbeResult own = peers.own();
         Member self = own.member();
         List<Member> voters = new ArrayList<>(List.of(self));
         List<Member> replicas = new ArrayList<>();
         for (Member member : RemovalPolicy.hasMoved(peers) ? List.<Member>of() : own.all()) {
-            Here here = peers.from(member, own.clusterId());
+            ProbeResult here = peers.from(member, own.clusterId());
             if (here == null || member.id().equals(self.id())) {
                 continue;
             }

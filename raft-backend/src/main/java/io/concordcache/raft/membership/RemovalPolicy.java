@@ -2,7 +2,7 @@ package io.concordcache.raft.membership;
 
 import io.concordcache.raft.settings.ClusterSettings;
 import io.concordcache.raft.store.Member;
-import io.concordcache.raft.wire.Response.Here;
+import io.concordcache.raft.wire.Response.ProbeResult;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -14,14 +14,14 @@ final class RemovalPolicy {
     private RemovalPolicy() {}
 
     /** Returns the decision for a member that was removed or replaced; null if it may still be a member. */
-    static @Nullable Decision decide(MemberContext context, Peers peers) {
-        Here own = peers.own();
-        Here original = originalOfCopy(peers);
+    static @Nullable Decision decide(MemberContext context, ProbeResults peers) {
+        ProbeResult own = peers.own();
+        ProbeResult original = originalOfCopy(peers);
         if (original != null) {
             return new Decision.Stop("its directory is a copy of that of " + original.member() + ", which is running."
                     + " Start this member with an empty directory and a name of its own");
         }
-        Here newest = evidence(peers);
+        ProbeResult newest = evidence(peers);
         if (newest == null || Membership.of(newest).find(own.member().id()) != null) {
             return null;
         }
@@ -35,7 +35,7 @@ final class RemovalPolicy {
         String why = successor != null
                 ? successor.address() + " started with an empty directory and took the place of " + self.name()
                 : self + " was removed from the cluster of " + newest.members() + (isRecovered ? " by a recovery" : "");
-        if (cluster.takesIn() || cluster.startsEmpty() || (isRecovered && hasMoved(peers))) {
+        if (cluster.hasDynamicMembership() || cluster.startsEmpty() || (isRecovered && hasMoved(peers))) {
             return retire(context, why, own, newest.all());
         }
         return new Decision.Stop(why + "; its data is outdated. To run " + self.name() + " here, "
@@ -46,10 +46,10 @@ final class RemovalPolicy {
     }
 
     /** Returns the member that runs at the configured address with the same directory number as this one, or null. */
-    private static @Nullable Here originalOfCopy(Peers peers) {
-        Here own = peers.own();
+    private static @Nullable ProbeResult originalOfCopy(ProbeResults peers) {
+        ProbeResult own = peers.own();
         Member configured = Membership.of(own).find(own.member().id());
-        Here there = configured == null ? null : peers.at(configured);
+        ProbeResult there = configured == null ? null : peers.at(configured);
         return there != null
                         && there.incarnation() == own.incarnation()
                         && !there.member().equals(own.member())
@@ -61,39 +61,39 @@ final class RemovalPolicy {
      * Returns a member whose configuration is final and at least as new as this member's, or null. An entry that only a
      * minority has may be truncated; a recovery needs no quorum.
      */
-    private static @Nullable Here evidence(Peers peers) {
-        Here own = peers.own();
-        Here recovered = peers.others().stream()
+    private static @Nullable ProbeResult evidence(ProbeResults peers) {
+        ProbeResult own = peers.own();
+        ProbeResult recovered = peers.others().stream()
                 .filter(here -> !here.members().isEmpty() && here.clusterId().matches(own.clusterId()))
                 .filter(here -> here.clusterId().epoch() > own.clusterId().epoch())
-                .max(Peers.BY_CONFIGURATION)
+                .max(ProbeResults.BY_CONFIGURATION)
                 .orElse(null);
         if (recovered != null) {
             return recovered;
         }
-        Here newest = peers.running(own.clusterId());
-        if (newest == null || Peers.BY_CONFIGURATION.compare(newest, own) < 0) {
+        ProbeResult newest = peers.running(own.clusterId());
+        if (newest == null || ProbeResults.BY_CONFIGURATION.compare(newest, own) < 0) {
             return null;
         }
         boolean isAgreed = Membership.of(newest).isQuorum(voter -> {
-            Here here = peers.from(voter, own.clusterId());
+            ProbeResult here = peers.from(voter, own.clusterId());
             return here != null && here.configurationIndex() == newest.configurationIndex();
         });
         return isAgreed ? newest : null;
     }
 
     /** Returns whether the configuration has this member at an address where it does not respond. */
-    static boolean hasMoved(Peers peers) {
-        Here own = peers.own();
+    static boolean hasMoved(ProbeResults peers) {
+        ProbeResult own = peers.own();
         Member configured = Membership.of(own).find(own.member().id());
         if (configured == null) {
             return false;
         }
-        Here there = peers.at(configured);
+        ProbeResult there = peers.at(configured);
         return there == null || there.incarnation() != own.incarnation();
     }
 
-    static Decision.Retire retire(MemberContext context, String why, Here own, List<Member> contacts) {
+    static Decision.Retire retire(MemberContext context, String why, ProbeResult own, List<Member> contacts) {
         return new Decision.Retire(
                 why,
                 context.nextIncarnation(),

@@ -26,7 +26,7 @@ final class SeedList {
     }
 
     /** Merges the lists of other members; returns whether they named a new member. */
-    boolean learn(Collection<List<Member>> lists) {
+    boolean merge(Collection<List<Member>> lists) {
         Set<String> known = new HashSet<>();
         members.forEach(member -> {
             known.add(member.name());

@@ -19,14 +19,14 @@ public final class VoterPolicy {
      * The leader's view of another member: how long it has been silent, and its match index. The match index is
      * negative until the member has responded to a newly elected leader.
      */
-    public record Seen(long silentMillis, long matched) {
-        boolean answers() {
+    public record FollowerStatus(long silentMillis, long matched) {
+        boolean isResponsive() {
             return matched >= 0 && silentMillis < RESPONSIVE_MILLIS;
         }
 
         /** Returns a copy for a member that did not respond to a probe. */
-        public Seen unanswered() {
-            return new Seen(Math.max(silentMillis, RESPONSIVE_MILLIS), matched);
+        public FollowerStatus asUnresponsive() {
+            return new FollowerStatus(Math.max(silentMillis, RESPONSIVE_MILLIS), matched);
         }
 
         boolean isKnown() {
@@ -51,10 +51,10 @@ public final class VoterPolicy {
      *
      * @param seen the status of each member except the leader
      */
-    public @Nullable Membership next(Membership now, Member leader, Function<Member, Seen> seen) {
-        Member successor = heir(now, leader, seen);
+    public @Nullable Membership next(Membership now, Member leader, Function<Member, FollowerStatus> seen) {
+        Member successor = bestLearner(now, leader, seen);
         Member gone = now.voters().stream()
-                .filter(voter -> isAway(voter, leader, seen))
+                .filter(voter -> isUnreachable(voter, leader, seen))
                 .findFirst()
                 .orElse(null);
         int voters = now.voters().size();
@@ -67,20 +67,20 @@ public final class VoterPolicy {
                     : now.without(gone).withVoter(successor);
         }
         return now.replicas().stream()
-                .filter(replica -> isAway(replica, leader, seen))
+                .filter(replica -> isUnreachable(replica, leader, seen))
                 .findFirst()
                 .map(now::without)
                 .orElse(null);
     }
 
-    private boolean isAway(Member member, Member leader, Function<Member, Seen> seen) {
+    private boolean isUnreachable(Member member, Member leader, Function<Member, FollowerStatus> seen) {
         return !member.equals(leader) && seen.apply(member).silentMillis >= unreachableMillis;
     }
 
     /** Returns the responsive learner with the longest log, or null. */
-    private static @Nullable Member heir(Membership now, Member not, Function<Member, Seen> seen) {
+    private static @Nullable Member bestLearner(Membership now, Member not, Function<Member, FollowerStatus> seen) {
         return now.replicas().stream()
-                .filter(replica -> !replica.equals(not) && seen.apply(replica).answers())
+                .filter(replica -> !replica.equals(not) && seen.apply(replica).isResponsive())
                 .max(Comparator.comparingLong(replica -> seen.apply(replica).matched()))
                 .orElse(null);
     }
@@ -90,7 +90,7 @@ public final class VoterPolicy {
      * would prevent a quorum are dropped. The last voter stays until there is another. Returns null if it is not known
      * yet which members respond.
      */
-    public @Nullable Membership without(Member leaving, Membership now, Member leader, Function<Member, Seen> seen) {
+    public @Nullable Membership without(Member leaving, Membership now, Member leader, Function<Member, FollowerStatus> seen) {
         if (!now.voters().contains(leaving)) {
             return now.without(leaving);
         }
@@ -100,7 +100,7 @@ public final class VoterPolicy {
                         && !seen.apply(voter).isKnown())) {
             return null;
         }
-        Member successor = heir(now, leaving, seen);
+        Member successor = bestLearner(now, leaving, seen);
         if (now.voters().size() == 1) {
             return successor == null ? now : now.withVoter(successor);
         }
@@ -109,7 +109,7 @@ public final class VoterPolicy {
             return left.withVoter(successor);
         }
         List<Member> silent = left.voters().stream()
-                .filter(voter -> !voter.equals(leader) && !seen.apply(voter).answers())
+                .filter(voter -> !voter.equals(leader) && !seen.apply(voter).isResponsive())
                 .toList();
         if (2 * silent.size() >= left.voters().size()) {
             for (Member away : silent) {
@@ -120,7 +120,7 @@ public final class VoterPolicy {
     }
 
     /** As {@link #without}, but returns null unless a learner replaces the voter. */
-    public @Nullable Membership replacing(Member voter, Membership now, Member leader, Function<Member, Seen> seen) {
+    public @Nullable Membership replacing(Member voter, Membership now, Member leader, Function<Member, FollowerStatus> seen) {
         Membership next = without(voter, now, leader, seen);
         return next == null
                         || next.equals(now)

@@ -103,7 +103,7 @@ public final class HeapEstimator {
     }
 
     /** Returns the size of a near-cache entry: its key, its holder, and the cached entry, which is null for a miss. */
-    public static long ofCopy(Bytes key, @Nullable Entry entry) {
+    public static long ofNearCacheEntry(Bytes key, @Nullable Entry entry) {
         long bytes = LAYOUT.bytes(key.length()) + LAYOUT.object(1, Long.BYTES);
         if (entry == null) {
             return bytes;
@@ -152,7 +152,7 @@ public final class HeapEstimator {
         Class<?> type = object.getClass();
         bytes += shallow(type);
         // Collections of the application may load lazily, so they are not iterated.
-        boolean isIterable = isJdk(type) || isOfGuava(type);
+        boolean isIterable = isJdk(type) || isGuavaImmutable(type);
         if (isIterable && object instanceof Collection<?> elements) {
             bytes += elements instanceof RandomAccess
                     ? array(elements.size(), LAYOUT.referenceBytes())
@@ -256,7 +256,7 @@ public final class HeapEstimator {
     }
 
     /** Its immutable collections keep their elements in transient fields. */
-    private static boolean isOfGuava(Class<?> type) {
+    private static boolean isGuavaImmutable(Class<?> type) {
         return type.getName().startsWith("com.google.common.collect.")
                 && type.getName().contains("Immutable");
     }

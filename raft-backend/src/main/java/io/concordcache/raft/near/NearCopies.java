@@ -25,18 +25,18 @@ public final class NearCopies implements ChangeListener {
     private static final long NO_INDEX = -1;
 
     /** An entry, and the generation of the feed that invalidates it. */
-    private record Copy(Entry entry, long generation) {}
+    private record CachedEntry(Entry entry, long generation) {}
 
     /**
      * All changes that were acknowledged before {@code since} have been received, as long as the generation is
      * unchanged.
      */
-    private record Fresh(long generation, long since) {}
+    private record Freshness(long generation, long since) {}
 
     /** A request for the index of the last acknowledged write, and when it was sent. */
     public record Fence(long asked) {}
 
-    private record Answered(Fence fence, long index) {}
+    private record FenceResponse(Fence fence, long index) {}
 
     /**
      * A read that is sent to a member.
@@ -46,7 +46,7 @@ public final class NearCopies implements ChangeListener {
     public record Load(Bytes key, long generation, long changes, long atLeast) {}
 
     private final long maxStalenessNanos;
-    private final NearMap<Bytes, Copy> copies;
+    private final NearCacheMap<Bytes, CachedEntry> copies;
     /** How many changes have been received for the keys of each stripe. */
     private final AtomicLongArray changes = new AtomicLongArray(STRIPES);
 
@@ -58,14 +58,14 @@ public final class NearCopies implements ChangeListener {
     /** The log index up to which all changes have been delivered. */
     private volatile long endedIndex = NO_INDEX;
 
-    private volatile @Nullable Fresh fresh;
+    private volatile @Nullable Freshness fresh;
     private volatile @Nullable Fence asking;
-    private @Nullable Answered answered;
+    private @Nullable FenceResponse answered;
 
     /** Creates an empty near cache, which must be closed. */
     public NearCopies(NearBounds bounds, NearCachePool pool) {
         this.maxStalenessNanos = bounds.maxStaleness().toNanos();
-        this.copies = new NearMap<>(pool, bounds.maxEntries(), (key, copy) -> HeapEstimator.ofCopy(key, copy.entry));
+        this.copies = new NearCacheMap<>(pool, bounds.maxEntries(), (key, copy) -> HeapEstimator.ofNearCacheEntry(key, copy.entry));
     }
 
     // Reads
@@ -77,14 +77,14 @@ public final class NearCopies implements ChangeListener {
      */
     public @Nullable Entry get(Bytes key, long seen, long now) {
         // Read in this order: an entry that is read later is no older.
-        Fresh known = fresh;
+        Freshness known = fresh;
         if (known == null
                 || now - known.since > maxStalenessNanos
                 || known.generation != generation
                 || endedIndex < seen) {
             return null;
         }
-        Copy copy = copies.get(key);
+        CachedEntry copy = copies.get(key);
         return copy != null && copy.generation == known.generation ? copy.entry : null;
     }
 
@@ -110,7 +110,7 @@ public final class NearCopies implements ChangeListener {
         copies.compute(
                 load.key,
                 (key, present) ->
-                        changes.get(stripe(key)) == load.changes ? new Copy(entry, load.generation) : present);
+                        changes.get(stripe(key)) == load.changes ? new CachedEntry(entry, load.generation) : present);
     }
 
     private static int stripe(Bytes key) {
@@ -160,8 +160,8 @@ public final class NearCopies implements ChangeListener {
 
     private synchronized void clear() {
         generation++;
-        Fresh known = fresh;
-        fresh = known == null ? null : new Fresh(generation, known.since);
+        Freshness known = fresh;
+        fresh = known == null ? null : new Freshness(generation, known.since);
         copies.clear();
     }
 
@@ -179,16 +179,16 @@ public final class NearCopies implements ChangeListener {
 
     /** Returns a fence to send now, or null if none is due. Readers call this, so that idle nodes send no requests. */
     public @Nullable Fence fence(long now) {
-        Fresh known = fresh;
+        Freshness known = fresh;
         Fence open = asking;
         if ((known != null && now - known.since < maxStalenessNanos / 3)
                 || (open != null && now - open.asked < maxStalenessNanos / 3)) {
             return null;
         }
-        return ask(now);
+        return newFence(now);
     }
 
-    private synchronized @Nullable Fence ask(long now) {
+    private synchronized @Nullable Fence newFence(long now) {
         Fence open = asking;
         if (open != null && now - open.asked < maxStalenessNanos / 3) {
             return null; // another thread was faster
@@ -203,24 +203,24 @@ public final class NearCopies implements ChangeListener {
      *
      * @param index at least the index of the last write that was acknowledged when the fence was sent
      */
-    public synchronized void answered(Fence fence, long index) {
-        Answered before = answered;
+    public synchronized void onFenceResponse(Fence fence, long index) {
+        FenceResponse before = answered;
         // A fence that waits for the feed is not replaced by the next, or a lagging feed would never count as fresh.
         if (before == null || fence.asked - before.fence.asked > maxStalenessNanos) {
-            answered = new Answered(fence, index);
+            answered = new FenceResponse(fence, index);
             refresh();
         }
     }
 
     private void refresh() {
-        Answered last = answered;
+        FenceResponse last = answered;
         if (last == null || last.index > endedIndex) {
             return;
         }
         answered = null;
-        Fresh known = fresh;
+        Freshness known = fresh;
         if (known == null || known.since - last.fence.asked < 0) {
-            fresh = new Fresh(generation, last.fence.asked);
+            fresh = new Freshness(generation, last.fence.asked);
         }
     }
 }

@@ -1,7 +1,7 @@
 package io.concordcache.raft.ratis;
 
 import io.concordcache.raft.membership.Membership;
-import io.concordcache.raft.ratis.link.MemberNames;
+import io.concordcache.raft.ratis.link.RaftPeers;
 import io.concordcache.raft.ratis.statemachine.RatisStateMachine;
 import io.concordcache.raft.ratis.statemachine.VoterConfiguration;
 import io.concordcache.raft.store.Member;
@@ -78,7 +78,7 @@ final class GroupMembership {
                     .all()
                     .filter(peer -> peer.getId().equals(leader))
                     .findFirst()
-                    .map(peer -> new KnownLeader(peer.getId(), configuration.index(), MemberNames.member(peer)))
+                    .map(peer -> new KnownLeader(peer.getId(), configuration.index(), RaftPeers.member(peer)))
                     .orElse(null);
             knownLeader = known;
         }
@@ -91,7 +91,7 @@ final class GroupMembership {
     }
 
     private static List<Member> members(Stream<RaftPeer> peers) {
-        return peers.map(MemberNames::member).toList();
+        return peers.map(RaftPeers::member).toList();
     }
 
     Membership current() {
@@ -157,12 +157,12 @@ final class GroupMembership {
                 configuration
                         .voting()
                         .filter(peer -> !peer.getId().equals(id))
-                        .map(MemberNames::member)
+                        .map(RaftPeers::member)
                         .toList());
     }
 
     private static Set<String> ids(Collection<RaftPeer> peers) {
-        return peers.stream().map(peer -> MemberNames.memberId(peer.getId())).collect(Collectors.toSet());
+        return peers.stream().map(peer -> RaftPeers.memberId(peer.getId())).collect(Collectors.toSet());
     }
 
     CompletableFuture<?> change(Membership now, Membership next) {
@@ -178,14 +178,14 @@ final class GroupMembership {
     }
 
     private static List<RaftPeer> peers(List<Member> members) {
-        return members.stream().map(MemberNames::peer).toList();
+        return members.stream().map(RaftPeers::peer).toList();
     }
 
     CompletableFuture<?> transferLeadership(String to, long timeoutMillis) {
-        stateMachine.commits().handsOver(true);
+        stateMachine.commits().setTransferringLeadership(true);
         return done(() -> server.transferLeadershipAsync(new TransferLeadershipRequest(
-                        clientId, id, groupId, callIds.getAsLong(), MemberNames.raftId(to), timeoutMillis)))
-                .whenComplete((done, failure) -> stateMachine.commits().handsOver(false));
+                        clientId, id, groupId, callIds.getAsLong(), RaftPeers.raftId(to), timeoutMillis)))
+                .whenComplete((done, failure) -> stateMachine.commits().setTransferringLeadership(false));
     }
 
     private interface Call {

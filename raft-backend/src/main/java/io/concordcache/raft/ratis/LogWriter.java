@@ -1,7 +1,7 @@
 package io.concordcache.raft.ratis;
 
 import io.concordcache.raft.commit.GroupCommit;
-import io.concordcache.raft.commit.Logged;
+import io.concordcache.raft.commit.AppendResult;
 import io.concordcache.raft.core.Applied;
 import io.concordcache.raft.core.LogEntry;
 import io.concordcache.raft.ratis.statemachine.RatisStateMachine;
@@ -19,7 +19,7 @@ public final class LogWriter {
     /** Decides on the leader whether to admit an entry to the log. Must not block. */
     public interface Admission {
         /** Calls {@code append} with the entry, or fails as {@link GroupCommit.Log} describes. */
-        CompletableFuture<Logged> admit(LogEntry entry, Function<LogEntry, CompletableFuture<Logged>> append);
+        CompletableFuture<AppendResult> admit(LogEntry entry, Function<LogEntry, CompletableFuture<AppendResult>> append);
     }
 
     private final Admission admission;
@@ -66,13 +66,13 @@ public final class LogWriter {
         }
         return forwarding.append(started.leader(), cluster.self(), entry).thenCompose(logged -> {
             RatisStateMachine here = machine.get();
-            here.commits().told(logged.term(), logged.index());
+            here.commits().onLeaderCommit(logged.term(), logged.index());
             return here.applied().await(logged.index()).thenApply(index -> logged.applied(commit));
         });
     }
 
     /** Appends to the local log. This member must be the leader. */
-    public CompletableFuture<Logged> append(RatisMember leading, LogEntry entry) {
+    public CompletableFuture<AppendResult> append(RatisMember leading, LogEntry entry) {
         return admission.admit(
                 entry, admitted -> observers.appending(admitted.commands().size(), () -> leading.append(admitted)));
     }

@@ -1,12 +1,12 @@
 package io.concordcache.raft.ratis;
 
 import io.concordcache.raft.commit.GroupCommit;
-import io.concordcache.raft.commit.Logged;
-import io.concordcache.raft.commit.Threads;
+import io.concordcache.raft.commit.AppendResult;
+import io.concordcache.raft.commit.StoreThreads;
 import io.concordcache.raft.core.LogEntry;
-import io.concordcache.raft.ratis.link.Channels;
+import io.concordcache.raft.ratis.link.MemberChannels;
 import io.concordcache.raft.ratis.link.LinkCompression;
-import io.concordcache.raft.ratis.link.Replies;
+import io.concordcache.raft.ratis.link.ResponseMapper;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.Traces;
 import io.concordcache.raft.tls.Tls;
@@ -37,24 +37,24 @@ public final class PeerClient implements AutoCloseable {
      */
     private static final int MAX_RELAYED_BYTES = 4 << 20;
 
-    private final Channels channels;
+    private final MemberChannels channels;
     private final Semaphore relayedBytes = new Semaphore(MAX_RELAYED_BYTES);
     /** The entries in flight to the leader: at most one per {@link GroupCommit} of this member and its clients. */
-    private final Map<Long, CompletableFuture<Logged>> open = new ConcurrentHashMap<>();
+    private final Map<Long, CompletableFuture<AppendResult>> open = new ConcurrentHashMap<>();
 
-    private final ExecutorService relayReplies = Executors.newCachedThreadPool(Threads.daemon("concord-relay"));
+    private final ExecutorService relayReplies = Executors.newCachedThreadPool(StoreThreads.daemon("concord-relay"));
     private final AtomicLong sent = new AtomicLong();
 
     public PeerClient(String clusterName, LinkCompression compression, @Nullable Tls tls, Traces traces) {
-        channels = new Channels(clusterName, compression, tls, null, traces);
+        channels = new MemberChannels(clusterName, compression, tls, null, traces);
     }
 
-    public Channels channels() {
+    public MemberChannels channels() {
         return channels;
     }
 
     /** Sends an entry to the leader. */
-    public CompletableFuture<Logged> append(@Nullable Member leader, Member self, LogEntry entry) {
+    public CompletableFuture<AppendResult> append(@Nullable Member leader, Member self, LogEntry entry) {
         return send(leader, self, new Request.Append(entry, self.id(), true), () -> {});
     }
 
@@ -62,7 +62,7 @@ public final class PeerClient implements AutoCloseable {
      * Sends a client's entry to the leader, which treats it as if the client had sent it. Fails with {@link
      * GroupCommit.NotAppendedException}, so that the client retries, while too many bytes are in flight.
      */
-    public CompletableFuture<Logged> relay(@Nullable Member leader, Member self, Request.Forward request) {
+    public CompletableFuture<AppendResult> relay(@Nullable Member leader, Member self, Request.Forward request) {
         long size = request.entry().commands().stream()
                 .mapToLong(CommandCodec::sizeBound)
                 .sum();
@@ -85,16 +85,16 @@ public final class PeerClient implements AutoCloseable {
     }
 
     /** @param released runs when the connection no longer holds the request, unless this method throws */
-    private CompletableFuture<Logged> send(
+    private CompletableFuture<AppendResult> send(
             @Nullable Member leader, Member self, Request.Append request, Runnable released) {
         if (leader == null || leader.equals(self)) {
             released.run();
             return CompletableFuture.failedFuture(
                     new GroupCommit.NotAppendedException("no leader is known; an election may be in progress", null));
         }
-        CompletableFuture<Logged> result = channels.call(leader, request, APPEND_TIMEOUT)
+        CompletableFuture<AppendResult> result = channels.call(leader, request, APPEND_TIMEOUT)
                 .whenComplete((response, failure) -> released.run())
-                .handle(Replies::logged);
+                .handle(ResponseMapper::toAppendResult);
         long number = sent.incrementAndGet();
         open.put(number, result);
         var unused = result.whenComplete((logged, failure) -> open.remove(number));
@@ -108,11 +108,11 @@ public final class PeerClient implements AutoCloseable {
                         entry.completeExceptionally(new IllegalStateException("the leader changed meanwhile")));
     }
 
-    public CompletableFuture<Position> position(Member other, String self) {
+    public CompletableFuture<MemberPosition> position(Member other, String self) {
         return channels.call(other, new Request.Position(self), POSITION_TIMEOUT)
                 .thenApply(response -> {
                     if (response instanceof Response.Position position) {
-                        return new Position(position.lastIndex(), position.configurationIndex());
+                        return new MemberPosition(position.lastIndex(), position.configurationIndex());
                     }
                     throw new IllegalStateException("unexpected response " + response);
                 });

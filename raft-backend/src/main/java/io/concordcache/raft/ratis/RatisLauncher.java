@@ -2,8 +2,8 @@ package io.concordcache.raft.ratis;
 
 import io.concordcache.raft.membership.Membership;
 import io.concordcache.raft.ratis.link.LinkCompression;
-import io.concordcache.raft.ratis.link.MemberCheck;
-import io.concordcache.raft.ratis.link.MemberNames;
+import io.concordcache.raft.ratis.link.MemberAuthenticator;
+import io.concordcache.raft.ratis.link.RaftPeers;
 import io.concordcache.raft.ratis.link.PortThreads;
 import io.concordcache.raft.ratis.link.RpcService;
 import io.concordcache.raft.ratis.link.SharedPort;
@@ -34,20 +34,20 @@ public final class RatisLauncher {
     private RatisLauncher() {}
 
     /** Starts a single node. The state machine is notified when it has become leader. */
-    public static RatisMember startAlone(MemberSettings settings, Path directory, RatisStateMachine stateMachine) {
+    public static RatisMember startSingleNode(MemberSettings settings, Path directory, RatisStateMachine stateMachine) {
         RaftGroupId groupId = RatisMember.groupId(settings.clusterName());
         RaftGroup group = RaftGroup.valueOf(
                 groupId,
                 RaftPeer.newBuilder()
-                        .setId(MemberNames.ALONE)
+                        .setId(RaftPeers.ALONE)
                         .setAddress("127.0.0.1:0")
                         .build());
-        return start(settings, directory, stateMachine, MemberNames.ALONE, group, new Parameters(), () -> {});
+        return start(settings, directory, stateMachine, RaftPeers.ALONE, group, new Parameters(), () -> {});
     }
 
     /**
-     * Starts a cluster member. With a new directory it has no group yet and only serves requests; see {@link RatisMember#form} and
-     * {@link RatisMember#awaitJoin}.
+     * Starts a cluster member. With a new directory it has no group yet and only serves requests; see {@link RatisMember#bootstrap} and
+     * {@link RatisMember#prepareToJoin}.
      *
      * @param initial the configuration of an existing group until its log has one
      */
@@ -60,7 +60,7 @@ public final class RatisLauncher {
             HookedRpcType.Hooks hooks,
             LinkCompression compression,
             @Nullable Tls tls,
-            MemberCheck members,
+            MemberAuthenticator members,
             ClusterGuard guard,
             Membership initial) {
         RaftGroupId groupId = RatisMember.groupId(settings.clusterName());
@@ -87,7 +87,7 @@ public final class RatisLauncher {
                     settings,
                     directory,
                     stateMachine,
-                    MemberNames.raftId(cluster.self().id()),
+                    RaftPeers.raftId(cluster.self().id()),
                     known,
                     parameters,
                     port);

@@ -1,11 +1,11 @@
 package io.concordcache.raft.ratis;
 
 import io.concordcache.raft.commit.GroupCommit;
-import io.concordcache.raft.commit.Logged;
+import io.concordcache.raft.commit.AppendResult;
 import io.concordcache.raft.core.LogEntry;
 import io.concordcache.raft.log.Log;
 import io.concordcache.raft.membership.Membership;
-import io.concordcache.raft.ratis.link.MemberNames;
+import io.concordcache.raft.ratis.link.RaftPeers;
 import io.concordcache.raft.ratis.replication.ElectionTimeout;
 import io.concordcache.raft.ratis.statemachine.EntryMessage;
 import io.concordcache.raft.ratis.statemachine.RatisStateMachine;
@@ -119,7 +119,7 @@ public final class RatisMember implements AutoCloseable {
     }
 
     /** Bootstraps the group with this membership, which must be the same on all its members. */
-    public void form(Membership initial) throws IOException {
+    public void bootstrap(Membership initial) throws IOException {
         addGroup(group(groupId, initial));
     }
 
@@ -127,24 +127,24 @@ public final class RatisMember implements AutoCloseable {
         return RaftGroup.valueOf(
                 groupId,
                 Stream.concat(
-                                membership.voters().stream().map(MemberNames::peer),
+                                membership.voters().stream().map(RaftPeers::peer),
                                 membership.replicas().stream().map(RatisMember::replica))
                         .toList());
     }
 
     private static RaftPeer replica(Member member) {
-        return RaftPeer.newBuilder(MemberNames.peer(member))
+        return RaftPeer.newBuilder(RaftPeers.peer(member))
                 .setStartupRole(RaftPeerRole.LISTENER)
                 .build();
     }
 
     /** Creates an empty group, in which this member waits for the leader to add it. Does not wait itself. */
-    public void awaitJoin() throws IOException {
+    public void prepareToJoin() throws IOException {
         addGroup(RaftGroup.valueOf(groupId));
     }
 
-    /** As {@link #awaitJoin()}, for a member that joins as a learner. */
-    public void awaitReplica(Member self) throws IOException {
+    /** As {@link #prepareToJoin()}, for a member that joins as a learner. */
+    public void prepareToJoinAsLearner(Member self) throws IOException {
         addGroup(RaftGroup.valueOf(groupId, replica(self)));
     }
 
@@ -162,13 +162,13 @@ public final class RatisMember implements AutoCloseable {
      *
      * @return fails with {@link GroupCommit.NotAppendedException} if the entry is definitely not in the log
      */
-    public CompletableFuture<Logged> append(LogEntry entry) {
+    public CompletableFuture<AppendResult> append(LogEntry entry) {
         RaftClientAsynchronousProtocol to = requests;
         if (to == null || !isLeader()) {
             return CompletableFuture.failedFuture(
                     new GroupCommit.NotAppendedException("this member is not the leader", null));
         }
-        CompletableFuture<Logged> result = new CompletableFuture<>();
+        CompletableFuture<AppendResult> result = new CompletableFuture<>();
         EntryMessage message = new EntryMessage(entry, result);
         long bytes = message.getContent().size();
         String full = backlog.add(bytes);
@@ -271,14 +271,14 @@ public final class RatisMember implements AutoCloseable {
     }
 
     /** Returns the local log position, including uncommitted entries. */
-    public Position position() {
+    public MemberPosition position() {
         RaftServer.Division in = division;
         if (in == null) {
-            return new Position(-1, -1);
+            return new MemberPosition(-1, -1);
         }
         TermIndex last = in.getRaftLog().getLastEntryTermIndex();
         long applied = in.getInfo().getLastAppliedIndex();
-        return new Position(
+        return new MemberPosition(
                 last == null ? applied : Math.max(last.getIndex(), applied),
                 membership.configuration(in).index());
     }
@@ -302,12 +302,12 @@ public final class RatisMember implements AutoCloseable {
      *
      * @param now the expected current membership; the change fails if it differs
      */
-    public CompletableFuture<?> change(Membership now, Membership next) {
+    public CompletableFuture<?> changeMembership(Membership now, Membership next) {
         return membership.change(now, next);
     }
 
     /** Returns whether a membership change failed because leadership was lost. */
-    public static boolean isLostLead(Throwable failure) {
+    public static boolean isLeadershipLost(Throwable failure) {
         return failure instanceof NotLeaderException;
     }
 
@@ -317,8 +317,8 @@ public final class RatisMember implements AutoCloseable {
     }
 
     /** Returns the ids of the candidates for a leadership transfer, best first; none on a follower. */
-    public List<String> heirs() {
-        return stateMachine.followers().heirs();
+    public List<String> successors() {
+        return stateMachine.followers().successors();
     }
 
     /** On the leader: transfers leadership. Completes when the target has become leader. */

@@ -39,9 +39,9 @@ final class ServerProperties {
     static RaftProperties of(MemberSettings settings, Path directory) {
         RaftProperties p = new RaftProperties();
         if (settings.cluster() == null) {
-            alone(p);
+            configureSingleNode(p);
         } else {
-            inCluster(p, Objects.requireNonNull(settings.address()), settings.operationTimeout());
+            configureCluster(p, Objects.requireNonNull(settings.address()), settings.operationTimeout());
         }
         RaftServerConfigKeys.setStorageDir(p, List.of(directory.toFile()));
         // StartupChecks gives a better message, but a group may be formed long after those checks.
@@ -68,7 +68,7 @@ final class ServerProperties {
         return p;
     }
 
-    private static void alone(RaftProperties p) {
+    private static void configureSingleNode(RaftProperties p) {
         RaftConfigKeys.Rpc.setType(p, new LocalRpcType());
         // A single node cannot lose leadership to anyone: check rarely, elect immediately, and never step down after a
         // pause.
@@ -79,7 +79,7 @@ final class ServerProperties {
         RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(p, NEVER);
     }
 
-    private static void inCluster(RaftProperties p, InetSocketAddress listen, Duration operationTimeout) {
+    private static void configureCluster(RaftProperties p, InetSocketAddress listen, Duration operationTimeout) {
         RaftConfigKeys.Rpc.setType(p, new HookedRpcType());
         GrpcConfigKeys.Server.setHost(p, listen.getHostString());
         GrpcConfigKeys.Server.setPort(p, listen.getPort());

@@ -47,7 +47,7 @@ public final class SnapshotChunkReader {
             for (int read = 0; read >= 0 && chunk.hasRemaining(); ) {
                 read = file.read(chunk, asked.offset() + chunk.position());
             }
-            return new Response.Piece(
+            return new Response.SnapshotChunk(
                     at.getTerm(),
                     at.getIndex(),
                     file.size(),

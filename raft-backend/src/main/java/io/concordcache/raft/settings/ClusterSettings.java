@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * @param lostMajority what happens after a majority of the members have lost their data
  */
 public record ClusterSettings(
-        Member self, List<Member> members, boolean joining, int voters, Duration away, LostMajority lostMajority) {
+        Member self, List<Member> members, boolean joining, int voters, Duration away, LostMajorityPolicy lostMajority) {
     /** All members vote. */
     public static final int ALL = 0;
 
@@ -53,7 +53,7 @@ public record ClusterSettings(
             throw new IllegalArgumentException("a cluster starts with an odd number of members, 1, 3, 5 or 7, not "
                     + members.size() + ": an even number adds no fault tolerance");
         }
-        if (lostMajority == LostMajority.START_EMPTY && (joining || voters != ALL)) {
+        if (lostMajority == LostMajorityPolicy.START_EMPTY && (joining || voters != ALL)) {
             throw new IllegalArgumentException(
                     "restarting empty automatically requires a static list of all members:" + " it works neither with join nor with dynamic membership (voters)");
         }
@@ -61,7 +61,7 @@ public record ClusterSettings(
 
     /** Creates settings for a cluster that waits after a majority of its members have lost their data. */
     public ClusterSettings(Member self, List<Member> members, boolean joining, int voters, Duration away) {
-        this(self, members, joining, voters, away, LostMajority.WAIT);
+        this(self, members, joining, voters, away, LostMajorityPolicy.WAIT);
     }
 
     /** Creates settings for a cluster in which all members vote. */
@@ -70,13 +70,13 @@ public record ClusterSettings(
     }
 
     /** Whether membership is dynamic: members join and leave without a command. */
-    public boolean takesIn() {
+    public boolean hasDynamicMembership() {
         return voters != ALL;
     }
 
     /** Whether the members automatically restart empty after a majority have lost their data. */
     public boolean startsEmpty() {
-        return lostMajority == LostMajority.START_EMPTY;
+        return lostMajority == LostMajorityPolicy.START_EMPTY;
     }
 
     /** Returns a copy in which this member has another id. */

@@ -1,7 +1,7 @@
 package io.concordcache.raft.settings;
 
 import io.concordcache.raft.marshal.compress.Compression;
-import io.concordcache.raft.tls.Security;
+import io.concordcache.raft.tls.SecuritySettings;
 import io.concordcache.raft.tls.TlsSettings;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -37,7 +37,7 @@ public record MemberSettings(
         @Nullable ClusterSettings cluster,
         Duration readLease,
         Compression linkCompression,
-        Security security,
+        SecuritySettings security,
         Duration operationTimeout,
         SnapshotTriggers snapshots,
         SizeLimits limits,
@@ -122,7 +122,7 @@ public record MemberSettings(
     }
 
     /** Returns a copy with these security settings. */
-    public MemberSettings with(Security how) {
+    public MemberSettings with(SecuritySettings how) {
         return new MemberSettings(
                 clusterName,
                 durability,
@@ -147,7 +147,7 @@ public record MemberSettings(
                 null,
                 DEFAULT_READ_LEASE,
                 Compression.OFF,
-                Security.LOOPBACK,
+                SecuritySettings.LOOPBACK,
                 DEFAULT_OPERATION_TIMEOUT,
                 SnapshotTriggers.DEFAULT,
                 SizeLimits.DEFAULT,

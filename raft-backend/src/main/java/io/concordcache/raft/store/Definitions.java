@@ -55,7 +55,7 @@ public final class Definitions {
      */
     public static Changed change(
             CacheStore store, String name, UnaryOperator<CacheDefinition> change, Supplier<String> by) {
-        return changed(
+        return update(
                 store, name, inForce -> new Next(change.apply(Amendment.plain(inForce)), Amendment.asked(inForce)), by);
     }
 
@@ -70,10 +70,10 @@ public final class Definitions {
      * @throws StoreException if the store does not respond
      */
     public static Changed say(CacheStore store, String name, UnaryOperator<CacheDefinition> say, Supplier<String> by) {
-        return changed(store, name, inForce -> said(inForce, say), by);
+        return update(store, name, inForce -> applyRequested(inForce, say), by);
     }
 
-    private static Next said(CacheDefinition inForce, UnaryOperator<CacheDefinition> say) {
+    private static Next applyRequested(CacheDefinition inForce, UnaryOperator<CacheDefinition> say) {
         CacheDefinition last = Amendment.asked(inForce);
         CacheDefinition asked = Amendment.plain(say.apply(last));
         boolean expires = !asked.expiry().equals(last.expiry())
@@ -107,7 +107,7 @@ public final class Definitions {
         Next next(CacheDefinition inForce);
     }
 
-    private static Changed changed(CacheStore store, String name, Decision decision, Supplier<String> by) {
+    private static Changed update(CacheStore store, String name, Decision decision, Supplier<String> by) {
         for (int i = 0; i < ATTEMPTS; i++) {
             CacheInfo now = existing(store, name);
             Next next = decision.next(now.definition());
@@ -117,7 +117,7 @@ public final class Definitions {
             }
             CacheDefinition amendment = Amendment.next(now, next.inForce(), next.asked(), by.get());
             if (store.execute(new Command.CreateCache(amendment)).held()) {
-                drop(store, Amendment.ids(now.definition()));
+                destroyAmendments(store, Amendment.ids(now.definition()));
                 return new Changed(existing(store, name), now.definition());
             }
         }
@@ -165,11 +165,11 @@ public final class Definitions {
     /** Destroys a cache and its amendments. Returns the outcome of {@link Command.DestroyCache}. */
     public static Outcome destroy(CacheStore store, CacheInfo cache) {
         Outcome outcome = store.execute(new Command.DestroyCache(cache.id()));
-        drop(store, Amendment.ids(cache.definition()));
+        destroyAmendments(store, Amendment.ids(cache.definition()));
         return outcome;
     }
 
-    private static void drop(CacheStore store, List<Long> amendments) {
+    private static void destroyAmendments(CacheStore store, List<Long> amendments) {
         for (long id : amendments) {
             try {
                 var unused = store.execute(new Command.DestroyCache(id));
@@ -187,7 +187,7 @@ public final class Definitions {
         List<String> all = new ArrayList<>();
         add(all, "max-entries", bound(from.maxEntries()), bound(to.maxEntries()));
         add(all, "max-bytes", bound(from.maxBytes()), bound(to.maxBytes()));
-        add(all, "time-to-live", life(from), life(to));
+        add(all, "time-to-live", describeExpiry(from), describeExpiry(to));
         return String.join(", ", all);
     }
 
@@ -202,22 +202,22 @@ public final class Definitions {
     }
 
     /** Describes the expiry of a definition. */
-    private static String life(CacheDefinition definition) {
+    private static String describeExpiry(CacheDefinition definition) {
         String policy = definition.attributes().get("expiry");
         if (policy != null && policy.startsWith("by policy")) {
             return policy;
         }
         ExpiryRule rule = definition.expiry();
-        String creation = shown(rule.onCreation());
+        String creation = format(rule.onCreation());
         boolean isPlain = rule.onAccess().equals(Expiry.UNCHANGED)
                 && (rule.onUpdate().equals(rule.onCreation()) || rule.equals(ExpiryRule.ETERNAL));
         return isPlain
                 ? creation
-                : creation + " (after an access " + shown(rule.onAccess()) + ", after an update "
-                        + shown(rule.onUpdate()) + ")";
+                : creation + " (after an access " + format(rule.onAccess()) + ", after an update "
+                        + format(rule.onUpdate()) + ")";
     }
 
-    private static String shown(Expiry expiry) {
+    private static String format(Expiry expiry) {
         if (expiry.equals(Expiry.UNCHANGED)) {
             return "unchanged";
         }

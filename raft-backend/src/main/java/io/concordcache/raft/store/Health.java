@@ -51,7 +51,7 @@ public record Health(
         } catch (StoreException e) {
             health = broken(e);
         }
-        return health.after(store.fatalError());
+        return health.withFailure(store.fatalError());
     }
 
     private static Health ofMember(CacheStore store, StoreMetrics.MemberMetrics member) {
@@ -60,7 +60,7 @@ public record Health(
                 store.outage() == null ? store.admin().status() : store.admin().status(OUTAGE_TIMEOUT),
                 member.id(),
                 uptime);
-        return health.healthy ? health.after(readFailure(store)) : health;
+        return health.healthy ? health.withFailure(readFailure(store)) : health;
     }
 
     /** Reads first, so that the client fails over to a working member before it requests the status. */
@@ -70,7 +70,7 @@ public record Health(
             return new Health(false, null, null, -1, false, null, failure);
         }
         Health health = of(store.admin().status(STEP_TIMEOUT), null, null);
-        return health.healthy ? health.after(failure) : health;
+        return health.healthy ? health.withFailure(failure) : health;
     }
 
     private static @Nullable String readFailure(CacheStore store) {
@@ -82,7 +82,7 @@ public record Health(
         }
     }
 
-    private Health after(@Nullable String failure) {
+    private Health withFailure(@Nullable String failure) {
         return failure == null ? this : new Health(false, role, leader, lag, quorum, leaderUptime, failure);
     }
 
@@ -121,7 +121,7 @@ public record Health(
     }
 
     /** A learner that does not respond keeps its role in the status. */
-    private static boolean isSilent(MemberStatus member) {
+    private static boolean isUnreachable(MemberStatus member) {
         return member.role() == Role.UNREACHABLE || (member.role() == Role.REPLICA && member.lastIndex() < 0);
     }
 
@@ -176,7 +176,7 @@ public record Health(
     private static @Nullable String problemOfAnyMember(ClusterStatus status) {
         return status.members().stream()
                 .filter(member -> member.problem() != null)
-                .min(Comparator.comparing(Health::isSilent))
+                .min(Comparator.comparing(Health::isUnreachable))
                 .map(member -> member.member().name() + ": " + member.problem())
                 .orElse(null);
     }

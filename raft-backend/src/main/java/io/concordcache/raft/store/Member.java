@@ -37,7 +37,7 @@ public record Member(String id, String host, int port) {
     public static Member parse(String text) {
         Matcher found = TEXT.matcher(text.strip());
         if (!found.matches()) {
-            throw new IllegalArgumentException("'" + shown(text)
+            throw new IllegalArgumentException("'" + sanitize(text)
                     + "' is not a valid member address; use host:port or id=host:port, for example cache-1.example:7800");
         }
         String host = found.group("v6") == null ? found.group("host") : found.group("v6");
@@ -53,7 +53,7 @@ public record Member(String id, String host, int port) {
         return new IllegalArgumentException("port must be from 1 to " + MAX_PORT + ", not " + port);
     }
 
-    private static String shown(String text) {
+    private static String sanitize(String text) {
         String start = text.length() > LONGEST_SHOWN ? text.substring(0, LONGEST_SHOWN) + "…" : text;
         return CONTROL.matcher(start).replaceAll("?");
     }

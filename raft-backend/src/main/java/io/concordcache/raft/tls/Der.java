@@ -40,18 +40,18 @@ final class Der {
     byte[] content(int tag) throws GeneralSecurityException {
         try {
             if (!isNext(tag)) {
-                throw damaged(null);
+                throw corrupt(null);
             }
             elements.get();
             int length = length();
             if (length > elements.remaining()) {
-                throw damaged(null);
+                throw corrupt(null);
             }
             byte[] content = new byte[length];
             elements.get(content);
             return content;
         } catch (BufferUnderflowException e) {
-            throw damaged(e);
+            throw corrupt(e);
         }
     }
 
@@ -62,7 +62,7 @@ final class Der {
         }
         int bytes = first - LONG_FORM;
         if (bytes == 0 || bytes > MAX_LENGTH_BYTES) {
-            throw damaged(null);
+            throw corrupt(null);
         }
         int length = 0;
         for (int i = 0; i < bytes; i++) {
@@ -71,7 +71,7 @@ final class Der {
         return length;
     }
 
-    private static GeneralSecurityException damaged(@Nullable Throwable cause) {
+    private static GeneralSecurityException corrupt(@Nullable Throwable cause) {
         return new GeneralSecurityException("holds a corrupt private key", cause);
     }
 

@@ -35,17 +35,17 @@ final class EncryptedKey {
             "2a864886f70d020a", "PBKDF2WithHmacSHA384",
             "2a864886f70d020b", "PBKDF2WithHmacSHA512");
 
-    private record Way(String cipher, int keyBytes) {}
+    private record CipherSpec(String cipher, int keyBytes) {}
 
-    private static final Map<String, Way> CIPHERS = Map.of(
+    private static final Map<String, CipherSpec> CIPHERS = Map.of(
             "60864801650304" + "0102",
-            new Way("AES", 16),
+            new CipherSpec("AES", 16),
             "60864801650304" + "0116",
-            new Way("AES", 24),
+            new CipherSpec("AES", 24),
             "60864801650304" + "012a",
-            new Way("AES", 32),
+            new CipherSpec("AES", 32),
             "2a864886f70d0307",
-            new Way("DESede", 24));
+            new CipherSpec("DESede", 24));
 
     private EncryptedKey() {}
 
@@ -60,7 +60,7 @@ final class EncryptedKey {
         try {
             return id(algorithm).equals(PBES2)
                     ? decrypt(algorithm.within(Der.SEQUENCE), envelope.content(Der.OCTETS), password)
-                    : decryptAsTheJdk(encrypted, password);
+                    : decryptWithJdk(encrypted, password);
         } catch (BadPaddingException e) {
             throw wrongPassword(e);
         } catch (NoSuchAlgorithmException e) {
@@ -108,7 +108,7 @@ final class EncryptedKey {
         String hash =
                 of.isNext(Der.SEQUENCE) ? HASHES.get(id(of.within(Der.SEQUENCE))) : "PBKDF2WithHmacSHA1"; // the default
         Der cipher = parameters.within(Der.SEQUENCE);
-        Way way = CIPHERS.get(id(cipher));
+        CipherSpec way = CIPHERS.get(id(cipher));
         if (hash == null || way == null) {
             throw new NoSuchAlgorithmException(hash == null ? "unknown hash" : "unknown cipher");
         }
@@ -130,7 +130,7 @@ final class EncryptedKey {
         return bytes;
     }
 
-    private static byte[] decryptAsTheJdk(byte[] encrypted, char[] password) throws GeneralSecurityException {
+    private static byte[] decryptWithJdk(byte[] encrypted, char[] password) throws GeneralSecurityException {
         EncryptedPrivateKeyInfo info;
         try {
             info = new EncryptedPrivateKeyInfo(encrypted);

@@ -42,7 +42,7 @@ final class Pem {
             return colon < 0 ? 0 : Math.max(colon, body.indexOf('\n', colon));
         }
 
-        boolean isEncryptedOfOld() {
+        boolean hasLegacyEncryption() {
             return body.substring(0, headers()).contains("ENCRYPTED");
         }
 
@@ -118,7 +118,7 @@ final class Pem {
      */
     static PrivateKey key(String text, char[] password) throws GeneralSecurityException {
         Block key = keyBlock(text);
-        if (key.isEncryptedOfOld()) {
+        if (key.hasLegacyEncryption()) {
             throw new GeneralSecurityException("holds a key with OpenSSL's legacy encryption (Proc-Type:" + " 4,ENCRYPTED), which is weak and not supported; convert it: openssl pkcs8 -topk8 -v2"
                     + " aes-256-cbc, or without a password: openssl pkcs8 -topk8 -nocrypt");
         }

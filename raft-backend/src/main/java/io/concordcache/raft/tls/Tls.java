@@ -24,15 +24,15 @@ public final class Tls implements AutoCloseable {
     private static final Logger LOG = Log.of(Tls.class);
 
     private final TlsSettings settings;
-    private final FileWatch watch;
+    private final FileChangeDetector watch;
     private final ScheduledExecutorService timer;
     private volatile SSLContext context;
 
     private Tls(TlsSettings settings) {
         this.settings = settings;
-        watch = new FileWatch(settings.files());
+        watch = new FileChangeDetector(settings.files());
         context = TlsFiles.load(settings);
-        timer = FileWatch.looking("concord-tls", this::look);
+        timer = FileChangeDetector.startPolling("concord-tls", this::reloadIfChanged);
     }
 
     /**
@@ -45,7 +45,7 @@ public final class Tls implements AutoCloseable {
     }
 
     /** Reloads changed files, at the second poll that finds them in the same state. */
-    synchronized void look() {
+    synchronized void reloadIfChanged() {
         try {
             if (!watch.hasChanged()) {
                 return;

@@ -49,7 +49,7 @@ final class TlsFiles {
             SSLContext context = SSLContext.getInstance("TLS");
             TrustManagerFactory trust = TrustManagerFactory.getInstance("PKIX");
             trust.init(files.trust());
-            context.init(files.own(), trust.getTrustManagers(), null);
+            context.init(files.keyManagers(), trust.getTrustManagers(), null);
             // Session resumption would skip the certificate check; connections are long-lived anyway.
             context.getServerSessionContext().setSessionTimeout(1);
             context.getClientSessionContext().setSessionTimeout(1);
@@ -59,7 +59,7 @@ final class TlsFiles {
         }
     }
 
-    private KeyManager @Nullable [] own() throws GeneralSecurityException, IOException {
+    private KeyManager @Nullable [] keyManagers() throws GeneralSecurityException, IOException {
         Path certificate = settings.certificate();
         Path key = settings.key();
         Path store = settings.keystore();
@@ -112,7 +112,7 @@ final class TlsFiles {
     private static KeyManager[] managers(Path file, List<X509Certificate> chain, PrivateKey key)
             throws GeneralSecurityException, IOException {
         checkDates(file, chain.get(0));
-        if (!belongTogether(chain.get(0), key)) {
+        if (!keyMatchesCertificate(chain.get(0), key)) {
             throw bad(
                     file,
                     "has a certificate (" + chain.get(0).getSubjectX500Principal()
@@ -144,7 +144,7 @@ final class TlsFiles {
         }
     }
 
-    private static boolean belongTogether(X509Certificate certificate, PrivateKey key) throws GeneralSecurityException {
+    private static boolean keyMatchesCertificate(X509Certificate certificate, PrivateKey key) throws GeneralSecurityException {
         String kind = certificate.getPublicKey().getAlgorithm();
         if (!kind.equals(key.getAlgorithm())) {
             return false;

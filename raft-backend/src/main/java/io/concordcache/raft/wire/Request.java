@@ -19,7 +19,7 @@ public sealed interface Request {
     void needs(Needs needs);
 
     /** Returns the equivalent request for a member of an older release; null if there is no older form. */
-    default @Nullable Request older() {
+    default @Nullable Request legacyForm() {
         return null;
     }
 
@@ -36,14 +36,14 @@ public sealed interface Request {
      * @param wantsClients whether the response may include
      *     {@link io.concordcache.raft.store.ClusterStatus.MemberStatus#clients} and distinguish learners from voters
      */
-    record Probe(@Nullable Starting from, boolean wantsClients) implements Request {
+    record Probe(@Nullable PeerIdentity from, boolean wantsClients) implements Request {
         /** Creates a probe whose response omits clients. */
-        public Probe(@Nullable Starting from) {
+        public Probe(@Nullable PeerIdentity from) {
             this(from, false);
         }
 
         @Override
-        public @Nullable Request older() {
+        public @Nullable Request legacyForm() {
             return wantsClients ? new Probe(from) : null;
         }
 
@@ -71,8 +71,8 @@ public sealed interface Request {
      * @param incarnation chosen at random when its data directory was created, so it changes if the directory is lost
      * @param members the member list that it was started with
      */
-    record Starting(Member self, long incarnation, List<Member> members) {
-        public Starting {
+    record PeerIdentity(Member self, long incarnation, List<Member> members) {
+        public PeerIdentity {
             members = List.copyOf(members);
         }
     }
@@ -90,7 +90,7 @@ public sealed interface Request {
         }
 
         @Override
-        public @Nullable Request older() {
+        public @Nullable Request legacyForm() {
             return wantsTerm ? new Append(entry, from) : null;
         }
 
@@ -146,7 +146,7 @@ public sealed interface Request {
         }
 
         @Override
-        public Request older() {
+        public Request legacyForm() {
             return read;
         }
 
@@ -157,7 +157,7 @@ public sealed interface Request {
     }
 
     /**
-     * Acknowledges a {@link Response.Drop}.
+     * Acknowledges a {@link Response.Invalidate}.
      *
      * @param number the number of that invalidation; 0 if the client has released the lease
      * @param served whether any invalidated entry had served a read
@@ -247,7 +247,7 @@ public sealed interface Request {
         }
 
         @Override
-        public @Nullable Request older() {
+        public @Nullable Request legacyForm() {
             return wantsClients ? new Status() : null;
         }
 
@@ -327,7 +327,7 @@ public sealed interface Request {
         }
     }
 
-    /** Requests a point-in-time snapshot of all caches, as a stream of {@link Response.Chunk}. Linearizable. */
+    /** Requests a point-in-time snapshot of all caches, as a stream of {@link Response.BackupChunk}. Linearizable. */
     record Backup() implements Request {
         @Override
         public void needs(Needs needs) {
@@ -354,7 +354,7 @@ public sealed interface Request {
     }
 
     /**
-     * Requests a chunk of a snapshot, to replace a member's corrupt one. The response is a {@link Response.Piece}.
+     * Requests a chunk of a snapshot, to replace a member's corrupt one. The response is a {@link Response.SnapshotChunk}.
      *
      * @param from the lowest acceptable snapshot index
      * @param term the snapshot's term; term and index are -1 for the latest snapshot

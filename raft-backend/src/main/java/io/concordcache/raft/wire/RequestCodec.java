@@ -73,7 +73,7 @@ public final class RequestCodec {
      * @param trace the caller's trace context, null if there is none
      * @param envelope null from a caller of release 0.2.0 or older
      */
-    public record Addressed(
+    public record DecodedRequest(
             String cluster,
             Request request,
             @Nullable String trace,
@@ -95,7 +95,7 @@ public final class RequestCodec {
         out.writeString(cluster);
         if (request instanceof Request.Probe probe) {
             Tags.write(out, probe.wantsClients() ? RequestTag.PROBE_WITH_CLIENTS : RequestTag.PROBE);
-            writeOptional(out, probe.from(), RequestCodec::writeStarting);
+            writeOptional(out, probe.from(), RequestCodec::writePeerIdentity);
         } else if (request instanceof Request.Position position) {
             Tags.write(out, RequestTag.POSITION);
             out.writeString(position.from());
@@ -205,7 +205,7 @@ public final class RequestCodec {
      *
      * @throws CorruptDataException if the bytes are malformed or have another protocol version
      */
-    public static Addressed decode(ByteBuffer bytes) {
+    public static DecodedRequest decode(ByteBuffer bytes) {
         ByteReader in = new ByteReader(bytes);
         int version = in.readByte();
         String trace = null;
@@ -225,13 +225,13 @@ public final class RequestCodec {
         String cluster = in.readString();
         Request request = readRequest(in);
         in.expectEnd();
-        return new Addressed(cluster, request, trace, envelope);
+        return new DecodedRequest(cluster, request, trace, envelope);
     }
 
     private static Request readRequest(ByteReader in) {
         return switch (Tags.read(in, RequestTag.values(), "request")) {
-            case PROBE -> new Request.Probe(readOptional(in, RequestCodec::readStarting));
-            case PROBE_WITH_CLIENTS -> new Request.Probe(readOptional(in, RequestCodec::readStarting), true);
+            case PROBE -> new Request.Probe(readOptional(in, RequestCodec::readPeerIdentity));
+            case PROBE_WITH_CLIENTS -> new Request.Probe(readOptional(in, RequestCodec::readPeerIdentity), true);
             case POSITION -> new Request.Position(in.readString());
             case APPEND -> readAppend(in, false);
             case APPEND_AND_TELL_TERM -> readAppend(in, true);
@@ -294,13 +294,13 @@ public final class RequestCodec {
         return new Request.Used(keys);
     }
 
-    private static void writeStarting(ByteWriter out, Request.Starting starting) {
+    private static void writePeerIdentity(ByteWriter out, Request.PeerIdentity starting) {
         writeMember(out, starting.self());
         out.writeLong(starting.incarnation());
         writeList(out, starting.members(), FieldCodec::writeMember);
     }
 
-    private static Request.Starting readStarting(ByteReader in) {
-        return new Request.Starting(readMember(in), in.readLong(), readList(in, FieldCodec::readMember));
+    private static Request.PeerIdentity readPeerIdentity(ByteReader in) {
+        return new Request.PeerIdentity(readMember(in), in.readLong(), readList(in, FieldCodec::readMember));
     }
 }

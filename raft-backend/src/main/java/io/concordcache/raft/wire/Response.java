@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 /** A member's response to a {@link Request}. */
 public sealed interface Response {
     /** Returns this response without the fields that a caller without an {@link Envelope} cannot decode. */
-    default Response older() {
+    default Response legacyForm() {
         return this;
     }
 
@@ -52,58 +52,58 @@ public sealed interface Response {
      *
      * @param status the responding member's status
      * @param incarnation the responding member's incarnation
-     * @param knows the incarnation that it has recorded for the caller, 0 for none
+     * @param callerIncarnation the incarnation that it has recorded for the caller, 0 for none
      * @param hasGroup whether it has a Raft group, even if it is still waiting to join
      * @param configurationIndex the index of the latest configuration in its log, committed or not
      * @param members the members of that configuration
      * @param leader the leader's id, null if unknown
-     * @param list the member list that it was started with
+     * @param configuredMembers the member list that it was started with
      * @param replicas the learners; empty if the request did not ask to distinguish them
      * @param details null from a member of release 0.2.0 or older
      */
-    record Here(
+    record ProbeResult(
             ClusterStatus.MemberStatus status,
             long incarnation,
-            long knows,
+            long callerIncarnation,
             boolean hasGroup,
             long configurationIndex,
             List<Member> members,
             @Nullable String leader,
-            List<Member> list,
+            List<Member> configuredMembers,
             List<Member> replicas,
             @Nullable Details details)
             implements Response {
-        public Here {
+        public ProbeResult {
             members = List.copyOf(members);
-            list = List.copyOf(list);
+            configuredMembers = List.copyOf(configuredMembers);
             replicas = List.copyOf(replicas);
         }
 
         /** Creates a response without details. */
-        public Here(
+        public ProbeResult(
                 ClusterStatus.MemberStatus status,
                 long incarnation,
-                long knows,
+                long callerIncarnation,
                 boolean hasGroup,
                 long configurationIndex,
                 List<Member> members,
                 @Nullable String leader,
-                List<Member> list,
+                List<Member> configuredMembers,
                 List<Member> replicas) {
-            this(status, incarnation, knows, hasGroup, configurationIndex, members, leader, list, replicas, null);
+            this(status, incarnation, callerIncarnation, hasGroup, configurationIndex, members, leader, configuredMembers, replicas, null);
         }
 
         /** Creates a response for a group without learners. */
-        public Here(
+        public ProbeResult(
                 ClusterStatus.MemberStatus status,
                 long incarnation,
-                long knows,
+                long callerIncarnation,
                 boolean hasGroup,
                 long configurationIndex,
                 List<Member> members,
                 @Nullable String leader,
-                List<Member> list) {
-            this(status, incarnation, knows, hasGroup, configurationIndex, members, leader, list, List.of());
+                List<Member> configuredMembers) {
+            this(status, incarnation, callerIncarnation, hasGroup, configurationIndex, members, leader, configuredMembers, List.of());
         }
 
         /** Returns the voters and the learners. */
@@ -133,13 +133,13 @@ public sealed interface Response {
         }
 
         @Override
-        public Here older() {
-            return new Here(status, incarnation, knows, hasGroup, configurationIndex, members, leader, list, replicas);
+        public ProbeResult legacyForm() {
+            return new ProbeResult(status, incarnation, callerIncarnation, hasGroup, configurationIndex, members, leader, configuredMembers, replicas);
         }
     }
 
     /**
-     * The fields added to {@link Here} in release 0.3.0.
+     * The fields added to {@link ProbeResult} in release 0.3.0.
      *
      * @param lastTerm the term of the last log entry, 0 for none
      * @param maxLevel the highest feature level that the member supports
@@ -183,7 +183,7 @@ public sealed interface Response {
         }
 
         @Override
-        public Entries older() {
+        public Entries legacyForm() {
             return new Entries(entries, index, upTo, nowMillis);
         }
     }
@@ -222,21 +222,21 @@ public sealed interface Response {
      * @param nanos its duration from when the client sent the request; without a lease, the delay before retrying
      * @param surplus entries that the client must invalidate, null for none
      */
-    record Granted(long lease, long nanos, @Nullable Drop surplus) implements Response {}
+    record LeaseGrant(long lease, long nanos, @Nullable Invalidate surplus) implements Response {}
 
     /**
      * The response to a {@link Request.ReadToKeep}.
      *
-     * @param kept for each entry, whether the client may cache it under its lease
+     * @param cacheable for each entry, whether the client may cache it under its lease
      */
-    record Kept(Entries entries, List<Boolean> kept) implements Response {
-        public Kept {
-            kept = List.copyOf(kept);
+    record LeasedEntries(Entries entries, List<Boolean> cacheable) implements Response {
+        public LeasedEntries {
+            cacheable = List.copyOf(cacheable);
         }
 
         @Override
-        public Kept older() {
-            return new Kept(entries.older(), kept);
+        public LeasedEntries legacyForm() {
+            return new LeasedEntries(entries.legacyForm(), cacheable);
         }
     }
 
@@ -249,8 +249,8 @@ public sealed interface Response {
      * @param caches the ids of the caches to invalidate entirely
      * @param everything whether the lease is revoked, with all entries cached under it
      */
-    record Drop(long lease, long number, List<Slot> keys, List<Long> caches, boolean everything) implements Response {
-        public Drop {
+    record Invalidate(long lease, long number, List<Slot> keys, List<Long> caches, boolean everything) implements Response {
+        public Invalidate {
             keys = List.copyOf(keys);
             caches = List.copyOf(caches);
         }
@@ -258,7 +258,7 @@ public sealed interface Response {
 
     record Status(ClusterStatus status) implements Response {
         @Override
-        public Status older() {
+        public Status legacyForm() {
             return new Status(new ClusterStatus(
                     status.cluster(),
                     status.leader(),
@@ -276,7 +276,7 @@ public sealed interface Response {
     record ServerDefinition(CacheDefinition definition) implements Response {}
 
     /** The next chunk of a streamed {@link SnapshotCodec snapshot}. */
-    record Chunk(Bytes bytes) implements Response {}
+    record BackupChunk(Bytes bytes) implements Response {}
 
     /**
      * The response to a {@link Request.Fetch}: one chunk of a snapshot file.
@@ -284,5 +284,5 @@ public sealed interface Response {
      * @param length the size of the whole snapshot in bytes
      * @param members the latest committed configuration, as Ratis encodes it
      */
-    record Piece(long term, long index, long length, Bytes members, Bytes content) implements Response {}
+    record SnapshotChunk(long term, long index, long length, Bytes members, Bytes content) implements Response {}
 }

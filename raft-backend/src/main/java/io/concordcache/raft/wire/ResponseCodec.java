@@ -74,8 +74,8 @@ public final class ResponseCodec {
     /** Returns an upper bound on the encoded size of a response that carries entries or changes; 0 for any other. */
     public static long sizeBound(Response response) {
         long bytes = SMALL;
-        if (response instanceof Response.Kept kept) {
-            return sizeBound(kept.entries()) + kept.kept().size() + SMALL;
+        if (response instanceof Response.LeasedEntries kept) {
+            return sizeBound(kept.entries()) + kept.cacheable().size() + SMALL;
         } else if (response instanceof Response.Entries entries) {
             for (Entry entry : entries.entries()) {
                 bytes += sizeBound(entry);
@@ -111,7 +111,7 @@ public final class ResponseCodec {
             Tags.write(out, failed.kind());
             out.writeString(failed.reason());
             out.writeString(failed.message());
-        } else if (response instanceof Response.Here here) {
+        } else if (response instanceof Response.ProbeResult here) {
             Response.Details details = here.details();
             if (details != null) {
                 writeDetails(out, details);
@@ -123,7 +123,7 @@ public final class ResponseCodec {
                     hasReplicas
                             ? ResponseTag.HERE_WITH_REPLICAS
                             : tells ? ResponseTag.HERE_WITH_CLIENTS : ResponseTag.HERE);
-            writeHere(out, here, tells ? ResponseCodec::writeStatusWithClients : ResponseCodec::writeStatus);
+            writeProbeResult(out, here, tells ? ResponseCodec::writeStatusWithClients : ResponseCodec::writeStatus);
             if (hasReplicas) {
                 writeList(out, here.replicas(), FieldCodec::writeMember);
             }
@@ -142,18 +142,18 @@ public final class ResponseCodec {
         } else if (response instanceof Response.Entries entries) {
             writeTagAndStamp(out, ResponseTag.ENTRIES, ResponseTag.ENTRIES_WITH_STAMP, entries);
             writeEntries(out, entries);
-        } else if (response instanceof Response.Kept kept) {
+        } else if (response instanceof Response.LeasedEntries kept) {
             writeTagAndStamp(out, ResponseTag.KEPT, ResponseTag.KEPT_WITH_STAMP, kept.entries());
-            writeList(out, kept.kept(), (to, each) -> to.writeByte(each ? 1 : 0));
+            writeList(out, kept.cacheable(), (to, each) -> to.writeByte(each ? 1 : 0));
             writeEntries(out, kept.entries());
-        } else if (response instanceof Response.Granted granted) {
+        } else if (response instanceof Response.LeaseGrant granted) {
             Tags.write(out, ResponseTag.GRANTED);
             out.writeLong(granted.lease());
             out.writeVarLong(granted.nanos());
-            writeOptional(out, granted.surplus(), ResponseCodec::writeDrop);
-        } else if (response instanceof Response.Drop drop) {
+            writeOptional(out, granted.surplus(), ResponseCodec::writeInvalidate);
+        } else if (response instanceof Response.Invalidate drop) {
             Tags.write(out, ResponseTag.DROP);
-            writeDrop(out, drop);
+            writeInvalidate(out, drop);
         } else if (response instanceof Response.CacheList list) {
             Tags.write(out, ResponseTag.CACHE_LIST);
             writeList(out, list.caches(), (to, cache) -> {
@@ -201,10 +201,10 @@ public final class ResponseCodec {
         } else if (response instanceof Response.ServerDefinition server) {
             Tags.write(out, ResponseTag.SERVER_DEFINITION);
             CommandCodec.writeDefinition(out, server.definition());
-        } else if (response instanceof Response.Chunk chunk) {
+        } else if (response instanceof Response.BackupChunk chunk) {
             Tags.write(out, ResponseTag.CHUNK);
             out.writeBytes(chunk.bytes());
-        } else if (response instanceof Response.Piece piece) {
+        } else if (response instanceof Response.SnapshotChunk piece) {
             Tags.write(out, ResponseTag.PIECE);
             out.writeVarLong(piece.term());
             out.writeVarLong(piece.index());
@@ -237,26 +237,26 @@ public final class ResponseCodec {
             case FAILED ->
                 new Response.Failed(
                         Tags.read(in, Response.Failed.Kind.values(), "failure"), in.readString(), in.readString());
-            case HERE, HERE_WITH_CLIENTS, HERE_WITH_REPLICAS -> readHere(in, tag, null);
+            case HERE, HERE_WITH_CLIENTS, HERE_WITH_REPLICAS -> readProbeResult(in, tag, null);
             case HERE_WITH_DETAILS -> {
                 Response.Details details = new Response.Details(readClusterId(in), in.readVarLong());
-                yield readHere(in, Tags.read(in, ResponseTag.values(), "response"), details);
+                yield readProbeResult(in, Tags.read(in, ResponseTag.values(), "response"), details);
             }
             case HERE_WITH_LEVEL -> {
                 Response.Details details =
                         new Response.Details(readClusterId(in), in.readVarLong(), in.readByte(), in.readLong());
-                yield readHere(in, Tags.read(in, ResponseTag.values(), "response"), details);
+                yield readProbeResult(in, Tags.read(in, ResponseTag.values(), "response"), details);
             }
             case POSITION -> new Response.Position(in.readVarLong(), in.readVarLong());
             case APPENDED -> new Response.Appended(readApplied(in), in.readVarLong(), 0);
             case APPENDED_IN_TERM -> new Response.Appended(readApplied(in), in.readVarLong(), in.readVarLong());
             case ENTRIES -> readEntries(in, Stamp.ZERO);
             case ENTRIES_WITH_STAMP -> readEntries(in, in.readLong());
-            case KEPT -> readKept(in, Stamp.ZERO);
-            case KEPT_WITH_STAMP -> readKept(in, in.readLong());
+            case KEPT -> readLeasedEntries(in, Stamp.ZERO);
+            case KEPT_WITH_STAMP -> readLeasedEntries(in, in.readLong());
             case GRANTED ->
-                new Response.Granted(in.readLong(), in.readVarLong(), readOptional(in, ResponseCodec::readDrop));
-            case DROP -> readDrop(in);
+                new Response.LeaseGrant(in.readLong(), in.readVarLong(), readOptional(in, ResponseCodec::readInvalidate));
+            case DROP -> readInvalidate(in);
             case CACHE_LIST ->
                 new Response.CacheList(
                         readList(
@@ -271,7 +271,7 @@ public final class ResponseCodec {
                 new Response.Changes(
                         in.readByte() != 0, readList(in, ResponseCodec::readChange), in.readVarLong(), in.readLong());
             case PIECE ->
-                new Response.Piece(
+                new Response.SnapshotChunk(
                         in.readVarLong(), in.readVarLong(), in.readVarLong(), in.readBytes(), in.readBytes());
             case STATUS, STATUS_WITH_CLIENTS, STATUS_WITH_ID, STATUS_WITH_LEVEL -> readCluster(in, tag);
             case STATUS_WITH_MEMORY -> readClusterWithMemory(in);
@@ -279,7 +279,7 @@ public final class ResponseCodec {
                 new Response.Memory(
                         readMemory(in), new DataBounds(in.readVarLong(), in.readVarLong(), in.readVarLong()));
             case SERVER_DEFINITION -> new Response.ServerDefinition(CommandCodec.readDefinition(in));
-            case CHUNK -> new Response.Chunk(in.readBytes());
+            case CHUNK -> new Response.BackupChunk(in.readBytes());
         };
     }
 
@@ -327,9 +327,9 @@ public final class ResponseCodec {
         }
     }
 
-    private static Response.Kept readKept(ByteReader in, long loadStamp) {
+    private static Response.LeasedEntries readLeasedEntries(ByteReader in, long loadStamp) {
         List<Boolean> kept = readList(in, from -> from.readByte() != 0);
-        return new Response.Kept(readEntries(in, loadStamp), kept);
+        return new Response.LeasedEntries(readEntries(in, loadStamp), kept);
     }
 
     private static void writeEntries(ByteWriter out, Response.Entries entries) {
@@ -348,7 +348,7 @@ public final class ResponseCodec {
                 loadStamp);
     }
 
-    private static void writeDrop(ByteWriter out, Response.Drop drop) {
+    private static void writeInvalidate(ByteWriter out, Response.Invalidate drop) {
         out.writeLong(drop.lease());
         out.writeLong(drop.number());
         writeList(out, drop.keys(), (to, slot) -> {
@@ -359,8 +359,8 @@ public final class ResponseCodec {
         out.writeByte(drop.everything() ? 1 : 0);
     }
 
-    private static Response.Drop readDrop(ByteReader in) {
-        return new Response.Drop(
+    private static Response.Invalidate readInvalidate(ByteReader in) {
+        return new Response.Invalidate(
                 in.readLong(),
                 in.readLong(),
                 readList(in, from -> new Slot(from.readLong(), from.readBytes())),
@@ -422,23 +422,23 @@ public final class ResponseCodec {
                 level));
     }
 
-    private static void writeHere(ByteWriter out, Response.Here here, BiConsumer<ByteWriter, MemberStatus> writer) {
+    private static void writeProbeResult(ByteWriter out, Response.ProbeResult here, BiConsumer<ByteWriter, MemberStatus> writer) {
         writer.accept(out, here.status());
         out.writeLong(here.incarnation());
-        out.writeLong(here.knows());
+        out.writeLong(here.callerIncarnation());
         out.writeByte(here.hasGroup() ? 1 : 0);
         out.writeVarLong(here.configurationIndex());
         writeList(out, here.members(), FieldCodec::writeMember);
         writeOptional(out, here.leader(), ByteWriter::writeString);
-        writeList(out, here.list(), FieldCodec::writeMember);
+        writeList(out, here.configuredMembers(), FieldCodec::writeMember);
     }
 
-    private static Response.Here readHere(ByteReader in, ResponseTag tag, Response.@Nullable Details details) {
+    private static Response.ProbeResult readProbeResult(ByteReader in, ResponseTag tag, Response.@Nullable Details details) {
         boolean hasReplicas = tag == ResponseTag.HERE_WITH_REPLICAS;
         if (!hasReplicas && tag != ResponseTag.HERE && tag != ResponseTag.HERE_WITH_CLIENTS) {
             throw new CorruptDataException("member details precede a response of kind " + tag);
         }
-        return new Response.Here(
+        return new Response.ProbeResult(
                 tag == ResponseTag.HERE ? readStatus(in) : readStatusWithClients(in),
                 in.readLong(),
                 in.readLong(),

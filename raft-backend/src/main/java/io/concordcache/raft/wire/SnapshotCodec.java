@@ -126,7 +126,7 @@ public final class SnapshotCodec {
             Origin origin = new Reader(in, size).origin();
             if (!origin.cluster.equals(cluster)) {
                 throw new CorruptDataException(
-                        "it belongs to the cluster '" + Reader.shown(origin.cluster) + "', not to '" + cluster + "'");
+                        "it belongs to the cluster '" + Reader.sanitize(origin.cluster) + "', not to '" + cluster + "'");
             }
             return new Verified(file, size, origin);
         } catch (CorruptDataException e) {
@@ -157,7 +157,7 @@ public final class SnapshotCodec {
 
         /** Sums a function over all cache entries, without building the state. */
         public long sum(ToLongBiFunction<Bytes, Entry> measure) throws IOException {
-            EntrySum sum = new EntrySum(measure);
+            EntrySumVisitor sum = new EntrySumVisitor(measure);
             visit(sum);
             return sum.total();
         }
@@ -457,7 +457,7 @@ public final class SnapshotCodec {
         }
 
         /** Truncates and sanitizes an untrusted name for logging. */
-        private static String shown(String name) {
+        private static String sanitize(String name) {
             return name.substring(0, Math.min(name.length(), LONGEST_NAME)).replaceAll("\\p{Cc}", "?");
         }
 

@@ -26,7 +26,7 @@ class AccessFileTest {
     private static final String HASH = "5e884898da28047151d0e56f8dc6292773603d0d6aabbdd62a11ef721d1542d8";
     private static final CallerIdentity SHOP = certified("shop");
 
-    private final LogLines log = new LogLines(Access.class.getPackageName());
+    private final LogLines log = new LogLines(AccessFileWatcher.class.getPackageName());
 
     @TempDir
     private Path directory;

@@ -17,7 +17,7 @@ import io.concordcache.raft.store.ReadLevel;
 import io.concordcache.raft.store.RequestRejectedException;
 import io.concordcache.raft.store.RequestRejectedException.Reason;
 import io.concordcache.raft.store.StartException;
-import io.concordcache.raft.tls.Peer;
+import io.concordcache.raft.tls.PeerCertificate;
 import io.concordcache.raft.tls.Secret;
 import io.concordcache.raft.wire.Request;
 import java.io.IOException;
@@ -52,10 +52,10 @@ class GrantsTest {
     }
 
     static CallerIdentity certified(String common, String... hosts) {
-        return new CallerIdentity(new Peer("CN=" + common, List.of(hosts)), null);
+        return new CallerIdentity(new PeerCertificate("CN=" + common, List.of(hosts)), null);
     }
 
-    private static final Grants.Caches CACHES = new Grants.Caches() {
+    private static final Grants.CacheLookup CACHES = new Grants.CacheLookup() {
         @Override
         public CacheInfo cache(long cacheId) {
             String name = NAMES.get(cacheId);
@@ -121,7 +121,7 @@ class GrantsTest {
     }
 
     @Test
-    void grantsOfOneAddUp() {
+    void grantsOfACallerAreCombined() {
         Grants grants = grants("certificate a read *", "certificate a write users");
         assertPasses(grants, certified("a"), read(7), read(8), append(put(8)));
         assertRefused(grants, certified("a"), append(put(8), put(7)), Reason.FORBIDDEN, "'write'", "orders-eu");
@@ -131,14 +131,14 @@ class GrantsTest {
     void aTokenIsKnownByItsHash() {
         Grants grants =
                 grants("# who may what", "token  job   read,write  orders-*", "", "  sha256 job " + hash(TEXT) + "  ");
-        CallerIdentity job = new CallerIdentity(Peer.NOBODY, Token.of(TEXT));
+        CallerIdentity job = new CallerIdentity(PeerCertificate.NOBODY, Token.of(TEXT));
         assertPasses(grants, job, read(7), append(put(7)), new Request.Caches());
         assertRefused(
                 grants, job, read(8), Reason.FORBIDDEN, "token job lacks role 'read' on cache 'users'");
-        CallerIdentity other = new CallerIdentity(Peer.NOBODY, Token.of(TEXT + "x"));
+        CallerIdentity other = new CallerIdentity(PeerCertificate.NOBODY, Token.of(TEXT + "x"));
         assertRefused(grants, other, read(7), Reason.UNAUTHENTICATED, "token is not known");
         assertRefused(
-                grants, new CallerIdentity(Peer.NOBODY, null), read(7), Reason.UNAUTHENTICATED, "without a certificate or token", "'read'");
+                grants, new CallerIdentity(PeerCertificate.NOBODY, null), read(7), Reason.UNAUTHENTICATED, "without a certificate or token", "'read'");
         assertThat(grants.name(job)).isEqualTo("token job");
         assertThat(grants + " " + job).doesNotContain(hash(TEXT));
     }
@@ -167,7 +167,7 @@ class GrantsTest {
     }
 
     @Test
-    void whoHasNoRoleGetsNothingButAnAnswerToAProbe() {
+    void aCallerWithoutRolesMayOnlyProbe() {
         Grants grants = grants("certificate a read nothing");
         CallerIdentity nobody = certified("b");
         assertPasses(grants, nobody, new Request.Probe(null));
@@ -179,7 +179,7 @@ class GrantsTest {
     }
 
     @Test
-    void createdIsByNameAndTheClusterIsForThoseWhoAdministerAllCaches() {
+    void creationIsCheckedByNameAndClusterAdministrationNeedsAdminOnAllCaches() {
         Grants grants =
                 grants("certificate some admin orders-*", "certificate all admin *", "certificate rw read,write *");
         Request create = append(new Command.CreateCache(CacheDefinition.named("orders-us")));
@@ -194,14 +194,14 @@ class GrantsTest {
     }
 
     @Test
-    void aCacheThatIsNotKnownIsForThoseWhoMayUseAll() {
+    void anUnknownCacheNeedsAGrantOnAllCaches() {
         Grants grants = grants("certificate some read orders-*", "certificate all read *");
         assertPasses(grants, certified("all"), read(9));
         assertRefused(grants, certified("some"), read(9), Reason.NO_SUCH_CACHE, "does not exist");
     }
 
     @Test
-    void whatComesInPartsIsJudgedAsAWhole() {
+    void aChunkedCommandIsAuthorizedAsAWhole() {
         Grants grants = grants("certificate a write users");
         assertPasses(grants, certified("a"), append(new Command.Part(7, 0, 2, KEY)));
         assertPasses(grants, certified("a"), append(new Command.Part(8, 1, 2, KEY)));
@@ -210,11 +210,11 @@ class GrantsTest {
     }
 
     @Test
-    void namesOfOthersDoNotBreakLines() {
+    void untrustedNamesAreEscaped() {
         Grants grants = grants("certificate a read x");
         assertRefused(
                 grants,
-                new CallerIdentity(new Peer("CN=\nroot", List.of("evil\r\nhost")), null),
+                new CallerIdentity(new PeerCertificate("CN=\nroot", List.of("evil\r\nhost")), null),
                 append(new Command.CreateCache(CacheDefinition.named("x\r\ny"))),
                 Reason.FORBIDDEN,
                 "\\u000D\\u000A");
@@ -267,18 +267,18 @@ class GrantsTest {
 
     /** Polls until the change has settled. */
     @Test
-    void aFileThatChangesCountsAndABrokenOneDoesNot() throws Exception {
+    void reloadsAValidFileAndIgnoresAnInvalidOne() throws Exception {
         Path file = directory.resolve("access");
         Files.writeString(file, "certificate a read *");
-        Access access = Access.open(file);
-        assertThat(access.look()).isFalse();
+        AccessFileWatcher access = AccessFileWatcher.open(file);
+        assertThat(access.reloadIfChanged()).isFalse();
         Files.writeString(file, "certificate a rubbish *");
-        assertThat(List.of(access.look(), access.look(), access.look())).containsOnly(false);
+        assertThat(List.of(access.reloadIfChanged(), access.reloadIfChanged(), access.reloadIfChanged())).containsOnly(false);
         assertPasses(access.grants(), certified("a"), read(7));
         Files.writeString(file, "certificate a write *\n");
-        assertThat(access.look()).isFalse();
-        assertThat(access.look()).isTrue();
-        assertThat(access.look()).isFalse();
+        assertThat(access.reloadIfChanged()).isFalse();
+        assertThat(access.reloadIfChanged()).isTrue();
+        assertThat(access.reloadIfChanged()).isFalse();
         assertRefused(access.grants(), certified("a"), read(7), Reason.FORBIDDEN, "'read'");
     }
 
@@ -296,7 +296,7 @@ class GrantsTest {
         "x, x, true",
         "x, xx, false"
     })
-    void starsStandForAnything(String pattern, String name, boolean matches) {
+    void wildcardsMatchAnyCharacters(String pattern, String name, boolean matches) {
         assertThat(Glob.matches(pattern, name)).isEqualTo(matches);
     }
 }

@@ -114,7 +114,7 @@ class NeedsTest {
         Map<Request, List<String>> all = new LinkedHashMap<>();
         Member member = Member.parse("a:1");
         all.put(new Request.Probe(null), List.of());
-        all.put(new Request.Probe(new Request.Starting(member, 1, List.of())), List.of());
+        all.put(new Request.Probe(new Request.PeerIdentity(member, 1, List.of())), List.of());
         all.put(new Request.Position("a"), List.of("member"));
         all.put(
                 new Request.Append(
@@ -172,7 +172,7 @@ class NeedsTest {
 
     /** A client with all roles on all caches may send every request except those reserved for members. */
     @Test
-    void whatMembersAloneMayIsClosedToAdministrators() {
+    void memberOnlyRequestsAreDeniedToAdministrators() {
         List<Request> all = new ArrayList<>(requests().keySet());
         commands().keySet().stream()
                 .filter(command -> !(command instanceof Command.Register))

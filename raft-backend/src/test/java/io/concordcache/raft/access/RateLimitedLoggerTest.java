@@ -35,16 +35,16 @@ class RateLimitedLoggerTest {
     }
 
     @Test
-    void severalLinesInTheirTime() {
+    void allowsSeveralLinesPerInterval() {
         RateLimitedLogger three = log(3, Duration.ofSeconds(1));
-        assertThat(three.isDue()).isTrue();
+        assertThat(three.tryAcquire()).isTrue();
         now.addAndGet(Duration.ofMillis(999).toNanos());
-        assertThat(List.of(three.isDue(), three.isDue())).containsOnly(true);
-        assertThat(List.of(three.isDue(), three.isDue())).containsOnly(false);
+        assertThat(List.of(three.tryAcquire(), three.tryAcquire())).containsOnly(true);
+        assertThat(List.of(three.tryAcquire(), three.tryAcquire())).containsOnly(false);
         now.addAndGet(Duration.ofMillis(1).toNanos());
-        assertThat(three.isDue()).isTrue();
-        assertThat(three.others()).contains("2 more");
-        assertThat(List.of(three.isDue(), three.isDue())).containsOnly(true);
-        assertThat(three.isDue()).isFalse();
+        assertThat(three.tryAcquire()).isTrue();
+        assertThat(three.suppressedSuffix()).contains("2 more");
+        assertThat(List.of(three.tryAcquire(), three.tryAcquire())).containsOnly(true);
+        assertThat(three.tryAcquire()).isFalse();
     }
 }

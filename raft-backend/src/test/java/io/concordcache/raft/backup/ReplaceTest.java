@@ -11,7 +11,7 @@ import io.concordcache.raft.core.ExpiryRule;
 import io.concordcache.raft.local.LocalStore;
 import io.concordcache.raft.member.LocalCluster;
 import io.concordcache.raft.member.MemberStore;
-import io.concordcache.raft.member.Texts;
+import io.concordcache.raft.member.TextCache;
 import io.concordcache.raft.settings.ClientSettings;
 import io.concordcache.raft.settings.MemberSettings;
 import io.concordcache.raft.store.CacheStore;
@@ -64,9 +64,9 @@ class ReplaceTest {
             long a = create(source, "a", "text", 2);
             long b = create(source, "b", "text", BOUND);
             var unused = Definitions.change(source, "a", now -> definition("a", "text", BOUND), () -> "a test");
-            Texts.put(source, b, "k0", "saved");
+            TextCache.put(source, b, "k0", "saved");
             for (int i = 0; i < ENTRIES; i++) {
-                Texts.put(source, a, "k" + i, "saved");
+                TextCache.put(source, a, "k" + i, "saved");
             }
             var unusedToo = Backup.take(source, backup, bytes -> {});
         }
@@ -77,10 +77,10 @@ class ReplaceTest {
         assertThat(a.definition().maxEntries()).isEqualTo(BOUND);
         assertThat(a.definition().attributes()).containsEntry("type", "text");
         for (int i = 0; i < ENTRIES; i++) {
-            assertThat(Texts.get(store, a.id(), "k" + i, ReadLevel.LINEARIZABLE))
+            assertThat(TextCache.get(store, a.id(), "k" + i, ReadLevel.LINEARIZABLE))
                     .isEqualTo("saved");
         }
-        assertThat(Texts.get(store, a.id(), "extra", ReadLevel.LINEARIZABLE)).isEqualTo("none");
+        assertThat(TextCache.get(store, a.id(), "extra", ReadLevel.LINEARIZABLE)).isEqualTo("none");
         return a;
     }
 
@@ -88,43 +88,43 @@ class ReplaceTest {
     void aCompatibleCacheKeepsItsIdAndOthersAreUntouched() {
         long a = create(store, "a", "text", 7);
         long other = create(store, "other", "text", 7);
-        Texts.put(store, a, "k0", "newer");
-        Texts.put(store, a, "extra", "newer");
-        Texts.put(store, other, "k0", "newer");
+        TextCache.put(store, a, "k0", "newer");
+        TextCache.put(store, a, "extra", "newer");
+        TextCache.put(store, other, "k0", "newer");
         assertThatThrownBy(() -> Backup.restore(store, backup, entries -> {}))
                 .hasMessageContaining("concord restore --replace");
 
         assertThat(Backup.replace(store, backup, entries -> {}))
                 .isEqualTo(new Backup.Restored(2, ENTRIES + 1, 0, List.of()));
         assertThat(assertRestored(store).id()).isEqualTo(a);
-        assertThat(Texts.get(store, other, "k0", ReadLevel.LINEARIZABLE)).isEqualTo("newer");
+        assertThat(TextCache.get(store, other, "k0", ReadLevel.LINEARIZABLE)).isEqualTo("newer");
     }
 
     @Test
     void aCacheOfOtherTypesIsCreatedAgain() {
         long a = create(store, "a", "number", 7);
-        Texts.put(store, a, "extra", "newer");
+        TextCache.put(store, a, "extra", "newer");
         var unused = Backup.replace(store, backup, entries -> {});
         assertThat(assertRestored(store).id()).isNotEqualTo(a);
     }
 
     @Test
-    void aLockedKeyIsRestoredWhenItsLockEnds() {
+    void aLockedKeyIsRestoredAfterItsLockExpires() {
         long a = create(store, "a", "text", BOUND);
         var unused = store.execute(new Command.SetLevel(2)); // from this level on, locks survive a clear
-        unused = store.execute(new Command.LockKey(a, Texts.bytes("k7"), 400));
+        unused = store.execute(new Command.LockKey(a, TextCache.bytes("k7"), 400));
         assertThat(Backup.replace(store, backup, entries -> {}).entries()).isEqualTo(ENTRIES + 1);
         assertRestored(store);
     }
 
     @Test
-    void aDamagedBackupReplacesNothing() throws IOException {
+    void aCorruptBackupReplacesNothing() throws IOException {
         long a = create(store, "a", "text", BOUND);
-        Texts.put(store, a, "k0", "newer");
+        TextCache.put(store, a, "k0", "newer");
         byte[] bytes = Files.readAllBytes(backup);
         Path cut = Files.write(directory.resolve("cut"), Arrays.copyOf(bytes, bytes.length - 10));
         assertThatThrownBy(() -> Backup.replace(store, cut, entries -> {})).isInstanceOf(BackupException.class);
-        assertThat(Texts.get(store, a, "k0", ReadLevel.LINEARIZABLE)).isEqualTo("newer");
+        assertThat(TextCache.get(store, a, "k0", ReadLevel.LINEARIZABLE)).isEqualTo("newer");
     }
 
     @Test
@@ -147,12 +147,12 @@ class ReplaceTest {
                     if (before != null) {
                         var unused = Definitions.destroy(operator, before);
                     }
-                    Texts.put(application, create(application, "a", type, BOUND), "extra", "newer");
+                    TextCache.put(application, create(application, "a", type, BOUND), "extra", "newer");
                     AtomicBoolean end = new AtomicBoolean();
                     CompletableFuture<?> traffic = CompletableFuture.runAsync(
                             () -> {
                                 while (!end.get()) {
-                                    Texts.put(application, create(application, "a", type, BOUND), "live", "newer");
+                                    TextCache.put(application, create(application, "a", type, BOUND), "live", "newer");
                                 }
                             },
                             task -> new Thread(task).start());

@@ -2,7 +2,7 @@ package io.concordcache.raft.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.concordcache.raft.ratis.link.Channels;
+import io.concordcache.raft.ratis.link.MemberChannels;
 import io.concordcache.raft.ratis.link.LinkCompression;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.Traces;
@@ -27,10 +27,10 @@ class ChangeFeedsTest {
         ScheduledExecutorService scheduler = Executors.newSingleThreadScheduledExecutor();
         List<Socket> accepted = new ArrayList<>();
         try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
-                Channels channels = new Channels("concord", LinkCompression.OFF, null, null, Traces.none())) {
-            Servers servers =
-                    new Servers(List.of(new Member("m1", "127.0.0.1", silent.getLocalPort())), channels, () -> {});
-            ChangeFeeds feeds = new ChangeFeeds(servers, channels, new Reads(servers, timeout), scheduler, timeout);
+                MemberChannels channels = new MemberChannels("concord", LinkCompression.OFF, null, null, Traces.none())) {
+            ServerPool servers =
+                    new ServerPool(List.of(new Member("m1", "127.0.0.1", silent.getLocalPort())), channels, () -> {});
+            ChangeFeeds feeds = new ChangeFeeds(servers, channels, new RemoteReader(servers, timeout), scheduler, timeout);
             ChangeFeeds.Feed feed = feeds.open(1, change -> {}, null);
 
             int streams = 0;

@@ -5,8 +5,8 @@ import static org.awaitility.Awaitility.await;
 
 import io.concordcache.raft.core.Entry;
 import io.concordcache.raft.member.LocalCluster;
-import io.concordcache.raft.member.Texts;
-import io.concordcache.raft.ratis.link.Channels;
+import io.concordcache.raft.member.TextCache;
+import io.concordcache.raft.ratis.link.MemberChannels;
 import io.concordcache.raft.ratis.link.LinkCompression;
 import io.concordcache.raft.settings.ClientSettings;
 import io.concordcache.raft.store.CacheStore;
@@ -52,7 +52,7 @@ class ClientLeaseIT {
     }
 
     private static int number(EntryReader reader, String key) {
-        Entry entry = reader.get(Texts.bytes(key), ReadLevel.LINEARIZABLE);
+        Entry entry = reader.get(TextCache.bytes(key), ReadLevel.LINEARIZABLE);
         return entry == null ? -1 : Integer.parseInt(new String(entry.value().unwrap(), StandardCharsets.UTF_8));
     }
 
@@ -66,18 +66,18 @@ class ClientLeaseIT {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 3})
-    void whatAnotherHasWrittenIsReadAtOnce(int members) throws Exception {
+    void anotherClientsWriteIsVisibleImmediately(int members) throws Exception {
         try (LocalCluster cluster = LocalCluster.start(members);
                 ClientStore client = client(cluster)) {
             CacheStore member = cluster.store("m1");
-            long cache = Texts.create(member);
+            long cache = TextCache.create(member);
             try (EntryReader reader = client.reader(cache, BOUNDS)) {
                 for (int i = 0; i < 200; i++) {
-                    Texts.put(member, cache, "k", "" + i);
+                    TextCache.put(member, cache, "k", "" + i);
                     assertThat(number(reader, "k")).isEqualTo(i);
                     assertThat(number(reader, "k")).isEqualTo(i);
                 }
-                Texts.put(member, cache, "quiet", "7");
+                TextCache.put(member, cache, "quiet", "7");
                 awaitCopy(reader, "quiet");
                 assertThat(number(reader, "nothing")).isEqualTo(-1);
             }
@@ -95,7 +95,7 @@ class ClientLeaseIT {
     }
 
     private static Response ask(LocalCluster cluster, Request request) throws Exception {
-        try (Channels channels = new Channels("concord", LinkCompression.OFF, null, null, Traces.none())) {
+        try (MemberChannels channels = new MemberChannels("concord", LinkCompression.OFF, null, null, Traces.none())) {
             return channels.call(cluster.members().get(0), request, Duration.ofSeconds(10))
                     .get(20, TimeUnit.SECONDS);
         }
@@ -103,17 +103,17 @@ class ClientLeaseIT {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 3})
-    void theStatusSaysWhatClientsHold(int members) throws Exception {
+    void theStatusReportsClientLeases(int members) throws Exception {
         try (LocalCluster cluster = LocalCluster.start(members);
                 ClientStore client = client(cluster)) {
             CacheStore member = cluster.store("m1");
-            long cache = Texts.create(member);
-            Texts.put(member, cache, "k", "1");
+            long cache = TextCache.create(member);
+            TextCache.put(member, cache, "k", "1");
             assertThat(held(client)).isEqualTo(LeasedClients.NONE);
             try (EntryReader reader = client.reader(cache, BOUNDS)) {
                 awaitCopy(reader, "k");
                 assertThat(held(client)).isEqualTo(new LeasedClients(1, 1, 0, 0));
-                Texts.put(member, cache, "k", "2");
+                TextCache.put(member, cache, "k", "2");
                 assertThat(held(member)).isEqualTo(new LeasedClients(1, 0, 1, 0));
             }
             // A 0.1.0 client could not decode the additional fields.
@@ -122,7 +122,7 @@ class ClientLeaseIT {
                             .members())
                     .hasSize(members)
                     .allSatisfy(each -> assertThat(each.clients()).isNull());
-            assertThat(((Response.Here) ask(cluster, new Request.Probe(null)))
+            assertThat(((Response.ProbeResult) ask(cluster, new Request.Probe(null)))
                             .status()
                             .clients())
                     .isNull();
@@ -137,11 +137,11 @@ class ClientLeaseIT {
         AtomicBoolean stop = new AtomicBoolean();
         List<ClientStore> clients = new ArrayList<>();
         try (LocalCluster cluster = LocalCluster.start(members)) {
-            long cache = Texts.create(cluster.store("m1"));
+            long cache = TextCache.create(cluster.store("m1"));
             AtomicInteger[] acknowledged =
                     Stream.generate(AtomicInteger::new).limit(KEYS).toArray(AtomicInteger[]::new);
             for (int key = 0; key < KEYS; key++) {
-                Texts.put(cluster.store("m1"), cache, "k" + key, "0");
+                TextCache.put(cluster.store("m1"), cache, "k" + key, "0");
             }
             Semaphore[] enough =
                     Stream.generate(() -> new Semaphore(0)).limit(KEYS).toArray(Semaphore[]::new);
@@ -150,7 +150,7 @@ class ClientLeaseIT {
                     .forEach(key -> all.add(pool.submit(() -> {
                         CacheStore store = cluster.store("m" + (key % members + 1));
                         for (int i = 1; !stop.get(); i++) {
-                            Texts.put(store, cache, "k" + key, "" + i);
+                            TextCache.put(store, cache, "k" + key, "" + i);
                             acknowledged[key].set(i);
                             // Rarely changed keys are read from the near cache.
                             var unused = key == 0 || enough[key].tryAcquire(1, TimeUnit.SECONDS);

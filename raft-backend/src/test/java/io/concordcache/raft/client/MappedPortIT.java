@@ -11,8 +11,8 @@ import io.concordcache.raft.core.Condition;
 import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.core.Mutation;
 import io.concordcache.raft.member.LocalCluster;
-import io.concordcache.raft.member.Texts;
-import io.concordcache.raft.settings.Changed;
+import io.concordcache.raft.member.TextCache;
+import io.concordcache.raft.settings.RecordCopier;
 import io.concordcache.raft.settings.ClientSettings;
 import io.concordcache.raft.settings.MemberSettings;
 import io.concordcache.raft.store.CacheStore;
@@ -39,7 +39,7 @@ import org.junit.jupiter.api.Timeout;
 @Tag("slow")
 @Tag("long")
 class MappedPortIT {
-    private static final Bytes KEY = Texts.bytes("k");
+    private static final Bytes KEY = TextCache.bytes("k");
     private static final List<TcpForwarder> FIREWALLS = new ArrayList<>();
 
     private static List<Member> advertised;
@@ -63,7 +63,7 @@ class MappedPortIT {
                 settings -> listeningAt(
                         settings,
                         listening.get(advertised.indexOf(settings.cluster().self()))));
-        cache = Texts.create(cluster.store("m1"));
+        cache = TextCache.create(cluster.store("m1"));
     }
 
     @AfterAll
@@ -83,17 +83,17 @@ class MappedPortIT {
     }
 
     private static MemberSettings listeningAt(MemberSettings settings, Member at) {
-        return Changed.with(settings, Map.of("listen", InetSocketAddress.createUnresolved(at.host(), at.port())));
+        return RecordCopier.with(settings, Map.of("listen", InetSocketAddress.createUnresolved(at.host(), at.port())));
     }
 
     private static ClientSettings settings(Member server) {
-        return Changed.with(
+        return RecordCopier.with(
                 ClientSettings.of(TcpForwarder.CLIENT_CLUSTER, List.of(server)),
                 Map.of("operationTimeout", Duration.ofSeconds(10)));
     }
 
     private static Command.Write putIfAbsent(String key) {
-        return new Command.Write(cache, Texts.bytes(key), Condition.ABSENT, new Mutation.Put(KEY, Expiry.BY_RULE));
+        return new Command.Write(cache, TextCache.bytes(key), Condition.ABSENT, new Mutation.Put(KEY, Expiry.BY_RULE));
     }
 
     @Test
@@ -103,9 +103,9 @@ class MappedPortIT {
                         LocalCluster.start(ports.subList(0, 1), settings -> listeningAt(settings, ports.get(1)));
                 TcpForwarder port = new TcpForwarder(ports.get(1));
                 ClientStore client = ClientStore.connect(settings(port.address()))) {
-            long created = Texts.create(client);
-            Texts.put(client, created, "k", "v");
-            assertThat(Texts.get(single.store("closed"), created, "k", LINEARIZABLE))
+            long created = TextCache.create(client);
+            TextCache.put(client, created, "k", "v");
+            assertThat(TextCache.get(single.store("closed"), created, "k", LINEARIZABLE))
                     .isEqualTo("v");
         }
     }
@@ -116,13 +116,13 @@ class MappedPortIT {
         try (TcpForwarder port = new TcpForwarder(listening.get(follower));
                 ClientStore client = ClientStore.connect(settings(port.address()))) {
             try (CacheStore.Subscription unused = client.subscribe(cache, heard::add)) {
-                Texts.put(client, cache, "k", "v");
+                TextCache.put(client, cache, "k", "v");
                 assertThat(heard).hasSize(1);
             }
-            assertThat(Texts.get(client, cache, "k", LINEARIZABLE)).isEqualTo("v");
+            assertThat(TextCache.get(client, cache, "k", LINEARIZABLE)).isEqualTo("v");
             assertThat(client.keys(cache, LINEARIZABLE)).toIterable().contains(KEY);
-            Texts.put(client, cache, "large", "x".repeat(3_000_000));
-            assertThat(Texts.get(client, cache, "large", LINEARIZABLE)).hasSize(3_000_000);
+            TextCache.put(client, cache, "large", "x".repeat(3_000_000));
+            assertThat(TextCache.get(client, cache, "large", LINEARIZABLE)).hasSize(3_000_000);
             ByteArrayOutputStream backup = new ByteArrayOutputStream();
             client.copyTo(backup);
             assertThat(backup.size()).isPositive();
@@ -139,7 +139,7 @@ class MappedPortIT {
                 clients.add(ClientStore.connect(settings(port.address())));
             }
             var writes = clients.stream()
-                    .map(client -> client.submit(new Command.Write(cache, Texts.bytes("large"), Condition.ANY, put)))
+                    .map(client -> client.submit(new Command.Write(cache, TextCache.bytes("large"), Condition.ANY, put)))
                     .toList();
             for (var write : writes) {
                 assertThat(write.get().get(0).held()).isTrue();
@@ -209,19 +209,19 @@ class MappedPortIT {
                 CacheStore.Subscription unused = client.subscribe(cache, heard::add)) {
             for (int next : List.of(otherFollower, leader, follower)) {
                 String name = "leased" + next;
-                Bytes key = Texts.bytes(name);
-                Texts.put(client, cache, name, "old");
+                Bytes key = TextCache.bytes(name);
+                TextCache.put(client, cache, name, "old");
                 long hits = reader.copyHits();
                 await().until(() -> reader.get(key, LINEARIZABLE) != null && reader.copyHits() > hits);
 
                 balancer.switchTo(listening.get(next));
                 balancer.dropConnections();
-                Texts.put(writer, cache, name, "new");
+                TextCache.put(writer, cache, name, "new");
 
-                assertThat(reader.get(key, LINEARIZABLE).value()).isEqualTo(Texts.bytes("new"));
+                assertThat(reader.get(key, LINEARIZABLE).value()).isEqualTo(TextCache.bytes("new"));
                 await().until(() -> {
                     heard.clear();
-                    Texts.put(client, cache, "k", "v");
+                    TextCache.put(client, cache, "k", "v");
                     return !heard.isEmpty();
                 });
             }
@@ -229,7 +229,7 @@ class MappedPortIT {
     }
 
     @Test
-    void aClientLeavesABackendThatIsCutOffFromTheCluster() throws Exception {
+    void aClientLeavesAPartitionedBackend() throws Exception {
         List<Member> ports = LocalCluster.freeMembers("a", "b", "c", "la", "lb", "lc");
         List<Member> members = ports.subList(0, 3);
         try (TcpForwarder a = new TcpForwarder(ports.get(0).port(), ports.get(3));
@@ -246,16 +246,16 @@ class MappedPortIT {
             int isolated = (leading + 1) % 3;
             try (TcpForwarder balancer = new TcpForwarder(ports.get(3 + isolated));
                     ClientStore client = ClientStore.connect(settings(balancer.address()))) {
-                long created = Texts.create(client);
+                long created = TextCache.create(client);
                 List<Change> heard = new CopyOnWriteArrayList<>();
                 try (CacheStore.Subscription unused = client.subscribe(created, heard::add)) {
                     firewalls.get(isolated).close();
                     balancer.switchTo(ports.get(3 + leading));
 
                     await().atMost(Duration.ofSeconds(30)).ignoreExceptions().until(() -> {
-                        Texts.put(client, created, "k", "v");
+                        TextCache.put(client, created, "k", "v");
                         return !heard.isEmpty()
-                                && Texts.get(client, created, "k", LINEARIZABLE).equals("v");
+                                && TextCache.get(client, created, "k", LINEARIZABLE).equals("v");
                     });
                 }
             }

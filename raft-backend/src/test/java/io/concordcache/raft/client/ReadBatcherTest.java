@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.Entry;
 import io.concordcache.raft.lease.SubLeases;
-import io.concordcache.raft.ratis.link.Channels;
+import io.concordcache.raft.ratis.link.MemberChannels;
 import io.concordcache.raft.ratis.link.Link;
 import io.concordcache.raft.ratis.link.LinkCompression;
 import io.concordcache.raft.store.Member;
@@ -47,7 +47,7 @@ class ReadBatcherTest {
     private final BlockingQueue<Asked> asked = new LinkedBlockingQueue<>();
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
     private final ExecutorService callers = Executors.newCachedThreadPool();
-    private final Channels channels = new Channels("c", LinkCompression.OFF, null, null, Traces.none());
+    private final MemberChannels channels = new MemberChannels("c", LinkCompression.OFF, null, null, Traces.none());
     private final List<Thread> readers = new ArrayList<>();
     private ServerSocket listener;
     private volatile Link link;
@@ -57,9 +57,9 @@ class ReadBatcherTest {
     void listen() throws IOException {
         listener = new ServerSocket(0, 10, InetAddress.getLoopbackAddress());
         Member member = new Member("m", "127.0.0.1", listener.getLocalPort());
-        Servers servers = new Servers(List.of(member), channels, () -> {});
+        ServerPool servers = new ServerPool(List.of(member), channels, () -> {});
         Duration timeout = Duration.ofSeconds(50);
-        joined = new ReadBatcher(servers, channels, new Reads(servers, timeout), timeout);
+        joined = new ReadBatcher(servers, channels, new RemoteReader(servers, timeout), timeout);
         callers.execute(() -> {
             try {
                 Socket socket = listener.accept();
@@ -116,7 +116,7 @@ class ReadBatcherTest {
     }
 
     @Test
-    void whoComesWhileOthersAreUnderWayLeavesWithThoseThatCameToo() throws Exception {
+    void readsThatArriveWhileOthersAreInFlightShareABatch() throws Exception {
         List<Future<Entry>> reads = new ArrayList<>(List.of(read(0)));
         Asked first = asked.take();
         reads.add(read(1));

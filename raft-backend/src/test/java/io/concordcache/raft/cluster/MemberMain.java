@@ -11,7 +11,7 @@ import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.core.Mutation;
 import io.concordcache.raft.core.Outcome;
 import io.concordcache.raft.member.MemberStore;
-import io.concordcache.raft.settings.Changed;
+import io.concordcache.raft.settings.RecordCopier;
 import io.concordcache.raft.settings.ClientSettings;
 import io.concordcache.raft.settings.ClusterSettings;
 import io.concordcache.raft.settings.Durability;
@@ -25,7 +25,7 @@ import io.concordcache.raft.store.OutcomeUnknownException;
 import io.concordcache.raft.store.ReadLevel;
 import io.concordcache.raft.store.StartException;
 import io.concordcache.raft.store.StoreException;
-import io.concordcache.raft.tls.Security;
+import io.concordcache.raft.tls.SecuritySettings;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -68,7 +68,7 @@ final class MemberMain {
     private static CacheStore open(String role, String id, List<Member> members, Path directory, Duration timeout) {
         if (role.equals("client")) {
             return ClientStore.connect(
-                    Changed.with(ClientSettings.of("concord", members), Map.of("operationTimeout", timeout)));
+                    RecordCopier.with(ClientSettings.of("concord", members), Map.of("operationTimeout", timeout)));
         }
         Member self = members.stream()
                 .filter(member -> member.id().equals(id))
@@ -76,8 +76,8 @@ final class MemberMain {
                 .orElseThrow();
         MemberSettings s = MemberSettings.member(
                 Durability.DISK, directory, new ClusterSettings(self, members, role.equals("join")));
-        return MemberStore.start(Changed.with(
-                s.with(Security.PLAINTEXT), // in a network of its own
+        return MemberStore.start(RecordCopier.with(
+                s.with(SecuritySettings.PLAINTEXT), // in a network of its own
                 Map.of(
                         "operationTimeout",
                         timeout,

@@ -103,7 +103,7 @@ class GroupCommitTest {
 
     /** An idle process must not wake up. */
     @Test
-    void nobodyWatchesWhileNobodyWaits() {
+    void schedulesNoSweepWhileIdle() {
         GroupCommit commit = commit(LONG);
         assertThat(scheduler.getQueue()).isEmpty();
         for (int i = 0; i < 2; i++) {
@@ -119,7 +119,7 @@ class GroupCommitTest {
     }
 
     @Test
-    void whatQueuesMeanwhileBecomesOneEntry() {
+    void queuedCommandsShareOneEntry() {
         GroupCommit commit = commit(LONG);
         List<CompletableFuture<List<Outcome>>> answers = new ArrayList<>();
         for (int i = 0; i < 5; i++) {
@@ -206,8 +206,8 @@ class GroupCommitTest {
 
     /** The third write's value includes the effect of the second, so it must not follow the first. */
     @Test
-    void aSmallWriteDoesNotOvertakeOneThatGoesInParts() {
-        Writes writes = new Writes(commit(LONG), new SizeLimits(100, 1 << 20, 64 << 10), LONG, new Observers());
+    void aSmallWriteDoesNotOvertakeAChunkedOne() {
+        WritePipeline writes = new WritePipeline(commit(LONG), new SizeLimits(100, 1 << 20, 64 << 10), LONG, new Observers());
         Succession succession = new Succession();
         Mutation large = new Mutation.Put(Bytes.wrap(new byte[100_000]), Expiry.ETERNAL);
         var unused = writes.submit(put(1, Condition.ABSENT), succession);
@@ -220,7 +220,7 @@ class GroupCommitTest {
     }
 
     @Test
-    void whatLingersLeavesThoughNobodyComesBack() {
+    void lingeringCommandsAreSentEvenIfNoCallerReturns() {
         GroupCommit commit = commit(LONG);
         var unused = commit.submit(TICK, 1);
         Awaitility.await()
@@ -269,7 +269,7 @@ class GroupCommitTest {
     }
 
     @Test
-    void noAnswerInTimeLeavesTheOutcomeUnknown() throws Exception {
+    void aTimeoutLeavesTheOutcomeUnknown() throws Exception {
         GroupCommit commit = commit(Duration.ofMillis(100));
         CompletableFuture<List<Outcome>> answer = commit.submit(TICK, 1);
 
@@ -281,7 +281,7 @@ class GroupCommitTest {
     }
 
     @Test
-    void anEntryThatNeverGotInWasNotApplied() throws Exception {
+    void anEntryThatWasNeverAppendedIsNotApplied() throws Exception {
         GroupCommit.Log refusing = entry -> entry.client().equals(ClientId.NONE)
                 ? log.append(entry)
                 : CompletableFuture.failedFuture(new GroupCommit.NotAppendedException("no leader", null));
@@ -294,7 +294,7 @@ class GroupCommitTest {
     }
 
     @Test
-    void whatWaitsTooLongInTheQueueWasNotApplied() throws Exception {
+    void aCommandThatTimesOutInTheQueueIsNotApplied() throws Exception {
         GroupCommit commit =
                 new GroupCommit(log, scheduler, Duration.ofMillis(100), 1000, Traces.none()); // swept by hand
         CompletableFuture<List<Outcome>> sent = commit.submit(TICK, 1);
@@ -326,7 +326,7 @@ class GroupCommitTest {
 
     /** No command times out before there was time to read its response. */
     @Test
-    void afterThePauseOfAMachineTheFirstLookEndsNothing() throws Exception {
+    void theFirstSweepAfterAPauseFailsNothing() throws Exception {
         GroupCommit commit =
                 new GroupCommit(log, scheduler, Duration.ofMillis(100), 1000, Traces.none()); // swept by hand
         CompletableFuture<List<Outcome>> sent = commit.submit(TICK, 1);
@@ -338,7 +338,7 @@ class GroupCommitTest {
     }
 
     @Test
-    void callersQueueUntilTheSessionIsThere() {
+    void callersQueueUntilTheSessionIsRegistered() {
         log.holdsRegistrations = true;
         GroupCommit commit = commit(LONG);
         CompletableFuture<List<Outcome>> one = commit.submit(TICK, 1);
@@ -372,7 +372,7 @@ class GroupCommitTest {
     }
 
     @Test
-    void whatWaitsTooLongForASessionWasNotApplied() throws Exception {
+    void aCommandThatTimesOutWaitingForASessionIsNotApplied() throws Exception {
         log.holdsRegistrations = true;
         GroupCommit commit = commit(Duration.ofMillis(100));
         CompletableFuture<List<Outcome>> answer = commit.submit(TICK, 1);
@@ -406,7 +406,7 @@ class GroupCommitTest {
     }
 
     @Test
-    void aForgottenClientGoesOnUnderANewSessionUnnoticed() {
+    void anExpiredSessionIsReplacedTransparently() {
         GroupCommit commit = commit(LONG);
         var unused = commit.submit(TICK, 1);
         log.apply(0);
@@ -427,7 +427,7 @@ class GroupCommitTest {
     }
 
     @Test
-    void whatSurelyDidNotReachTheLogIsSentAgainUnderANewSession() throws Exception {
+    void anUnappendedEntryIsRetriedUnderANewSession() throws Exception {
         CompletableFuture<List<Outcome>> answer = commit(LONG).submit(TICK, 1);
         log.answers.get(0).completeExceptionally(new GroupCommit.NotAppendedException("no leader", null));
         Awaitility.await().until(() -> log.entries.size() == 2);
@@ -439,7 +439,7 @@ class GroupCommitTest {
     }
 
     @Test
-    void whatMayHaveReachedTheLogIsNotSentUnderANewSession() throws Exception {
+    void anEntryInDoubtIsNotRetriedUnderANewSession() throws Exception {
         GroupCommit commit = commit(LONG);
         CompletableFuture<List<Outcome>> doubtful = commit.submit(TICK, 1);
         log.answers.get(0).completeExceptionally(new RuntimeException("lost"));
@@ -461,7 +461,7 @@ class GroupCommitTest {
     }
 
     @Test
-    void closeEndsThoseWhoWaitForASession() throws Exception {
+    void closeFailsCommandsThatWaitForASession() throws Exception {
         log.holdsRegistrations = true;
         GroupCommit commit = commit(LONG);
         CompletableFuture<List<Outcome>> queued = commit.submit(TICK, 1);
@@ -473,7 +473,7 @@ class GroupCommitTest {
     }
 
     @Test
-    void closeEndsThoseWhoWaitAndThoseWhoCome() throws Exception {
+    void closeFailsPendingAndLaterCommands() throws Exception {
         GroupCommit commit = commit(LONG);
         CompletableFuture<List<Outcome>> sent = commit.submit(TICK, 1);
         CompletableFuture<List<Outcome>> queued = commit.submit(TICK, 1);
@@ -485,7 +485,7 @@ class GroupCommitTest {
     }
 
     @Test
-    void aLogThatThrowsIsAFailureLikeAnother() {
+    void anExceptionFromTheLogIsAnOrdinaryFailure() {
         GroupCommit.Log broken = entry -> {
             if (entry.client().equals(ClientId.NONE)) {
                 return log.append(entry);
@@ -530,7 +530,7 @@ class GroupCommitTest {
     }
 
     @Test
-    void aRefusedRegistrationEndsAllThatWait() throws Exception {
+    void aRejectedRegistrationFailsAllPendingCommands() throws Exception {
         log.holdsRegistrations = true;
         GroupCommit commit = commit(LONG);
         CompletableFuture<List<Outcome>> first = commit.submit(TICK, 1);
@@ -542,7 +542,7 @@ class GroupCommitTest {
     }
 
     @Test
-    void whatWasRefusedAfterItMayHaveBeenAppliedIsUnknown() throws Exception {
+    void aRejectedRetryOfAnEntryInDoubtHasAnUnknownOutcome() throws Exception {
         GroupCommit commit = commit(LONG);
         CompletableFuture<List<Outcome>> answer = commit.submit(TICK, 1);
         log.answers.get(0).completeExceptionally(new IllegalStateException("no answer"));
@@ -580,7 +580,7 @@ class GroupCommitTest {
     }
 
     @Test
-    void whatWasSaidNotToBeAppliedIsNotSentAgainWithTheOthers() throws Exception {
+    void aCommandReportedAsNotAppliedIsLeftOutOfTheRetry() throws Exception {
         GroupCommit commit = new GroupCommit(log, scheduler, LONG, 1000, Traces.none());
         List<CompletableFuture<List<Outcome>>> answers = new ArrayList<>();
         CountDownLatch retryHeldBack = new CountDownLatch(1);
@@ -598,7 +598,7 @@ class GroupCommitTest {
     }
 
     @Test
-    void whatIsUnderWayAgainIsNotSaidNotToBeApplied() throws Exception {
+    void aRetryInFlightIsNotReportedAsNotApplied() throws Exception {
         GroupCommit commit = new GroupCommit(log, scheduler, LONG, 1000, Traces.none());
         List<CompletableFuture<List<Outcome>>> answers = new ArrayList<>();
         CountDownLatch retryHeldBack = new CountDownLatch(1);

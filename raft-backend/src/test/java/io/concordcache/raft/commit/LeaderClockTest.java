@@ -23,7 +23,7 @@ class LeaderClockTest {
     }
 
     @Test
-    void goesOnWhenTheWallClockIsSetBack() {
+    void keepsAdvancingWhenTheWallClockIsSetBack() {
         wall.addAndGet(-500_000);
         pass(7);
         assertThat(clock.millis()).isEqualTo(1_000_007);
@@ -45,11 +45,11 @@ class LeaderClockTest {
     }
 
     @Test
-    void whenTheLeaderChangesTheEstimateBeginsAnewAndTheTimeThatPassedIsKept() {
+    void aLeaderChangeResetsTheEstimateAndKeepsTheLatestTime() {
         clock.observed(2_000_000);
         pass(300);
-        clock.restored(2_000_000);
-        clock.restored(2_000_000);
+        clock.resetEstimate(2_000_000);
+        clock.resetEstimate(2_000_000);
         assertThat(clock.estimate()).isEqualTo(2_000_000);
         assertThat(clock.latest()).isEqualTo(2_000_300);
         pass(5);
@@ -57,12 +57,12 @@ class LeaderClockTest {
     }
 
     @Test
-    void whatTheNewLeaderSaysCounts() {
+    void theNewLeadersTimeTakesOver() {
         clock.observed(2_000_000);
         pass(300);
-        clock.restored(2_000_000);
+        clock.resetEstimate(2_000_000);
         clock.observed(2_000_100); // its clock is behind
-        clock.settled();
+        clock.forgetPreviousLeader();
         assertThat(clock.latest()).isEqualTo(2_000_100).isEqualTo(clock.estimate());
     }
 }

@@ -20,18 +20,18 @@ class LifecycleLoggerTest {
     }
 
     @Test
-    void tellsWhoLeadsAndNotHowLongAnElectionTook() {
+    void logsLeaderChangesButNotShortElections() {
         try (LogLines lines = new LogLines("io.concordcache")) {
             pass(1);
-            log.serves("member b", A, "all is well");
-            log.leads(A);
-            log.leads(null);
+            log.started("member b", A, "all is well");
+            log.reportLeader(A);
+            log.reportLeader(null);
             pass(4);
-            log.leads(null);
-            log.leads(B);
-            log.leads(B);
+            log.reportLeader(null);
+            log.reportLeader(B);
+            log.reportLeader(B);
             pass(90);
-            log.ended();
+            log.stopped();
             assertThat(lines.all())
                     .containsExactly(
                             "Concord started in 1.0 s: member b; all is well",
@@ -41,15 +41,15 @@ class LifecycleLoggerTest {
     }
 
     @Test
-    void warnsOnceWhenNobodyLeadsForLong() {
+    void warnsOnceAboutALongTimeWithoutALeader() {
         try (LogLines lines = new LogLines("io.concordcache")) {
-            log.serves("member b", A, "all is well");
-            log.leads(null);
+            log.started("member b", A, "all is well");
+            log.reportLeader(null);
             pass(5);
-            log.leads(null);
+            log.reportLeader(null);
             pass(5);
-            log.leads(null);
-            log.leads(A);
+            log.reportLeader(null);
+            log.reportLeader(A);
             assertThat(lines.all())
                     .hasSize(3)
                     .anyMatch(line -> line.startsWith("No leader for 5.0 s, as far as member b knows"))
@@ -58,9 +58,9 @@ class LifecycleLoggerTest {
     }
 
     @Test
-    void saysNothingOfAStoreThatNeverServed() {
+    void logsNothingForAStoreThatNeverStarted() {
         try (LogLines lines = new LogLines("io.concordcache")) {
-            log.ended();
+            log.stopped();
             assertThat(lines.all()).isEmpty();
         }
     }

@@ -23,7 +23,7 @@ class CacheNamesTest {
                 "größe",
                 "\uD83D\uDE00"
             })
-    void acceptsWhatBreaksNothing(String name) {
+    void acceptsLegalNames(String name) {
         assertThat(CacheNames.check(name)).isSameAs(name);
     }
 

@@ -58,7 +58,7 @@ class ConfigFileTest {
         assertThat(parse(yaml)).isEmpty();
     }
 
-    static Stream<Arguments> wrong() {
+    static Stream<Arguments> reportsErrorsWithTheirPosition() {
         return Stream.of(
                 arguments("serialization.allow: [a, b", "concord.yaml:1:27: invalid YAML"),
                 arguments("durability: disk\n\tlisten: none", "concord.yaml:2:1: invalid YAML"),
@@ -95,7 +95,7 @@ class ConfigFileTest {
     @ParameterizedTest
     @MethodSource
     @DisplayName("Rows 42 and 43: tags, anchors, typing errors and what else is no configuration")
-    void wrong(String yaml, String message) {
+    void reportsErrorsWithTheirPosition(String yaml, String message) {
         assertThatThrownBy(() -> parse(yaml))
                 .isInstanceOf(ConfigurationException.class)
                 .hasMessageContaining(message);
@@ -110,7 +110,7 @@ class ConfigFileTest {
 
     @Test
     @DisplayName("Row 42: a file too large to be a configuration")
-    void refusesWhatIsTooLargeToBeAConfiguration() {
+    void rejectsAnOversizedFile() {
         assertThatThrownBy(() -> ConfigFile.parse("concord.yaml", new byte[(1 << 20) + 1]))
                 .isInstanceOf(ConfigurationException.class)
                 .hasMessageContaining("larger than 1MB");

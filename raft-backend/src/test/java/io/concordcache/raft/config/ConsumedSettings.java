@@ -61,7 +61,7 @@ public final class ConsumedSettings {
         consumed.addDefinition(settings.definition(CACHE));
         consumed.add(settings.admin());
         if (settings.admin() != null && settings.member().security().tls() != null) {
-            consumed.add(settings.adminDemandsCertificate());
+            consumed.add(settings.adminRequiresCertificate());
         }
         return consumed;
     }
@@ -82,7 +82,7 @@ public final class ConsumedSettings {
         }
         add(member.address(), member.readLease(), member.linkCompression(), member.security());
         add(cluster.self(), cluster.members(), cluster.joining(), cluster.voters(), cluster.lostMajority());
-        if (cluster.takesIn() || cluster.startsEmpty()) {
+        if (cluster.hasDynamicMembership() || cluster.startsEmpty()) {
             add(cluster.away()); // VoterPolicy, BootstrapPolicy
         }
     }

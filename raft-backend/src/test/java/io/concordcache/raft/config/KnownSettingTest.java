@@ -17,7 +17,7 @@ class KnownSettingTest {
     }
 
     @Test
-    void aWrongValueIsToldWithWhatIsAllowed() {
+    void anInvalidValueIsReportedWithTheAllowedValues() {
         assertThat(setting("operation-timeout").problem(" 5s ")).isNull();
         assertThat(setting("read-lease").problem("off")).isNull();
         assertThat(setting("operation-timeout").problem("soon"))
@@ -26,7 +26,7 @@ class KnownSettingTest {
     }
 
     @Test
-    void aDefaultIsWrittenAsOneWouldWriteIt() {
+    void defaultsUseConfigurationSyntax() {
         assertThat(setting("snapshot.bytes").defaultValue()).isEqualTo("64MB");
         assertThat(setting("directory").defaultValue()).isEqualTo("none");
         assertThat(setting("statistics").defaultValue()).isNull();

@@ -21,28 +21,28 @@ class ManagerUriTest {
                 "file:/etc/a,b.yaml",
                 "concord:file:/etc/a,b.yaml"
             })
-    void whatDoesNotFitIntoNamesIsEncodedAndFoundAgain(String text) throws Exception {
+    void specialCharactersAreEncodedAndDecoded(String text) throws Exception {
         URI uri = URI.create(text);
-        URI fit = ManagerUri.forNames(uri);
+        URI fit = ManagerUri.encode(uri);
         ObjectName name = new ObjectName("x:manager=" + fit.toString().replace(':', '.') + ",cache=y");
         assertThat(name.isPattern()).isFalse();
         assertThat(name.getKeyPropertyList()).hasSize(2);
-        assertThat(ManagerUri.given(fit)).isEqualTo(uri);
-        assertThat(ManagerUri.forNames(fit)).isEqualTo(fit);
+        assertThat(ManagerUri.decode(fit)).isEqualTo(uri);
+        assertThat(ManagerUri.encode(fit)).isEqualTo(fit);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"concord:local", "concord:file:/etc/a%2Cb.yaml", "concord://a:7800"})
-    void whatFitsStaysAsItIs(String text) {
+    void aSafeUriIsUnchanged(String text) {
         URI uri = URI.create(text);
-        assertThat(ManagerUri.forNames(uri)).isSameAs(uri);
-        assertThat(ManagerUri.given(uri)).isSameAs(uri);
+        assertThat(ManagerUri.encode(uri)).isSameAs(uri);
+        assertThat(ManagerUri.decode(uri)).isSameAs(uri);
     }
 
     @Test
     void bothFormsHaveTheSameSettings() {
         URI uri = URI.create("concord:local?cluster.name=x&operation-timeout=2s");
         SettingsLoader loader = new SettingsLoader(Map.of(), Map.of());
-        assertThat(loader.load(ManagerUri.forNames(uri), LOADER, null)).isEqualTo(loader.load(uri, LOADER, null));
+        assertThat(loader.load(ManagerUri.encode(uri), LOADER, null)).isEqualTo(loader.load(uri, LOADER, null));
     }
 }

@@ -9,7 +9,7 @@ import io.concordcache.raft.settings.MemberSettings;
 import io.concordcache.raft.settings.SizeLimits;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.tls.Secret;
-import io.concordcache.raft.tls.Security;
+import io.concordcache.raft.tls.SecuritySettings;
 import io.concordcache.raft.tls.TlsSettings;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -73,7 +73,7 @@ class NodeSettingsTest extends LoaderFixture {
                 "concord://a | which is not a valid member",
             })
     @DisplayName("Row 45: lists of members that are even, repeat one or lack this one")
-    void refusesClustersThatMakeNoSense(String uri, String message) {
+    void rejectsContradictoryClusterSettings(String uri, String message) {
         assertThatThrownBy(() -> load(uri))
                 .isInstanceOfAny(ConfigurationException.class, IllegalArgumentException.class)
                 .hasMessageContaining(message == null ? "" : message);
@@ -94,11 +94,11 @@ class NodeSettingsTest extends LoaderFixture {
                 load("concord:local?tls.enabled=true&tls.certificate=/c&tls.key=/k&tls.trust=/t&plaintext=allowed")
                         .node();
         assertThat(node.security())
-                .isEqualTo(new Security(
+                .isEqualTo(new SecuritySettings(
                         TlsSettings.pem(Path.of("/c"), Path.of("/k"), Path.of("/t")),
                         true,
                         null,
-                        Security.Limits.DEFAULT));
+                        SecuritySettings.Limits.DEFAULT));
         ClientSettings client = (ClientSettings)
                 load("concord://a:7800?tls.enabled=true&tls.trust=/t").node();
         assertThat(Objects.requireNonNull(client.tls()).hasCertificate()).isFalse();
@@ -137,13 +137,13 @@ class NodeSettingsTest extends LoaderFixture {
     }
 
     @Test
-    void whatClientsMayAndTheLimitsComeFromTheSettings() {
+    void loadsAccessFileAndLimits() {
         MemberSettings node =
                 (MemberSettings) load("concord:local?tls.enabled=true&tls.certificate=/c&tls.key=/k&tls.trust=/t"
                                 + "&access.file=/a&limits.connections=20&limits.connections-per-address=10&limits.caches=30")
                         .node();
         assertThat(node.security().accessFile()).isEqualTo(Path.of("/a"));
-        assertThat(node.security().limits()).isEqualTo(new Security.Limits(20, 10, 30));
+        assertThat(node.security().limits()).isEqualTo(new SecuritySettings.Limits(20, 10, 30));
     }
 
     @Test

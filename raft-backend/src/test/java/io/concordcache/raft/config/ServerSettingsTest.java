@@ -11,7 +11,7 @@ import io.concordcache.raft.settings.MemberSettings;
 import io.concordcache.raft.settings.SnapshotTriggers;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.tls.Secret;
-import io.concordcache.raft.tls.Security;
+import io.concordcache.raft.tls.SecuritySettings;
 import io.concordcache.raft.tls.TlsSettings;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -52,14 +52,14 @@ class ServerSettingsTest {
     }
 
     @Test
-    void withoutSettingsItIsAMemberAloneAtItsPort() throws IOException {
+    void defaultsToAOneMemberCluster() throws IOException {
         assertThat(server())
-                .extracting(ServerSettings::member, ServerSettings::admin, ServerSettings::adminDemandsCertificate)
+                .extracting(ServerSettings::member, ServerSettings::admin, ServerSettings::adminRequiresCertificate)
                 .containsExactly(MemberSettings.memory().with(alone("127.0.0.1:7800")), null, false);
     }
 
     @Test
-    void aDirectoryIsKept() throws IOException {
+    void aDirectoryImpliesDiskDurability() throws IOException {
         options.put("directory", "/data");
         assertThat(server().member())
                 .isEqualTo(MemberSettings.durable(Durability.DISK, Path.of("/data"))
@@ -80,7 +80,7 @@ class ServerSettingsTest {
     }
 
     @Test
-    void variablesMeanWhatTheyMeanElsewhere() throws IOException {
+    void readsTheSameVariablesAsApplications() throws IOException {
         environment.putAll(Map.of(
                 "CONCORD_READ_LEASE", "off",
                 "CONCORD_LIMITS_VALUE", "1MB",
@@ -99,7 +99,7 @@ class ServerSettingsTest {
         assertThat(server.member().snapshots().interval()).isEqualTo(Duration.ofMinutes(1));
         assertThat(server.member().linkCompression()).isEqualTo(Compression.LZ4);
         assertThat(server.admin()).isEqualTo(new HostPort("127.0.0.1", 7900));
-        assertThat(server.adminDemandsCertificate()).isTrue();
+        assertThat(server.adminRequiresCertificate()).isTrue();
         environment.put("CONCORD_MEMBERS_DNS", "none.invalid");
         assertThatThrownBy(this::server)
                 .isInstanceOf(ConfigurationException.class)
@@ -107,7 +107,7 @@ class ServerSettingsTest {
     }
 
     @Test
-    void whatOptionsHaveAlwaysTakenTheyTake() throws IOException {
+    void acceptsLegacyOptionForms() throws IOException {
         options.putAll(Map.of("read-lease", "0s", "listen", "one=127.0.0.1:7801"));
         assertThat(server().member().readLease()).isZero();
         assertThat(server().member().cluster()).isEqualTo(alone("one=127.0.0.1:7801"));
@@ -153,7 +153,7 @@ class ServerSettingsTest {
     }
 
     @Test
-    void commandsTakeWhatIsForClientsFromTheSamePlaces() throws IOException {
+    void commandsReadClientSettingsFromTheSameSources() throws IOException {
         Member here = Member.parse("127.0.0.1:7800");
         environment.putAll(Map.of(
                 "CONCORD_MEMBERS", "a:7800,b:7800,c:7800",
@@ -177,6 +177,6 @@ class ServerSettingsTest {
                 Files.writeString(directory.resolve("token"), "9876543210-9876543210\n")
                         .toString());
         assertThat(client().token()).isEqualTo(new Secret("9876543210-9876543210"));
-        assertThat(Security.of(tls).tls()).isEqualTo(client().tls());
+        assertThat(SecuritySettings.of(tls).tls()).isEqualTo(client().tls());
     }
 }

@@ -102,9 +102,9 @@ class SettingSpellingsTest extends LoaderFixture {
         Path file = directory.resolve("members");
         Files.write(file, "# Köln\r\na:1 # Zürich\r\n".getBytes(WINDOWS));
         Files.write(file, "b:1\u00A0\r\n".getBytes(StandardCharsets.UTF_8), StandardOpenOption.APPEND);
-        assertThat(MembersList.read(file)).extracting(Member::id).containsExactly("a:1", "b:1");
+        assertThat(MembersFileReader.read(file)).extracting(Member::id).containsExactly("a:1", "b:1");
         Files.write(file, "köln:1".getBytes(WINDOWS), StandardOpenOption.APPEND);
-        assertThatThrownBy(() -> MembersList.read(file)).hasMessageContainingAll("line 4", "save the file as UTF-8");
+        assertThatThrownBy(() -> MembersFileReader.read(file)).hasMessageContainingAll("line 4", "save the file as UTF-8");
     }
 
     @ParameterizedTest

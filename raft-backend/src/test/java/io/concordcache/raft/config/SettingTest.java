@@ -38,7 +38,7 @@ class SettingTest {
     @Test
     void everySettingIsDocumentedAndItsDefaultIsInItsRange() {
         Stream.of(SettingTable.NODE, SettingTable.CACHE).flatMap(List::stream).forEach(setting -> {
-            assertThat(setting.about()).as(setting.key()).isNotBlank();
+            assertThat(setting.description()).as(setting.key()).isNotBlank();
             assertThat(setting.tooSmall().isEmpty())
                     .as(setting.key())
                     .isEqualTo(setting.tooLarge().isEmpty());

@@ -66,7 +66,7 @@ class SettingsLoaderTest extends LoaderFixture {
     }
 
     @Test
-    void propertiesOfOthersAreLeftAlone() {
+    void ignoresUnrelatedProperties() {
         properties.setProperty("javax.cache.test.1", "value1");
         properties.setProperty("my.app.region", "eu");
         properties.setProperty("server", "7"); // close to a setting, but too short to count as a typo
@@ -95,7 +95,7 @@ class SettingsLoaderTest extends LoaderFixture {
     }
 
     @Test
-    void whatIsForTheServerDoesNotStopAnApplication() {
+    void serverSettingsDoNotFailAnApplication() {
         environment.putAll(Map.of(
                 "CONCORD_ADMIN", "127.0.0.1:7900",
                 "CONCORD_ADMIN_CLIENT_CERTIFICATE", "required",
@@ -126,7 +126,7 @@ class SettingsLoaderTest extends LoaderFixture {
     }
 
     @Test
-    void wordsMayStandInCapitals() {
+    void wordsAreCaseInsensitive() {
         assertThat(load("concord:local?caches.a.max-entries=UNLIMITED&caches.a.max-bytes=Unlimited")
                         .cacheSettings("a"))
                 .extracting(CacheSettings::maxEntries, CacheSettings::maxBytes)
@@ -271,7 +271,7 @@ class SettingsLoaderTest extends LoaderFixture {
     private record Plain(int number) implements Serializable {}
 
     @Test
-    void onlyAStoreThatNobodyElseWritesToTakesEveryClass() {
+    void onlyASingleNodeAcceptsEveryClass() {
         assertThat(load("concord:local").classFilter().allows(Gadget.class)).isTrue();
         for (String shared : List.of(
                 "concord:local?listen=127.0.0.1:7400",
@@ -298,7 +298,7 @@ class SettingsLoaderTest extends LoaderFixture {
     }
 
     @Test
-    void theMoreParticularLayerWinsWhereverItWasSet() throws IOException {
+    void theMoreSpecificLayerWinsRegardlessOfSource() throws IOException {
         environment.put("CONCORD_CACHES_DEFAULT_MAX_ENTRIES", "1");
         system.put("concord.caches.default.statistics", "true");
         ConcordSettings settings = load(file("""
@@ -396,7 +396,7 @@ class SettingsLoaderTest extends LoaderFixture {
     }
 
     @Test
-    void aLaterSourceCanTakeBack() throws IOException {
+    void aLaterSourceCanUnsetAValue() throws IOException {
         String uri = file("durability: disk\ndirectory: /data\nlisten: localhost:7400\nserialization.allow: [a.B]");
         ConcordSettings settings = load(uri + "?durability=memory&directory=none&listen=none&serialization.allow=");
         MemberSettings node = (MemberSettings) settings.node();
@@ -427,7 +427,7 @@ class SettingsLoaderTest extends LoaderFixture {
     }
 
     @Test
-    void saysWhatIsWrongWithTheFile() throws IOException {
+    void reportsFileErrors() throws IOException {
         assertThatThrownBy(() -> load("concord:" + directory.toUri()))
                 .isInstanceOf(ConfigurationException.class)
                 .hasMessageContaining("is a directory");
@@ -462,14 +462,14 @@ class SettingsLoaderTest extends LoaderFixture {
 
     @ParameterizedTest
     @MethodSource("contradictions")
-    void refusesWhatDoesNotFit(String query, String message) {
+    void rejectsInvalidSettings(String query, String message) {
         assertThatThrownBy(() -> load("concord:local?" + query))
                 .isInstanceOf(ConfigurationException.class)
                 .hasMessageContaining(message);
     }
 
     @Test
-    void checksAlsoWhatIsOverridden() {
+    void validatesOverriddenValues() {
         system.put("concord.durability", "memory");
         assertThatThrownBy(() -> load("concord:local?durability=memroy"))
                 .isInstanceOf(ConfigurationException.class)
@@ -507,7 +507,7 @@ class SettingsLoaderTest extends LoaderFixture {
     }
 
     @Test
-    void leavesTheVariablesAndPropertiesOfOthersAlone() {
+    void ignoresUnrelatedVariablesAndProperties() {
         environment.putAll(Map.of(
                 "PATH", "/bin",
                 "CONCORDE", "1",

@@ -140,7 +140,7 @@ final class SettingsReference {
 
     private static void describe(StringBuilder out, String key, Setting<?> setting, String variable, String variableSuffix) {
         out.append("\n### `").append(key).append("`\n\n");
-        out.append(setting.about()).append("\n\n");
+        out.append(setting.description()).append("\n\n");
         String written = setting.shownDefault();
         line(
                 out,

@@ -13,7 +13,7 @@ class SettingsReferenceTest {
             + " -Dsurefire.failIfNoSpecifiedTests=false -Dsettings.reference.write=true";
 
     @Test
-    void thePageSaysWhatTheTableSays() throws IOException {
+    void thePageMatchesTheTable() throws IOException {
         if (Boolean.getBoolean("settings.reference.write")) {
             Files.createDirectories(PAGE.getParent());
             Files.writeString(PAGE, SettingsReference.markdown());

@@ -30,13 +30,13 @@ class SpellingSuggesterTest {
     }
 
     @Test
-    void guessesOnlyWhatIsNear() {
+    void suggestsOnlyCloseMatches() {
         List<String> known = List.of("operation-timeout", "durability", "directory");
-        assertThat(SpellingSuggester.to("operation-timout", known)).contains("operation-timeout");
-        assertThat(SpellingSuggester.to("timeout", known)).contains("operation-timeout");
-        assertThat(SpellingSuggester.to("direcotry", known)).contains("directory");
-        assertThat(SpellingSuggester.to("concord.durability", known)).contains("durability");
-        assertThat(SpellingSuggester.to("banana", known)).isEmpty();
-        assertThat(SpellingSuggester.to("x", known)).isEmpty();
+        assertThat(SpellingSuggester.suggest("operation-timout", known)).contains("operation-timeout");
+        assertThat(SpellingSuggester.suggest("timeout", known)).contains("operation-timeout");
+        assertThat(SpellingSuggester.suggest("direcotry", known)).contains("directory");
+        assertThat(SpellingSuggester.suggest("concord.durability", known)).contains("durability");
+        assertThat(SpellingSuggester.suggest("banana", known)).isEmpty();
+        assertThat(SpellingSuggester.suggest("x", known)).isEmpty();
     }
 }

@@ -1,6 +1,6 @@
 package io.concordcache.raft.core;
 
-import static io.concordcache.raft.core.OneClient.bytes;
+import static io.concordcache.raft.core.SingleClientDriver.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
@@ -14,7 +14,7 @@ class ConcurrentReadTest {
     /** A reader that pauses between reading the entry and the clock must not see a refreshed entry as expired. */
     @Test
     void anEntryThatIsAlwaysThereIsAlwaysRead() throws Exception {
-        OneClient client = new OneClient();
+        SingleClientDriver client = new SingleClientDriver();
         long cache = client.create(CacheDefinition.named("c"));
         client.put(cache, "k", "v", 2);
         Command touch = new Command.Write(cache, bytes("k"), Condition.ANY, new Mutation.Touch(Expiry.after(2)));

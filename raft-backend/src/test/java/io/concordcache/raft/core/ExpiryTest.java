@@ -1,6 +1,6 @@
 package io.concordcache.raft.core;
 
-import static io.concordcache.raft.core.OneClient.bytes;
+import static io.concordcache.raft.core.SingleClientDriver.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -10,7 +10,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 class ExpiryTest {
-    private final OneClient client = new OneClient();
+    private final SingleClientDriver client = new SingleClientDriver();
 
     private long create(Expiry onCreation, Expiry onAccess, Expiry onUpdate) {
         long cache = client.create(new CacheDefinition(
@@ -36,7 +36,7 @@ class ExpiryTest {
     }
 
     @Test
-    void anEntryEndsAtItsDeadlineNotBefore() {
+    void anEntryExpiresExactlyAtItsDeadline() {
         long cache = eternal();
         client.put(cache, "k", "1", 10);
         assertThat(client.machine.state().nextDeadline()).isEqualTo(1_010);
@@ -51,7 +51,7 @@ class ExpiryTest {
     }
 
     @Test
-    void isGoneForTheEntryThatPassesTheDeadline() {
+    void isExpiredForTheLogEntryThatPassesTheDeadline() {
         long cache = eternal();
         client.put(cache, "k", "1", 10);
         client.clock = 1_010;
@@ -61,7 +61,7 @@ class ExpiryTest {
     }
 
     @Test
-    void aClockThatGoesBackBringsNothingBack() {
+    void aClockRollbackDoesNotReviveEntries() {
         long cache = eternal();
         client.put(cache, "k", "1", 10);
         client.clock = 1_010;
@@ -75,7 +75,7 @@ class ExpiryTest {
     }
 
     @Test
-    void theRuleDecidesByCase() {
+    void theRuleSetsTheTtlPerOperation() {
         long cache = create(Expiry.after(100), Expiry.after(50), Expiry.after(200));
         client.put(cache, "k", "1");
         assertThat(get(cache, "k").expiresAtMillis()).isEqualTo(1_100);
@@ -107,7 +107,7 @@ class ExpiryTest {
     }
 
     @Test
-    void zeroEndsTheEntryAtOnce() {
+    void aZeroTtlExpiresImmediately() {
         long cache = eternal();
         Outcome onNothing = client.put(cache, "k", "1", 0);
         assertThat(onNothing.held()).isTrue();
@@ -130,14 +130,14 @@ class ExpiryTest {
     }
 
     @Test
-    void aTimeBeyondAllClocksIsForEver() {
+    void anOverflowingTtlIsEternal() {
         long cache = eternal();
         client.put(cache, "k", "1", Expiry.NEVER - 1);
         assertThat(get(cache, "k").expiresAtMillis()).isEqualTo(Expiry.NEVER);
     }
 
     @Test
-    void manyExpireAtOnceButAreRemovedInPortions() {
+    void expiredEntriesAreRemovedInBatches() {
         long cache = eternal();
         int count = CacheMachine.EXPIRED_PER_LOG_ENTRY + 5;
         List<Command> puts = new ArrayList<>();
@@ -162,7 +162,7 @@ class ExpiryTest {
     }
 
     @Test
-    void nonsenseIsRefused() {
+    void rejectsInvalidArguments() {
         assertThatThrownBy(() -> Expiry.after(-1)).isInstanceOf(IllegalArgumentException.class);
         assertThatThrownBy(() -> new Expiry(-3)).isInstanceOf(IllegalArgumentException.class);
         assertThatThrownBy(() -> new ExpiryRule(Expiry.BY_RULE, Expiry.ETERNAL, Expiry.ETERNAL))

@@ -80,7 +80,7 @@ class ForecastTest {
     }
 
     @Test
-    void whatNobodyHasPutThereFails() {
+    void anUnresolvedPlaceholderFails() {
         assertThat(held(write(put(KEY, before(1), 1)))).containsExactly(false);
         LogEntry asSent = entry(put(KEY, Condition.ANY, 1), put(KEY, before(1), 2));
         List<Outcome> outcomes = new ArrayList<>();
@@ -89,7 +89,7 @@ class ForecastTest {
     }
 
     @Test
-    void anEntryThatCameTwiceMisleadsForAMillisecond() {
+    void aDuplicateEntrySkewsPredictionsForAMillisecond() {
         LogEntry twice = entry(put(KEY, Condition.ANY, 1), put(KEY, Condition.ANY, 2));
         append(twice);
         append(twice);
@@ -102,7 +102,7 @@ class ForecastTest {
 
     /** The prediction is then too high, and would match the timestamp of the intervening command. */
     @Test
-    void noWriteFollowsOneThatAnotherHasReplaced() {
+    void anInterveningWriteBreaksTheChain() {
         for (int ahead = 0; ahead < 5; ahead++) {
             LogEntry twice =
                     entry(Collections.nCopies(ahead, new Command.Tick()).toArray(Command[]::new));
@@ -123,7 +123,7 @@ class ForecastTest {
 
     /** The previous leader's clock was ahead. */
     @Test
-    void whoBeginsToLeadIsNotBehind() {
+    void aNewLeaderPredictsFromTheAppliedTimestamp() {
         millis += 1_000;
         var unused = write(put(KEY, Condition.ANY, 1));
         millis -= 1_000;

@@ -1,6 +1,6 @@
 package io.concordcache.raft.core;
 
-import static io.concordcache.raft.core.OneClient.bytes;
+import static io.concordcache.raft.core.SingleClientDriver.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordcache.raft.wire.SnapshotCodec;
@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class GuardedLoadTest {
-    private final OneClient client = new OneClient();
+    private final SingleClientDriver client = new SingleClientDriver();
     private final long cache = client.create(CacheDefinition.named("c"));
 
     @BeforeEach
@@ -56,7 +56,7 @@ class GuardedLoadTest {
     void agreesWithAModelOverSnapshots(@TempDir Path directory) throws IOException {
         for (int seed = 0; seed < 20; seed++) {
             Random random = new Random(seed);
-            OneClient subject = new OneClient();
+            SingleClientDriver subject = new SingleClientDriver();
             long id = subject.create(CacheDefinition.named("c"));
             subject.one(new Command.SetLevel(2));
             Map<String, Long> written = new HashMap<>();
@@ -107,8 +107,8 @@ class GuardedLoadTest {
         return SnapshotCodec.read(Files.write(directory.resolve("snapshot"), snapshot(machine)), "c");
     }
 
-    private static OneClient restored(OneClient from, Path directory) throws IOException {
-        OneClient restored = new OneClient(copy(from.machine, directory));
+    private static SingleClientDriver restored(SingleClientDriver from, Path directory) throws IOException {
+        SingleClientDriver restored = new SingleClientDriver(copy(from.machine, directory));
         restored.clock = from.clock;
         return restored;
     }
@@ -125,7 +125,7 @@ class GuardedLoadTest {
     }
 
     @Test
-    void whatIsForgottenOnlyRefusesLoads() {
+    void discardedHistoryOnlyRefusesLoads() {
         long began = now();
         client.write(cache, "removed", Condition.ANY, Mutation.REMOVE);
         removeOthers((WriteHistory.MAX_GENERATIONS + 1) * WriteHistory.KEYS_PER_GENERATION);
@@ -152,7 +152,7 @@ class GuardedLoadTest {
         removeOthers(2 * WriteHistory.KEYS_PER_GENERATION + 5);
         CacheMachine replica = copy(client.machine, directory);
         for (CacheMachine machine : List.of(client.machine, replica)) {
-            new OneClient(machine).write(cache, "other-1", Condition.ANY, Mutation.REMOVE);
+            new SingleClientDriver(machine).write(cache, "other-1", Condition.ANY, Mutation.REMOVE);
         }
 
         assertThat(snapshot(replica)).isEqualTo(snapshot(client.machine));
@@ -160,7 +160,7 @@ class GuardedLoadTest {
 
     @Test
     void aKeyLockSurvivesAClearFromLevel2On() {
-        OneClient old = new OneClient();
+        SingleClientDriver old = new SingleClientDriver();
         long oldCache = old.create(CacheDefinition.named("c"));
         old.apply(new Command.LockKey(oldCache, bytes("k"), 1_000), new Command.Clear(oldCache));
         client.apply(new Command.LockKey(cache, bytes("k"), 1_000), new Command.Clear(cache));

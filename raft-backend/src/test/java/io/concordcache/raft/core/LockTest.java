@@ -1,6 +1,6 @@
 package io.concordcache.raft.core;
 
-import static io.concordcache.raft.core.OneClient.bytes;
+import static io.concordcache.raft.core.SingleClientDriver.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -8,7 +8,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class LockTest {
-    private final OneClient client = new OneClient();
+    private final SingleClientDriver client = new SingleClientDriver();
     private long cache;
 
     @BeforeEach
@@ -31,7 +31,7 @@ class LockTest {
     }
 
     @Test
-    void keepsOthersOutUntilTheHolderHasWritten() {
+    void blocksOtherWritersUntilTheHolderWrites() {
         long version = client.put(cache, "k", "1").afterVersion();
         Outcome held = lock(100);
         assertThat(held.beforeValue()).isEqualTo(bytes("1"));
@@ -53,7 +53,7 @@ class LockTest {
     }
 
     @Test
-    void endsByItself() {
+    void expiresAfterItsTtl() {
         long token = lock(100).afterVersion();
         client.clock += 100;
         assertThat(client.put(cache, "k", "2").held()).isTrue();
@@ -63,7 +63,7 @@ class LockTest {
     }
 
     @Test
-    void isGivenBackOnceWithItsToken() {
+    void isReleasedOnceByItsToken() {
         long token = lock(100).afterVersion();
         assertThat(client.one(new Command.UnlockKey(cache, bytes("k"), token + 1))
                         .held())
@@ -76,7 +76,7 @@ class LockTest {
     }
 
     @Test
-    void doesNotHoldUpEvictionExpiryClearAndDestroy() {
+    void doesNotBlockEvictionExpiryClearOrDestroy() {
         client.put(cache, "k", "1");
         lock(1_000);
         assertThat(client.write(cache, "k", Condition.ANY, Mutation.EVICT).held())
@@ -92,7 +92,7 @@ class LockTest {
     }
 
     @Test
-    void doesNotStayInMemoryOnceItHasEnded() {
+    void isFreedAfterItExpires() {
         for (int i = 0; i < 100; i++) {
             client.one(new Command.LockKey(cache, bytes("k" + i), 10));
             client.clock += 20;
@@ -103,7 +103,7 @@ class LockTest {
     }
 
     @Test
-    void aNegativeTimeIsRefusedBeforeTheLog() {
+    void rejectsANegativeTtl() {
         assertThatThrownBy(() -> new Command.LockKey(cache, bytes("k"), -1))
                 .isInstanceOf(IllegalArgumentException.class);
     }

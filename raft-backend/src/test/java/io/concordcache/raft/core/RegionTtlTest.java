@@ -1,6 +1,6 @@
 package io.concordcache.raft.core;
 
-import static io.concordcache.raft.core.OneClient.bytes;
+import static io.concordcache.raft.core.SingleClientDriver.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -11,7 +11,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Replicas apply a region's changed TTL only at a feature level at which all of them support it. */
 class RegionTtlTest {
-    private final OneClient client = new OneClient();
+    private final SingleClientDriver client = new SingleClientDriver();
 
     private static CacheDefinition expiring(String name, long millis) {
         Expiry expiry = Expiry.after(millis);
@@ -25,7 +25,7 @@ class RegionTtlTest {
         return id;
     }
 
-    private static long ttlOfLoad(OneClient through, long cacheId, String key) {
+    private static long ttlOfLoad(SingleClientDriver through, long cacheId, String key) {
         CacheState state = through.machine.state();
         through.one(new Command.PutFromLoad(new Slot(cacheId, bytes(key)), state.lastStamp() + 1, bytes("v")));
         return state.get(cacheId, bytes(key)).expiresAtMillis() - Stamp.millis(state.lastStamp());
@@ -40,7 +40,7 @@ class RegionTtlTest {
         assertThat(ttlOfLoad(client, region, "raised")).isEqualTo(5_000);
         client.one(new Command.Clear(region));
         assertThat(ttlOfLoad(client, region, "cleared")).isEqualTo(5_000);
-        assertThat(ttlOfLoad(new OneClient(GuardedLoadTest.copy(client.machine, directory)), region, "restored"))
+        assertThat(ttlOfLoad(new SingleClientDriver(GuardedLoadTest.copy(client.machine, directory)), region, "restored"))
                 .isEqualTo(5_000);
     }
 

@@ -1,6 +1,6 @@
 package io.concordcache.raft.core;
 
-import static io.concordcache.raft.core.OneClient.bytes;
+import static io.concordcache.raft.core.SingleClientDriver.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 class RevisionsTest {
     /** The revision turns odd before the new entry is visible, so a concurrent read is never reused. */
     @Test
-    void aNumberIsOddWhileItsKeyIsBeingChanged() {
+    void aRevisionIsOddDuringAChange() {
         Revisions revisions = new Revisions();
         List<Long> meanwhile = new ArrayList<>();
         CacheData data = new CacheData(
@@ -24,12 +24,12 @@ class RevisionsTest {
                     }
 
                     @Override
-                    public void deadline(long millis) {
+                    public void scheduleExpiry(long millis) {
                         meanwhile.add(revisions.of(bytes("k")));
                     }
 
                     @Override
-                    public void absent(Bytes key, long written) {}
+                    public void recordAbsentWrite(Bytes key, long written) {}
 
                     @Override
                     public boolean isUnwrittenSince(Bytes key, long stamp) {
@@ -51,7 +51,7 @@ class RevisionsTest {
     }
 
     @Test
-    void noNumberComesTwiceWhenTheyBecomeMore() {
+    void noRevisionRepeatsWhenTheStripesGrow() {
         Revisions revisions = new Revisions();
         Map<Bytes, Long> last = new HashMap<>();
         for (int keys = 1; keys < 20_000; keys++) {

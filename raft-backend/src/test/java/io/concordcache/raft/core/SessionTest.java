@@ -1,6 +1,6 @@
 package io.concordcache.raft.core;
 
-import static io.concordcache.raft.core.OneClient.bytes;
+import static io.concordcache.raft.core.SingleClientDriver.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 class SessionTest {
     private final CacheMachine machine = new CacheMachine(CommandCodec::decodeCommand);
-    private final ClientId client = OneClient.register(machine, 10);
+    private final ClientId client = SingleClientDriver.register(machine, 10);
 
     private Applied apply(long millis, long sequence, long acknowledged) {
         return apply(client, millis, sequence, acknowledged);
@@ -117,9 +117,9 @@ class SessionTest {
     }
 
     @Test
-    void aDoubledRegistrationOpensASecondSessionThatIdlesOut() {
+    void aDuplicateRegistrationOpensASecondSessionThatExpires() {
         apply(10, 1, 0);
-        ClientId doubled = OneClient.register(machine, 10);
+        ClientId doubled = SingleClientDriver.register(machine, 10);
         assertThat(doubled).isNotEqualTo(client);
         long later = 9 + CacheMachine.SESSION_IDLE_MILLIS;
         apply(later, 2, 1);
@@ -129,14 +129,14 @@ class SessionTest {
     }
 
     @Test
-    void idleClientsAreForgotten() {
+    void idleSessionsExpire() {
         List<ClientId> clients = new ArrayList<>();
         for (int i = 0; i < 50; i++) {
-            clients.add(OneClient.register(machine, 1_000 + i));
+            clients.add(SingleClientDriver.register(machine, 1_000 + i));
             apply(clients.get(i), 1_000 + i, 1, 0);
         }
         apply(clients.get(7), 2_000, 2, 1);
-        ClientId late = OneClient.register(machine, 1_048 + CacheMachine.SESSION_IDLE_MILLIS);
+        ClientId late = SingleClientDriver.register(machine, 1_048 + CacheMachine.SESSION_IDLE_MILLIS);
         assertThat(kept())
                 .containsExactly(
                         "client " + clients.get(49).low(),
@@ -148,7 +148,7 @@ class SessionTest {
     }
 
     @Test
-    void noEntryOfAForgottenClientIsEverApplied() {
+    void noEntryOfAnExpiredSessionIsApplied() {
         apply(10, 1, 0);
         apply(10, 2, 1);
         long later = 10 + CacheMachine.SESSION_IDLE_MILLIS;
@@ -169,7 +169,7 @@ class SessionTest {
     }
 
     @Test
-    void nonsenseIsRefused() {
+    void rejectsInvalidLogEntries() {
         refused(client, 0, 0);
         refused(client, 1, 1);
         refused(client, 1, -1);

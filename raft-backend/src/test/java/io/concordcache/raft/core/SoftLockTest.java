@@ -1,6 +1,6 @@
 package io.concordcache.raft.core;
 
-import static io.concordcache.raft.core.OneClient.bytes;
+import static io.concordcache.raft.core.SingleClientDriver.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -13,7 +13,7 @@ class SoftLockTest {
     private static final LockId ONE = new LockId(1, 1);
     private static final LockId TWO = new LockId(1, 2);
 
-    private final OneClient client = new OneClient();
+    private final SingleClientDriver client = new SingleClientDriver();
     private long cache;
     private Slot slot;
 
@@ -56,7 +56,7 @@ class SoftLockTest {
     }
 
     @Test
-    void aLoadThatBeganBeforeTheWriteEndedDoesNotGetIn() {
+    void refusesALoadThatStartedBeforeTheUnlock() {
         long before = now();
         lock(ONE, slot);
         long during = now();
@@ -69,7 +69,7 @@ class SoftLockTest {
     }
 
     @Test
-    void ofTwoWritersAtATimeNoneKnowsTheValue() {
+    void concurrentWritersStoreNoValue() {
         lock(ONE, slot);
         lock(TWO, slot);
         unlock(ONE, "one");
@@ -92,7 +92,7 @@ class SoftLockTest {
     }
 
     @Test
-    void endsByItselfAndThenNothingIsLoadedForAsLongAgain() {
+    void anExpiredLockRefusesLoadsForAnotherTtl() {
         lock(ONE, slot);
         client.clock += 100;
         assertThat(client.machine.state().nextDeadline()).isEqualTo(client.clock);
@@ -109,7 +109,7 @@ class SoftLockTest {
     }
 
     @Test
-    void anEndedLockDoesNotBeginAgain() {
+    void anEndedLockCannotBeReacquired() {
         lock(ONE, slot);
         client.clock += 100;
         assertThat(lock(ONE, slot).status()).as("timed out").isEqualTo(Outcome.Status.FAILED);
@@ -119,7 +119,7 @@ class SoftLockTest {
     }
 
     @Test
-    void locksOfOneNameAddUpAndBeginTheTimeAnew() {
+    void locksWithTheSameIdAccumulateAndRestartTheTtl() {
         Slot other = new Slot(cache, bytes("other"));
         lock(ONE, slot);
         client.clock += 60;
@@ -133,7 +133,7 @@ class SoftLockTest {
     }
 
     @Test
-    void aMarkTellsWhenASpaceWasChangedLast() {
+    void aMarkRecordsTheLastUpdateOfAQuerySpace() {
         lock(ONE, slot);
         lock(TWO, slot);
         client.one(new Command.SoftUnlock(ONE, List.of(), List.of(slot)));
@@ -148,7 +148,7 @@ class SoftLockTest {
 
     /** Otherwise two values would share a version, and near caches tell values apart by version. */
     @Test
-    void anUnlockNamesASlotOnce() {
+    void anUnlockRejectsDuplicateSlots() {
         Command.Fill fill = new Command.Fill(slot, bytes("v"));
         assertThatThrownBy(() -> new Command.SoftUnlock(ONE, List.of(fill), List.of(slot)))
                 .isInstanceOf(IllegalArgumentException.class)
@@ -158,7 +158,7 @@ class SoftLockTest {
     }
 
     @Test
-    void whatBeganBeforeTheCacheWasMadeOrClearedIsOld() {
+    void refusesLoadsThatStartedBeforeACreateOrClear() {
         assertThat(load(cache, "old").status()).isEqualTo(Outcome.Status.FAILED);
         long before = now();
         client.one(new Command.Clear(cache));
@@ -167,7 +167,7 @@ class SoftLockTest {
     }
 
     @Test
-    void invalidatedIsWrittenByNobodyWhoWasThereBefore() {
+    void anInvalidationRefusesEarlierLoadsAndFills() {
         long before = now();
         lock(ONE, slot);
         client.one(new Command.Invalidate(slot));
@@ -177,7 +177,7 @@ class SoftLockTest {
     }
 
     @Test
-    void nothingIsDoneIfOneOfTheCachesIsNone() {
+    void locksNothingIfACacheIsMissing() {
         load(now(), "old");
         assertThat(lock(ONE, slot, new Slot(5, bytes("k"))).status()).isEqualTo(Outcome.Status.NO_CACHE);
         assertThat(value()).isEqualTo("old");
@@ -188,7 +188,7 @@ class SoftLockTest {
     }
 
     @Test
-    void whatIsForgottenOfTheWritesIsRefusedAsAWhole() {
+    void forgottenWritesRaiseTheFloorForAllKeys() {
         PutFromLoadValidator guard = new PutFromLoadValidator(0, new Footprint(HeapLayout.COMPRESSED));
         for (int i = 1; i <= PutFromLoadValidator.LAST_WRITES + 1; i++) {
             guard.write(bytes("key " + i), i);

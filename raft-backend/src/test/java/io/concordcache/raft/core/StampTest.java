@@ -21,7 +21,7 @@ class StampTest {
     }
 
     @Test
-    void stopsRatherThanGoesBackWhenItIsUsedUp() {
+    void throwsOnOverflow() {
         assertThatThrownBy(() -> Stamp.next(Long.MAX_VALUE, 5)).isInstanceOf(ArithmeticException.class);
     }
 }

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 class StateViewTest {
     @Provide
     Arbitrary<List<LogEntry>> logs() {
-        return Steps.logs(true);
+        return LogGenerator.logs(true);
     }
 
     /** Records the visited items, and lets the writer run after each. */
@@ -116,7 +116,7 @@ class StateViewTest {
     }
 
     @Property(tries = 1_000)
-    void showsTheMomentItWasTaken(@ForAll("logs") List<LogEntry> log, @ForAll Random random) {
+    void showsTheStateAtItsCreation(@ForAll("logs") List<LogEntry> log, @ForAll Random random) {
         int cut = random.nextInt(log.size());
         CacheMachine machine = new CacheMachine(CommandCodec::decodeCommand);
         log.subList(0, cut).forEach(machine::apply);
@@ -143,8 +143,8 @@ class StateViewTest {
         assertThat(still(machine)).isEqualTo(still(undisturbed));
     }
 
-    private static OneClient full(long[] cache) {
-        OneClient client = new OneClient();
+    private static SingleClientDriver full(long[] cache) {
+        SingleClientDriver client = new SingleClientDriver();
         cache[0] = client.create(CacheDefinition.named("c"));
         for (int i = 0; i < 6; i++) {
             client.put(cache[0], "k" + i, "old", i < 3 ? 50 : Expiry.NEVER);
@@ -153,12 +153,12 @@ class StateViewTest {
     }
 
     private interface Disturbance {
-        void run(OneClient client, long cache);
+        void run(SingleClientDriver client, long cache);
     }
 
     /** Tries each kind of change at each point where the writer could interleave. */
     @Test
-    void noKindOfChangeShowsThrough() {
+    void noLaterChangeIsVisible() {
         List<Disturbance> all = List.of(
                 (client, cache) -> client.put(cache, "k4", "new"),
                 (client, cache) -> client.put(cache, "k5", "new", 0),
@@ -171,7 +171,7 @@ class StateViewTest {
                 },
                 (client, cache) -> client.one(new Command.Clear(cache)),
                 (client, cache) -> client.one(new Command.DestroyCache(cache)),
-                (client, cache) -> client.one(new Command.LockKey(cache, OneClient.bytes("k1"), 10)),
+                (client, cache) -> client.one(new Command.LockKey(cache, SingleClientDriver.bytes("k1"), 10)),
                 (client, cache) -> {
                     client.write(cache, "k5", Condition.ANY, Mutation.REMOVE);
                     client.put(cache, "k5", "again");
@@ -180,7 +180,7 @@ class StateViewTest {
         for (Disturbance disturbance : all) {
             for (int place = 0; place < 9; place++) {
                 long[] cache = new long[1];
-                OneClient client = full(cache);
+                SingleClientDriver client = full(cache);
                 List<String> expected = still(client.machine);
                 int[] left = {place};
                 Runnable writer = () -> {
@@ -198,21 +198,21 @@ class StateViewTest {
 
     /** Shows that the test above can fail: without retained entries, the change is visible. */
     @Test
-    void withoutKeepingAsideTheChangeWouldShow() {
+    void withoutRetentionAChangeWouldBeVisible() {
         long[] cache = new long[1];
-        OneClient client = full(cache);
+        SingleClientDriver client = full(cache);
         List<String> expected = still(client.machine);
         try (StateView view = client.machine.view()) {
-            client.machine.state().data(cache[0]).keepNoMore();
+            client.machine.state().data(cache[0]).stopRetaining();
             client.put(cache[0], "k4", "new");
             assertThat(visit(view, () -> {})).isNotEqualTo(expected);
         }
     }
 
     @Test
-    void aClosedViewCostsNoMore() {
+    void aClosedViewRetainsNothing() {
         long[] cache = new long[1];
-        OneClient client = full(cache);
+        SingleClientDriver client = full(cache);
         StateView view = client.machine.view();
         view.close();
         client.put(cache[0], "k4", "new");
@@ -223,7 +223,7 @@ class StateViewTest {
     @Test
     void retainsOnlyWhatTheReaderStillNeeds() {
         long[] cache = new long[1];
-        OneClient client = full(cache);
+        SingleClientDriver client = full(cache);
         StateView view = client.machine.view();
         client.put(cache[0], "created", "first");
         client.put(cache[0], "created", "second");
@@ -245,7 +245,7 @@ class StateViewTest {
     @Test
     void aClearedCacheCountsAsRetained() {
         long[] cache = new long[1];
-        OneClient client = full(cache);
+        SingleClientDriver client = full(cache);
         try (StateView view = client.machine.view()) {
             client.one(new Command.Clear(cache[0]));
             assertThat(view.retainedBytes()).isGreaterThan(6 * 100);
@@ -255,14 +255,14 @@ class StateViewTest {
     /** Its snapshot would have a valid digest and too few entries. */
     @Test
     void aViewOfAReleasedMachineFails() {
-        OneClient client = full(new long[1]);
+        SingleClientDriver client = full(new long[1]);
         StateView view = client.machine.view();
         assertThatThrownBy(() -> drain(view, client.machine::release)).isInstanceOf(CancellationException.class);
     }
 
     @Test
-    void showsItsMomentBesideAnotherThread() throws Exception {
-        OneClient client = new OneClient();
+    void staysConsistentWithAConcurrentWriter() throws Exception {
+        SingleClientDriver client = new SingleClientDriver();
         long cache = client.create(CacheDefinition.named("c"));
         Random random = new Random(1);
         Runnable change = () -> {

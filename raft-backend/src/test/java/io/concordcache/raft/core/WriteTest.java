@@ -1,6 +1,6 @@
 package io.concordcache.raft.core;
 
-import static io.concordcache.raft.core.OneClient.bytes;
+import static io.concordcache.raft.core.SingleClientDriver.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 /** Example-based tests of conditions, mutations, batches and the cache lifecycle. */
 class WriteTest {
-    private final OneClient client = new OneClient();
+    private final SingleClientDriver client = new SingleClientDriver();
     private long cache;
 
     @BeforeEach
@@ -90,7 +90,7 @@ class WriteTest {
     }
 
     @Test
-    void aBatchJudgesEachKeyForItself() {
+    void aBatchEvaluatesEachConditionSeparately() {
         client.put(cache, "a", "1");
         Mutation put = new Mutation.Put(bytes("2"), Expiry.BY_RULE);
         List<Outcome> outcomes = client.apply(new Command.Batch(
@@ -104,7 +104,7 @@ class WriteTest {
     }
 
     @Test
-    void aBatchWithALockedKeyDoesNothingAndSaysSoForEachKey() {
+    void aBatchWithALockedKeyFailsForAllKeys() {
         client.one(new Command.LockKey(cache, bytes("b"), 1_000));
         Command.Batch batch = new Command.Batch(
                 cache,
@@ -119,7 +119,7 @@ class WriteTest {
     }
 
     @Test
-    void aBatchOnNoCacheSaysSoForEachKey() {
+    void aBatchOnAMissingCacheFailsForAllKeys() {
         Command.Batch batch = new Command.Batch(
                 5,
                 List.of(
@@ -132,7 +132,7 @@ class WriteTest {
 
     /** Otherwise a concurrent reader could see two values with the same version. */
     @Test
-    void aBatchNamesAKeyOnce() {
+    void aBatchRejectsDuplicateKeys() {
         Command.Write write = new Command.Write(cache, bytes("a"), Condition.ANY, Mutation.REMOVE);
         assertThatThrownBy(() -> new Command.Batch(cache, List.of(write, write)))
                 .isInstanceOf(IllegalArgumentException.class);

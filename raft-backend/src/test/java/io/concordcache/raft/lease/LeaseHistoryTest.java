@@ -55,7 +55,7 @@ class LeaseHistoryTest {
     }
 
     @Test
-    void everyHistoryOfClientsWithCopiesIsLinearizable() {
+    void everyHistoryWithNearCachesIsLinearizable() {
         for (long seed = 1; seed <= SEEDS; seed++) {
             assertThat(judge(seed, new SubLeaseSimulation(seed))).isEmpty();
         }

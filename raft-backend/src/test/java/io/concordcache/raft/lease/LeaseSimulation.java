@@ -52,7 +52,7 @@ class LeaseSimulation {
     }
 
     /** A read in flight: its start time, and what had been observed by then. */
-    record Asked(int key, int expected, long began) {}
+    record PendingRead(int key, int expected, long began) {}
 
     private record Event(long time, long number, Runnable action) implements Comparable<Event> {
         @Override
@@ -112,7 +112,7 @@ class LeaseSimulation {
 
     /** Notifies the leases of the leader's term. */
     void follows(ReadLeases leases, int of) {
-        leases.follows(of);
+        leases.onLeaderTerm(of);
     }
 
     /** Returns the commit index that a leader sends to followers. */
@@ -365,7 +365,7 @@ class LeaseSimulation {
             }
             int matched = previous + entries.size();
             int told = Math.min(leaderCommit, matched);
-            leases.told(told);
+            leases.advanceStable(told);
             acknowledge();
             commit = Math.max(commit, told);
             apply();
@@ -587,7 +587,7 @@ class LeaseSimulation {
         // Reads
 
         void read(int key) {
-            Asked asked = asked(key);
+            PendingRead asked = asked(key);
             if (random.nextInt(10) == 0) {
                 readByQuorum(() -> finish(asked, false));
                 return;
@@ -633,7 +633,7 @@ class LeaseSimulation {
             }
         }
 
-        private void finish(Asked asked, boolean byLease) {
+        private void finish(PendingRead asked, boolean byLease) {
             int key = asked.key;
             int found = registers[key];
             boolean absent = found == 0;
@@ -649,7 +649,7 @@ class LeaseSimulation {
             });
         }
 
-        private void returned(Asked asked, int found) {
+        private void returned(PendingRead asked, int found) {
             if (recorder != null) {
                 recorder.add(Op.begun(name(), Op.Kind.GET, "k" + asked.key, asked.began)
                         .ended(now, Op.Outcome.OK)
@@ -666,12 +666,12 @@ class LeaseSimulation {
     }
 
     /** Starts a read. */
-    Asked asked(int key) {
-        return new Asked(key, shown[key], now);
+    PendingRead asked(int key) {
+        return new PendingRead(key, shown[key], now);
     }
 
     /** Completes a read. */
-    void returned(String name, Asked asked, int found) {
+    void returned(String name, PendingRead asked, int found) {
         int expected = asked.expected;
         if (found < expected) {
             violation = name + " returned " + found + " though " + expected + " had been shown, at " + now;

@@ -63,13 +63,13 @@ class LeaseSimulationTest {
         assertCaught(seed -> new LeaseSimulation(seed) {
             @Override
             void ready(Member member) {
-                member.leases.told(member.applied);
+                member.leases.advanceStable(member.applied);
             }
         });
     }
 
     @Test
-    void aReadThatIgnoresWhatIsStableIsCaught() {
+    void aReadOfAnUnstableValueIsCaught() {
         assertCaught(seed -> new LeaseSimulation(seed) {
             @Override
             boolean isSettled(Member member, int key) {
@@ -89,7 +89,7 @@ class LeaseSimulationTest {
     }
 
     @Test
-    void aFollowerThatDoesNotLookAtEntriesIsCaught() {
+    void aFollowerThatDoesNotTrackEntriesIsCaught() {
         assertCaught(seed -> new LeaseSimulation(seed) {
             @Override
             boolean looksAtEntries() {
@@ -107,7 +107,7 @@ class LeaseSimulationTest {
     }
 
     @Test
-    void aLeaderThatTellsWhatIsNotStableIsCaught() {
+    void aLeaderThatSendsAnUnstableCommitIndexIsCaught() {
         assertCaught(seed -> new LeaseSimulation(seed) {
             @Override
             int tells(int commit, long stable) {

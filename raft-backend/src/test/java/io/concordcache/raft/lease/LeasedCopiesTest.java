@@ -20,13 +20,13 @@ class LeasedCopiesTest {
     private static final Bytes KEY = Bytes.wrap(new byte[] {1});
     private static final Bytes OTHER = Bytes.wrap(new byte[] {2});
 
-    private final Cache<Bytes, LeasedCopies.Copy<String>> cache =
+    private final Cache<Bytes, LeasedCopies.CachedRead<String>> cache =
             Caffeine.newBuilder().maximumSize(10_000).build();
     private final LeasedCopies leased = new LeasedCopies(PATIENCE);
-    private final LeasedCopies.Copies<String> copies = leased.copies(CACHE, cache.asMap());
+    private final LeasedCopies.CacheView<String> copies = leased.open(CACHE, cache.asMap());
 
     private void grant(long lease, long now) {
-        LeasedCopies.Ask ask = leased.ask(now);
+        LeasedCopies.LeaseRequest ask = leased.nextLeaseRequest(now);
         assertThat(ask).isNotNull();
         leased.granted(ask, lease, LEASE, now);
     }
@@ -38,12 +38,12 @@ class LeasedCopiesTest {
     }
 
     private @Nullable String read(Bytes key, long now) {
-        LeasedCopies.Copy<String> copy = copies.get(key, now);
+        LeasedCopies.CachedRead<String> copy = copies.get(key, now);
         return copy == null ? null : String.valueOf(copy.entry());
     }
 
     @Test
-    void servesWhatItReadAndAlsoThatNothingWasThere() {
+    void cachesHitsAndMisses() {
         assertThat(copies.begin(KEY)).isNull();
         grant(1, 0);
         load(KEY, "a");
@@ -54,7 +54,7 @@ class LeasedCopiesTest {
     }
 
     @Test
-    void dropsAKeyOrACacheOrEverything() {
+    void invalidatesAKeyACacheOrEverything() {
         grant(1, 0);
         load(KEY, "a");
         load(OTHER, "b");
@@ -71,12 +71,12 @@ class LeasedCopiesTest {
         leased.drop(new Invalidation("", 1, 3, List.of(), List.of(), true));
         assertThat(read(KEY, 1)).isNull();
         assertThat(copies.begin(KEY)).isNull();
-        assertThat(leased.ask(1)).isEqualTo(new LeasedCopies.Ask(SubLeases.NONE, 1));
+        assertThat(leased.nextLeaseRequest(1)).isEqualTo(new LeasedCopies.LeaseRequest(SubLeases.NONE, 1));
     }
 
     /** Covers a read that was in flight when the cache was cleared or the client switched members. */
     @Test
-    void keepsNothingThatWasAskedForBefore() {
+    void discardsLoadsThatStartedBeforeAnInvalidation() {
         grant(1, 0);
         LeasedCopies.Load load = copies.begin(KEY);
         assertThat(load).isNotNull();
@@ -86,18 +86,18 @@ class LeasedCopiesTest {
 
         load = copies.begin(KEY);
         assertThat(load).isNotNull();
-        assertThat(leased.lost()).isEqualTo(1);
+        assertThat(leased.abandonLease()).isEqualTo(1);
         grant(2, 1);
         copies.loaded(load, "a");
         assertThat(read(KEY, 1)).isNull();
     }
 
     @Test
-    void asksThriceInTheTimeOfALease() {
+    void renewsThreeTimesPerLeasePeriod() {
         grant(1, 0);
         int asked = 0;
         for (long now = 1; now <= 10 * LEASE; now++) {
-            LeasedCopies.Ask ask = leased.ask(now);
+            LeasedCopies.LeaseRequest ask = leased.nextLeaseRequest(now);
             if (ask != null) {
                 assertThat(ask.lease()).isEqualTo(1);
                 leased.granted(ask, 1, LEASE, now + 5);
@@ -112,32 +112,32 @@ class LeasedCopiesTest {
      * that it missed.
      */
     @Test
-    void aLeaseThatHasEndedTakesItsCopiesAlong() {
+    void anExpiredLeaseInvalidatesItsEntries() {
         grant(1, 0);
         load(KEY, "a");
-        LeasedCopies.Ask ask = leased.ask(LEASE - 1);
+        LeasedCopies.LeaseRequest ask = leased.nextLeaseRequest(LEASE - 1);
         assertThat(ask).isNotNull();
         leased.granted(ask, 1, LEASE, LEASE + 1);
         assertThat(read(KEY, LEASE + 1)).isNull();
         load(KEY, "b");
         assertThat(read(KEY, LEASE + 1)).isEqualTo("b");
-        assertThat(leased.ask(10 * LEASE)).isEqualTo(new LeasedCopies.Ask(SubLeases.NONE, 10 * LEASE));
+        assertThat(leased.nextLeaseRequest(10 * LEASE)).isEqualTo(new LeasedCopies.LeaseRequest(SubLeases.NONE, 10 * LEASE));
     }
 
     @Test
-    void anAnswerOfTheMemberOfBeforeIsNotHeard() {
-        LeasedCopies.Ask ask = leased.ask(0);
+    void ignoresAGrantFromThePreviousMember() {
+        LeasedCopies.LeaseRequest ask = leased.nextLeaseRequest(0);
         assertThat(ask).isNotNull();
-        leased.lost();
+        leased.abandonLease();
         leased.granted(ask, 1, LEASE, 1);
         assertThat(copies.begin(KEY)).isNull();
     }
 
     /** Races a load against an invalidation of the same key, in both orders. */
     @Test
-    void aDropAndALoadThatMeetLeaveNothingOld() {
+    void aLoadRacingAnInvalidationLeavesNoStaleEntry() {
         Meeting map = new Meeting();
-        LeasedCopies.Copies<String> meeting = leased.copies(CACHE, map);
+        LeasedCopies.CacheView<String> meeting = leased.open(CACHE, map);
         grant(1, 0);
         Invalidation drop = new Invalidation("", 1, 1, List.of(new Slot(CACHE, KEY)), List.of(), false);
 
@@ -155,25 +155,25 @@ class LeasedCopiesTest {
         assertThat(meeting.get(KEY, 1)).isNull();
     }
 
-    private static final class Meeting extends ConcurrentHashMap<Bytes, LeasedCopies.Copy<String>> {
+    private static final class Meeting extends ConcurrentHashMap<Bytes, LeasedCopies.CachedRead<String>> {
         private static final long serialVersionUID = 1;
         private transient Runnable afterRemoval = () -> {};
         private transient Runnable beforeComputing = () -> {};
 
         @Override
-        public LeasedCopies.@Nullable Copy<String> remove(Object key) {
-            LeasedCopies.Copy<String> removed = super.remove(key);
+        public LeasedCopies.@Nullable CachedRead<String> remove(Object key) {
+            LeasedCopies.CachedRead<String> removed = super.remove(key);
             afterRemoval.run();
             return removed;
         }
 
         @Override
-        public LeasedCopies.@Nullable Copy<String> compute(
+        public LeasedCopies.@Nullable CachedRead<String> compute(
                 Bytes key,
                 BiFunction<
                                 ? super Bytes,
-                                ? super LeasedCopies.@Nullable Copy<String>,
-                                ? extends LeasedCopies.@Nullable Copy<String>>
+                                ? super LeasedCopies.@Nullable CachedRead<String>,
+                                ? extends LeasedCopies.@Nullable CachedRead<String>>
                         function) {
             beforeComputing.run();
             return super.compute(key, function);

@@ -14,7 +14,7 @@ class ReadLeasesTest {
 
     /** Includes reads that no lease serves, since they are the reason to request one. */
     @Test
-    void eachKindOfReadLeavesAMarkUntilItIsTaken() {
+    void everyKindOfReadSetsTheReadFlag() {
         assertThat(leases.takeReads()).isFalse();
         assertThat(leases.mayRead(1, KEY, 0)).isFalse();
         assertThat(leases.takeReads()).isTrue();

@@ -85,7 +85,7 @@ class SubLeaseSimulation extends LeaseSimulation {
 
     /** Returns how long clients may rely on a member's lease. */
     long left(Member member, long at) {
-        return alone ? Long.MAX_VALUE : member.leases.left(at);
+        return alone ? Long.MAX_VALUE : member.leases.remainingNanos(at);
     }
 
     boolean looksAtItsOwn() {
@@ -105,29 +105,29 @@ class SubLeaseSimulation extends LeaseSimulation {
     }
 
     List<Invalidation> callBack(SubLeases subLeases, long at) {
-        return subLeases.callBack(at);
+        return subLeases.revokeAll(at);
     }
 
     boolean mayGiveBack(Server server) {
-        return server.subLeases.areOver(server.member.clock());
+        return server.subLeases.allLeasesEnded(server.member.clock());
     }
 
     /** A member restarts, and may have granted leases before. */
     void forgot(SubLeases subLeases, long at) {
-        subLeases.forgot(longest, at);
+        subLeases.awaitEarlierLeases(longest, at);
     }
 
     /** Returns whether a client may cache the result of a read. */
     boolean keep(Server server, long lease, int key, int applied, long expiresAtMillis) {
-        return server.subLeases.keep(lease, new Slot(CACHE, KEY[key]), applied, expiresAtMillis, server.member.clock());
+        return server.subLeases.tryRegister(lease, new Slot(CACHE, KEY[key]), applied, expiresAtMillis, server.member.clock());
     }
 
     /** Returns the near-cache entry that serves a read started at this time, or null. */
-    LeasedCopies.@Nullable Copy<Integer> copy(Client client, int key, long began) {
+    LeasedCopies.@Nullable CachedRead<Integer> copy(Client client, int key, long began) {
         return client.cache.get(KEY[key], began);
     }
 
-    void granted(Client client, LeasedCopies.Ask ask, SubLeases.Granted granted) {
+    void granted(Client client, LeasedCopies.LeaseRequest ask, SubLeases.Granted granted) {
         client.copies.granted(ask, granted.lease(), granted.nanos(), client.clock());
     }
 
@@ -182,12 +182,12 @@ class SubLeaseSimulation extends LeaseSimulation {
                                 client,
                                 drop,
                                 served -> client.tells(this, () -> {
-                                    subLeases.dropped(drop.lease(), drop.number(), served);
+                                    subLeases.acknowledge(drop.lease(), drop.number(), served);
                                     saysMore();
                                 })));
             }
             if (!all.isEmpty()) {
-                long end = subLeases.untilNextEnd(member.clock());
+                long end = subLeases.nanosUntilNextExpiry(member.clock());
                 if (end > 0) {
                     member.at(now + (long) (end * (1 + 2 * ReadLeases.RATE_BOUND)), this::saysMore);
                 }
@@ -217,7 +217,7 @@ class SubLeaseSimulation extends LeaseSimulation {
 
         // Client reads
 
-        private void grant(Client client, LeasedCopies.Ask ask) {
+        private void grant(Client client, LeasedCopies.LeaseRequest ask) {
             SubLeases.Granted granted = subLeases.renew(client.name(), ask.lease(), member.clock());
             hasGranted |= granted.lease() != SubLeases.NONE;
             client.hears(this, () -> SubLeaseSimulation.this.granted(client, ask, granted));
@@ -369,7 +369,7 @@ class SubLeaseSimulation extends LeaseSimulation {
         if (chance.nextInt(3) > 0) {
             return; // clients read more
         }
-        Asked asked = asked(key);
+        PendingRead asked = asked(key);
         server(member).read(key, SubLeases.NONE, (found, mayKeep) -> {
             memberReads++;
             returned(member.name(), asked, found);
@@ -377,7 +377,7 @@ class SubLeaseSimulation extends LeaseSimulation {
     }
 
     @Override
-    void returned(String name, Asked asked, int found) {
+    void returned(String name, PendingRead asked, int found) {
         if (recorder != null && found <= committed.size()) {
             recorder.add(Op.begun(name, Op.Kind.GET, "k" + asked.key(), asked.began())
                     .ended(now, Op.Outcome.OK)
@@ -417,7 +417,7 @@ class SubLeaseSimulation extends LeaseSimulation {
         private final long offset = chance.nextLong() >> 2;
         final PausingMap map = new PausingMap(this);
         LeasedCopies copies = new LeasedCopies(PATIENCE);
-        LeasedCopies.Copies<Integer> cache = copies.copies(CACHE, map);
+        LeasedCopies.CacheView<Integer> cache = copies.open(CACHE, map);
         Server server;
         private int connection;
         private int life;
@@ -487,12 +487,12 @@ class SubLeaseSimulation extends LeaseSimulation {
 
         void connect(Server next) {
             Server before = server;
-            long ended = copies.lost();
+            long ended = copies.abandonLease();
             connection++;
             server = next;
             if (chance.nextBoolean()) {
                 tells(before, () -> {
-                    before.subLeases.ended(ended);
+                    before.subLeases.releaseLease(ended);
                     before.saysMore();
                 });
             }
@@ -503,14 +503,14 @@ class SubLeaseSimulation extends LeaseSimulation {
             connection++;
             map.clear();
             copies = new LeasedCopies(PATIENCE);
-            cache = copies.copies(CACHE, map);
+            cache = copies.open(CACHE, map);
             read(this);
         }
     }
 
     /** A map whose readers sometimes pause just before a lookup. */
     @SuppressWarnings("serial") // never serialized
-    final class PausingMap extends ConcurrentHashMap<Bytes, LeasedCopies.Copy<Integer>> {
+    final class PausingMap extends ConcurrentHashMap<Bytes, LeasedCopies.CachedRead<Integer>> {
         private final Client client;
 
         PausingMap(Client client) {
@@ -518,7 +518,7 @@ class SubLeaseSimulation extends LeaseSimulation {
         }
 
         @Override
-        public LeasedCopies.@Nullable Copy<Integer> get(Object key) {
+        public LeasedCopies.@Nullable CachedRead<Integer> get(Object key) {
             rest(client);
             return super.get(key);
         }
@@ -539,15 +539,15 @@ class SubLeaseSimulation extends LeaseSimulation {
 
     private void read(Client client) {
         int key = chance.nextInt(KEYS);
-        Asked asked = asked(key);
+        PendingRead asked = asked(key);
         long began = client.clock();
         Runnable look = () -> {
-            LeasedCopies.Ask ask = client.copies.ask(client.clock());
+            LeasedCopies.LeaseRequest ask = client.copies.nextLeaseRequest(client.clock());
             if (ask != null) {
                 Server server = client.server;
                 client.tells(server, () -> server.grant(client, ask));
             }
-            LeasedCopies.Copy<Integer> copy = copy(client, key, began);
+            LeasedCopies.CachedRead<Integer> copy = copy(client, key, began);
             Integer value = copy == null ? null : copy.entry();
             if (value != null) {
                 copyReads++;
@@ -564,7 +564,7 @@ class SubLeaseSimulation extends LeaseSimulation {
         client.at(now + chance.nextInt((int) (4 * MILLI)), () -> read(client));
     }
 
-    private void load(Client client, int key, Asked asked) {
+    private void load(Client client, int key, PendingRead asked) {
         LeasedCopies.Load load = client.cache.begin(KEY[key]);
         Server server = client.server;
         client.tells(

@@ -44,7 +44,7 @@ class SubLeaseSimulationTest {
     // The member
 
     @Test
-    void anAnswerBeforeTheDropIsConfirmedIsCaught() {
+    void anAppendAcknowledgedBeforeItsInvalidationIsCaught() {
         assertCaught(seed -> new SubLeaseSimulation(seed) {
             @Override
             long confirmed(Server server, int matched) {
@@ -55,7 +55,7 @@ class SubLeaseSimulationTest {
 
     /** Holds back only the acknowledgement of the entry itself, not of later entries. */
     @Test
-    void anAnswerForALaterEntryIsCaught() {
+    void acknowledgingALaterEntryIsCaught() {
         assertCaught(seed -> new SubLeaseSimulation(seed) {
             @Override
             long confirmed(Server server, int matched) {
@@ -76,7 +76,7 @@ class SubLeaseSimulationTest {
     }
 
     @Test
-    void aCopyOfWhatTheLogHasOvertakenIsCaught() {
+    void cachingAnOverwrittenValueIsCaught() {
         assertCaught(seed -> new SubLeaseSimulation(seed) {
             @Override
             boolean keep(Server server, long lease, int key, int applied, long expiresAtMillis) {
@@ -87,7 +87,7 @@ class SubLeaseSimulationTest {
 
     /** Takes the applied index after the read instead of before it. */
     @Test
-    void aCopyThatPassesForNewerIsCaught() {
+    void anAppliedIndexTakenAfterTheReadIsCaught() {
         assertCaught(seed -> new SubLeaseSimulation(seed) {
             @Override
             boolean keep(Server server, long lease, int key, int applied, long expiresAtMillis) {
@@ -97,7 +97,7 @@ class SubLeaseSimulationTest {
     }
 
     @Test
-    void aLeaderThatDoesNotLookAtItsOwnEntriesIsCaught() {
+    void aLeaderThatDoesNotTrackItsOwnEntriesIsCaught() {
         assertCaught(seed -> new SubLeaseSimulation(seed) {
             @Override
             boolean looksAtItsOwn() {
@@ -115,7 +115,7 @@ class SubLeaseSimulationTest {
     }
 
     @Test
-    void aMemberAloneThatShowsWhatIsNotConfirmedIsCaught() {
+    void aSingleNodeServingUnconfirmedWritesIsCaught() {
         assertCaught(seed -> new SubLeaseSimulation(4 * seed) {
             @Override
             boolean isSettled(Member member, int key, boolean absent) {
@@ -125,7 +125,7 @@ class SubLeaseSimulationTest {
     }
 
     @Test
-    void aSnapshotThatClientsDoNotHearOfIsCaught() {
+    void aSnapshotWithoutInvalidationsIsCaught() {
         assertCaught(seed -> new SubLeaseSimulation(seed) {
             @Override
             List<Invalidation> replacing(SubLeases subLeases, int last, long at) {
@@ -135,7 +135,7 @@ class SubLeaseSimulationTest {
     }
 
     @Test
-    void aLeaseGivenBackBeforeThoseOfClientsAreOverIsCaught() {
+    void aLeaseReleasedBeforeItsSubLeasesIsCaught() {
         assertCaught(seed -> new SubLeaseSimulation(seed) {
             @Override
             boolean mayGiveBack(Server server) {
@@ -151,7 +151,7 @@ class SubLeaseSimulationTest {
 
     @Test
     @Tag("slow")
-    void aLogThatIsWrittenAnewAndNotHeldBackIsCaught() {
+    void aRewrittenLogThatIsNotHeldBackIsCaught() {
         assertCaught(seed -> new SubLeaseSimulation(seed) {
             private final int[] highest = new int[members.size()];
 
@@ -179,17 +179,17 @@ class SubLeaseSimulationTest {
     }
 
     @Test
-    void aCacheThatIsClearedUnseenIsCaught() {
+    void aClearWithoutInvalidationIsCaught() {
         assertCaught(seed -> without(seed, Command.Clear.class));
     }
 
     @Test
-    void aLargeCommandThatIsAppliedUnseenIsCaught() {
+    void aChunkedCommandWithoutInvalidationIsCaught() {
         assertCaught(seed -> without(seed, Command.Part.class));
     }
 
     @Test
-    void copiesThatOutliveTheirEntryAreCaught() {
+    void anExpiryWithoutInvalidationIsCaught() {
         assertCaught(seed -> new SubLeaseSimulation(seed) {
             @Override
             List<Invalidation> appending(SubLeases subLeases, int index, Entry entry, long at) {
@@ -201,20 +201,20 @@ class SubLeaseSimulationTest {
     // The client
 
     @Test
-    void aCopyThatOutlivesTheLeaseIsCaught() {
+    void anEntryThatOutlivesTheLeaseIsCaught() {
         assertCaught(seed -> new SubLeaseSimulation(seed) {
             @Override
-            LeasedCopies.@Nullable Copy<Integer> copy(Client client, int key, long began) {
+            LeasedCopies.@Nullable CachedRead<Integer> copy(Client client, int key, long began) {
                 return client.map.get(KEY[key]);
             }
         });
     }
 
     @Test
-    void copiesThatAreKeptUnderAnotherLeaseAreCaught() {
+    void entriesKeptUnderANewLeaseAreCaught() {
         assertCaught(seed -> new SubLeaseSimulation(seed) {
             @Override
-            void granted(Client client, LeasedCopies.Ask ask, SubLeases.Granted granted) {
+            void granted(Client client, LeasedCopies.LeaseRequest ask, SubLeases.Granted granted) {
                 long number = ask.lease() == SubLeases.NONE ? granted.lease() : ask.lease();
                 client.copies.granted(ask, number, granted.nanos(), client.clock());
             }
@@ -222,10 +222,10 @@ class SubLeaseSimulationTest {
     }
 
     @Test
-    void aLeaseThatCountsFromItsAnswerIsCaught() {
+    void aLeaseTimedFromItsResponseIsCaught() {
         assertCaught(seed -> new SubLeaseSimulation(seed) {
             @Override
-            void granted(Client client, LeasedCopies.Ask ask, SubLeases.Granted granted) {
+            void granted(Client client, LeasedCopies.LeaseRequest ask, SubLeases.Granted granted) {
                 long late = client.clock() - ask.since();
                 client.copies.granted(ask, granted.lease(), granted.nanos() + late, client.clock());
             }
@@ -233,7 +233,7 @@ class SubLeaseSimulationTest {
     }
 
     @Test
-    void aReadThatPassesADropOnItsWayIsCaught() {
+    void aLoadThatIgnoresAConcurrentInvalidationIsCaught() {
         assertCaught(seed -> new SubLeaseSimulation(seed) {
             @Override
             void loaded(Client client, int key, LeasedCopies.Load load, int found) {
@@ -246,7 +246,7 @@ class SubLeaseSimulationTest {
     }
 
     @Test
-    void aDropThatIsConfirmedBeforeItIsDoneIsCaught() {
+    void anInvalidationAcknowledgedTooEarlyIsCaught() {
         assertCaught(seed -> new SubLeaseSimulation(seed) {
             @Override
             void drop(Client client, Invalidation drop, Consumer<Boolean> answer) {

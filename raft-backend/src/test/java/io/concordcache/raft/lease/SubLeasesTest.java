@@ -37,7 +37,7 @@ class SubLeasesTest {
     }
 
     private boolean keeps(long lease, int key, long now) {
-        return leases.keep(lease, new Slot(CACHE, key(key)), index, Expiry.NEVER, now);
+        return leases.tryRegister(lease, new Slot(CACHE, key(key)), index, Expiry.NEVER, now);
     }
 
     private long open(String client, long now) {
@@ -56,28 +56,28 @@ class SubLeasesTest {
                 new IndexBudget(HeapLayout.COMPRESSED, () -> 100_000, counted::addAndGet));
         long greedy = bounded.renew("greedy", SubLeases.NONE, 0).lease();
         long modest = bounded.renew("modest", SubLeases.NONE, 0).lease();
-        assertThat(bounded.keep(modest, new Slot(CACHE, key(0)), 0, 1, 0)).isTrue();
+        assertThat(bounded.tryRegister(modest, new Slot(CACHE, key(0)), 0, 1, 0)).isTrue();
         for (int key = 0; key < 1_000; key++) {
-            var unused = bounded.keep(greedy, new Slot(CACHE, key(key)), 0, Expiry.NEVER, 0);
+            var unused = bounded.tryRegister(greedy, new Slot(CACHE, key(key)), 0, Expiry.NEVER, 0);
         }
         assertThat(counted.get()).isBetween(100_000L, 101_000L);
-        assertThat(bounded.keep(modest, new Slot(CACHE, key(1)), 0, Expiry.NEVER, 0))
+        assertThat(bounded.tryRegister(modest, new Slot(CACHE, key(1)), 0, Expiry.NEVER, 0))
                 .isFalse();
 
         assertThat(bounded.renew("modest", modest, 0).surplus()).isNull();
         Invalidation surplus = bounded.renew("greedy", greedy, 0).surplus();
         assertThat(surplus.keys()).startsWith(new Slot(CACHE, key(0)));
-        bounded.dropped(greedy, surplus.number(), true);
+        bounded.acknowledge(greedy, surplus.number(), true);
 
-        assertThat(bounded.keep(modest, new Slot(CACHE, key(1)), 0, Expiry.NEVER, 0))
+        assertThat(bounded.tryRegister(modest, new Slot(CACHE, key(1)), 0, Expiry.NEVER, 0))
                 .isTrue();
-        bounded.ended(greedy);
-        bounded.ended(modest);
+        bounded.releaseLease(greedy);
+        bounded.releaseLease(modest);
         assertThat(counted).hasValue(0);
     }
 
     @Test
-    void onlyHoldersAreToldAndHoldTheLogBack() {
+    void onlyHoldersAreInvalidatedAndHoldBackTheLog() {
         long one = open("one", 0);
         long other = open("other", 0);
         assertThat(keeps(one, 1, 0)).isTrue();
@@ -91,7 +91,7 @@ class SubLeasesTest {
         assertThat(append(1, 0)).isEmpty();
         assertThat(leases.confirmed(0)).isEqualTo(1);
 
-        leases.dropped(one, drop.number(), true);
+        leases.acknowledge(one, drop.number(), true);
         assertThat(leases.confirmed(0)).isEqualTo(Long.MAX_VALUE);
     }
 
@@ -115,12 +115,12 @@ class SubLeasesTest {
 
     /** Writes wait until its lease expires, and probation keeps that from recurring soon. */
     @Test
-    void aClientThatDoesNotAnswerGetsNoLeaseUntilItHasAskedForAWhile() {
+    void anUnresponsiveClientIsPutOnProbation() {
         long lease = open("one", 0);
         assertThat(keeps(lease, 1, 0)).isTrue();
         assertThat(append(1, 10)).hasSize(1);
         assertThat(leases.renew("one", lease, LEASE / 2).nanos()).isZero();
-        assertThat(leases.untilNextEnd(LEASE / 2)).isEqualTo(LEASE / 2 + 1);
+        assertThat(leases.nanosUntilNextExpiry(LEASE / 2)).isEqualTo(LEASE / 2 + 1);
         assertThat(leases.confirmed(LEASE)).isZero();
         assertThat(leases.confirmed(LEASE + 1)).isEqualTo(Long.MAX_VALUE);
 
@@ -134,26 +134,26 @@ class SubLeasesTest {
     }
 
     @Test
-    void aKeyThatIsWrittenOftenerThanReadIsNotKept() {
+    void aWriteHeavyKeyIsNotCached() {
         long lease = open("one", 0);
         int kept = 0;
         for (int i = 0; i < 1_000; i++) {
             if (keeps(lease, 1, 0)) {
                 kept++;
             }
-            append(1, 0).forEach(drop -> leases.dropped(lease, drop.number(), false));
+            append(1, 0).forEach(drop -> leases.acknowledge(lease, drop.number(), false));
         }
         assertThat(kept).isLessThan(20);
         for (int i = 0; i < 200 && !keeps(lease, 1, 0); i++) {
             assertThat(i).isLessThan(150);
         }
-        append(1, 0).forEach(drop -> leases.dropped(lease, drop.number(), true));
+        append(1, 0).forEach(drop -> leases.acknowledge(lease, drop.number(), true));
         assertThat(keeps(lease, 1, 0)).isTrue();
     }
 
     /** The client keeps reading new keys, and silently evicts the oldest. */
     @Test
-    void whatAClientHoldsNoMoreIsForgotten() {
+    void surplusEntriesAreUnregistered() {
         long lease = open("one", 0);
         int kept = 0;
         for (int i = 0; i < 1_000; i++) {
@@ -164,7 +164,7 @@ class SubLeasesTest {
                 Invalidation surplus = leases.renew("one", lease, i).surplus();
                 if (surplus != null) {
                     assertThat(leases.confirmed(i)).isEqualTo(Long.MAX_VALUE);
-                    leases.dropped(lease, surplus.number(), false);
+                    leases.acknowledge(lease, surplus.number(), false);
                 }
             }
         }
@@ -178,7 +178,7 @@ class SubLeasesTest {
 
     /** The client may hold the entry until it acknowledges the invalidation. */
     @Test
-    void whatIsToBeForgottenIsRememberedUntilTheClientHasDroppedIt() {
+    void surplusEntriesStayRegisteredUntilAcknowledged() {
         long lease = open("one", 0);
         for (int i = 0; i <= MOST; i++) {
             assertThat(keeps(lease, i, 0)).isTrue();
@@ -190,7 +190,7 @@ class SubLeasesTest {
     }
 
     @Test
-    void whatIsReadAgainMeanwhileIsNotForgotten() {
+    void aSurplusEntryThatIsReadAgainStaysRegistered() {
         long lease = open("one", 0);
         for (int i = 0; i <= MOST; i++) {
             assertThat(keeps(lease, i, 0)).isTrue();
@@ -198,7 +198,7 @@ class SubLeasesTest {
         Invalidation surplus = leases.renew("one", lease, 0).surplus();
         assertThat(surplus).isNotNull();
         assertThat(keeps(lease, 0, 0)).isTrue();
-        leases.dropped(lease, surplus.number(), false);
+        leases.acknowledge(lease, surplus.number(), false);
         assertThat(append(0, 0)).hasSize(1);
     }
 
@@ -206,7 +206,7 @@ class SubLeasesTest {
      * A new leader truncates the log before an entry whose invalidation is unacknowledged, and writes the key again.
      */
     @Test
-    void whatIsHeldBackStaysSoInALogThatIsWrittenAnew() {
+    void holdBackSurvivesLogTruncation() {
         long lease = open("one", 0);
         assertThat(keeps(lease, 1, 0)).isTrue();
         index = 9;
@@ -215,29 +215,29 @@ class SubLeasesTest {
         index = 7;
         assertThat(append(1, 0)).isEmpty();
         assertThat(leases.confirmed(0)).isEqualTo(7);
-        leases.dropped(lease, drop.number(), true);
+        leases.acknowledge(lease, drop.number(), true);
         assertThat(leases.confirmed(0)).isEqualTo(Long.MAX_VALUE);
     }
 
     @Test
-    void nothingIsConfirmedWhileLeasesOfAnEarlierLifeMayLast() {
-        leases.forgot(LEASE, 0);
+    void nothingIsConfirmedUntilLeasesFromBeforeARestartExpire() {
+        leases.awaitEarlierLeases(LEASE, 0);
         assertThat(keeps(open("one", 2_000), 1, 2_000)).isTrue();
         assertThat(append(1, 2_000)).hasSize(1);
         assertThat(leases.confirmed(LEASE)).isEqualTo(-1);
-        assertThat(leases.areOver(LEASE)).isFalse();
-        assertThat(leases.untilNextEnd(LEASE)).isEqualTo(1);
+        assertThat(leases.allLeasesEnded(LEASE)).isFalse();
+        assertThat(leases.nanosUntilNextExpiry(LEASE)).isEqualTo(1);
         assertThat(leases.confirmed(LEASE + 1)).isZero();
     }
 
     @Test
-    void leasesEndWithThatOfTheMember() {
+    void subLeasesExpireWithTheMembersLease() {
         SubLeases bound = new SubLeases(now -> 1_000 - now, 0, LEASE, MOST, 0);
         SubLeases.Granted granted = bound.renew("one", SubLeases.NONE, 400);
         assertThat(granted.nanos()).isBetween(580L, 590L);
         assertThat(bound.renew("one", granted.lease(), 1_000))
                 .isEqualTo(new SubLeases.Granted(granted.lease(), 0, null));
         assertThat(bound.renew("one", granted.lease(), 1_001).lease()).isEqualTo(SubLeases.NONE);
-        assertThat(bound.areOver(1_001)).isTrue();
+        assertThat(bound.allLeasesEnded(1_001)).isTrue();
     }
 }

@@ -9,7 +9,7 @@ import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Condition;
 import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.core.Mutation;
-import io.concordcache.raft.node.Nodes;
+import io.concordcache.raft.node.NodeRegistry;
 import io.concordcache.raft.store.CacheStore;
 import java.lang.management.ManagementFactory;
 import java.net.URI;
@@ -28,8 +28,8 @@ import org.junit.jupiter.api.Timeout;
 class StoreBeanTest {
     private static final MBeanServer BEANS = ManagementFactory.getPlatformMBeanServer();
 
-    private static Nodes.Node open(String uri) {
-        return Nodes.open(
+    private static NodeRegistry.Node open(String uri) {
+        return NodeRegistry.open(
                 URI.create(uri),
                 new SettingsLoader(Map.of(), Map.of())
                         .load(URI.create(uri), StoreBeanTest.class.getClassLoader(), null)
@@ -41,8 +41,8 @@ class StoreBeanTest {
     }
 
     @Test
-    void aStoreIsShownUntilItsLastUserEnds() throws Exception {
-        try (Nodes.Node node = open("concord:local?cluster.name=beans")) {
+    void aStoreIsRegisteredUntilItsLastUserCloses() throws Exception {
+        try (NodeRegistry.Node node = open("concord:local?cluster.name=beans")) {
             CacheStore store = node.store();
             long cache = store.execute(new Command.CreateCache(CacheDefinition.named("orders")))
                     .afterVersion();
@@ -69,7 +69,7 @@ class StoreBeanTest {
 
     @Test
     void eachAttributeCanBeRead() throws Exception {
-        try (Nodes.Node node = open("concord:local?cluster.name=attributes")) {
+        try (NodeRegistry.Node node = open("concord:local?cluster.name=attributes")) {
             assertThat(node.store()).isNotNull();
             ObjectName name = shown("attributes").iterator().next();
             String[] attributes = Arrays.stream(BEANS.getMBeanInfo(name).getAttributes())
@@ -80,9 +80,9 @@ class StoreBeanTest {
     }
 
     @Test
-    void twoOfOneNameAreBothShown() throws Exception {
-        try (Nodes.Node first = open("concord:local?cluster.name=twice&limits.caches=10");
-                Nodes.Node second = open("concord:local?cluster.name=twice&limits.caches=11")) {
+    void twoStoresWithOneNameAreBothRegistered() throws Exception {
+        try (NodeRegistry.Node first = open("concord:local?cluster.name=twice&limits.caches=10");
+                NodeRegistry.Node second = open("concord:local?cluster.name=twice&limits.caches=11")) {
             assertThat(first.store()).isNotSameAs(second.store());
             assertThat(shown("twice")).hasSize(2);
         }

@@ -31,7 +31,7 @@ class ClassFilterTest {
     private static final String HERE = "io.concordcache.raft.marshal";
 
     @Test
-    void nothingOfTheApplicationIsAllowedUnasked() {
+    void undeclaredApplicationClassesAreRejected() {
         for (ClassFilter filter : List.of(
                 ClassFilter.forTypes(),
                 ClassFilter.forTypes(Object.class, Serializable.class),
@@ -45,7 +45,7 @@ class ClassFilterTest {
     }
 
     @Test
-    void declaredTypesBringTheirFields() {
+    void allowsFieldTypesOfDeclaredTypes() {
         ClassFilter filter = ClassFilter.forTypes(Order.class, Basket[].class);
         assertThat(List.of(Order.class, Basket.class, Point.class, Colour.class, Point[][].class))
                 .allMatch(filter::allows);
@@ -53,7 +53,7 @@ class ClassFilterTest {
     }
 
     @Test
-    void declaredTypesBringTypeArgumentsArraysAndSealedSubclasses() {
+    void allowsTypeArgumentsArraysAndSealedSubclasses() {
         ClassFilter filter = ClassFilter.forTypes(Drawing.class);
         assertThat(List.of(Bone.class, Shape.class, Circle.class, Square.class)).allMatch(filter::allows);
         assertThat(ClassFilter.forTypes(Shape.class).allows(Circle.class)).isTrue();
@@ -64,7 +64,7 @@ class ClassFilterTest {
     static class SubPoints extends Points {}
 
     @Test
-    void declaredTypesBringTheirSuperclasses() {
+    void allowsSuperclassesOfDeclaredTypes() {
         ClassFilter filter = ClassFilter.forTypes(SubPoints.class);
         assertThat(List.of(Points.class, Point.class)).allMatch(filter::allows);
         SubPoints points = new SubPoints();
@@ -130,7 +130,7 @@ class ClassFilterTest {
                 "com..acme",
                 "com.acme.***"
             })
-    void anythingElseIsNoPattern(String pattern) {
+    void rejectsMalformedPatterns(String pattern) {
         assertThatThrownBy(() -> ClassFilter.of(List.of("com.acme.Good", pattern)))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("concord.serialization.allow: \"" + pattern + "\"")
@@ -138,7 +138,7 @@ class ClassFilterTest {
     }
 
     @Test
-    void aClassThatAPatternNamesBringsItsFields() {
+    void allowsFieldTypesOfAMatchedClass() {
         StandardMarshaller marshaller = new StandardMarshaller(
                 ClassFilter.of(List.of(Dog.class.getName(), Animal.class.getName())),
                 getClass().getClassLoader());
@@ -242,7 +242,7 @@ class ClassFilterTest {
     }
 
     @Test
-    void refusalNamesNoClassThatComesAlongWithAnother() {
+    void rejectionOmitsClassesAllowedThroughAnother() {
         Dog dog = new Dog();
         dog.bone = new Bone();
         assertThatThrownBy(() -> marshaller().marshal(dog))

@@ -55,7 +55,7 @@ class CorruptBytesTest {
     }
 
     @Property
-    void noiseBehindEveryTagIsAnErrorOrAnObject(@ForAll byte[] noise) {
+    void noiseAfterEveryTagIsAnErrorOrAnObject(@ForAll byte[] noise) {
         for (int tag = 0; tag < 64; tag++) {
             byte[] tagged = Arrays.copyOf(new byte[] {(byte) tag}, noise.length + 1);
             System.arraycopy(noise, 0, tagged, 1, noise.length);
@@ -106,7 +106,7 @@ class CorruptBytesTest {
     }
 
     @Test
-    void unknownConstantAndForeignKindsAreNamed() {
+    void unknownConstantsAndWrongKindsAreNamed() {
         byte[] blue = new EncodingWriter(Tag.ENUM, 10)
                 .writeNested(StringCodec.encode(Colour.class.getName()))
                 .writeNested(StringCodec.encode("BLUE\n"))
@@ -164,7 +164,7 @@ class CorruptBytesTest {
 
     /** An immutable map checks its number of keys and values by an InternalError. */
     @Test
-    void errorsOfTheClassesThatAreReadAreRefusals() {
+    void errorsDuringDeserializationBecomeMarshalExceptions() {
         byte[] odd =
                 withLength(Samples.crafted(new HashMap<>(java.util.Map.of("k", java.util.Map.of("a", "b")))), 2, 1);
         assertThatThrownBy(() -> marshaller.unmarshal(odd)).isInstanceOf(MarshalException.class);

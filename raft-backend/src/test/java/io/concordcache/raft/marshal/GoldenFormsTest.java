@@ -127,7 +127,7 @@ class GoldenFormsTest {
         assertThat(keys()).containsOnlyKeys(golden.keySet()).allSatisfy((name, key) -> {
             byte[] bytes = golden.get(name);
             assertThat(marshaller.marshal(key)).as(name).isEqualTo(bytes);
-            assertThat(marshaller.names(key).all()).as(name).contains(bytes);
+            assertThat(marshaller.encodings(key).all()).as(name).contains(bytes);
             assertThat(marshaller.canonical(bytes)).as(name).isEqualTo(bytes);
             assertThat(marshaller.unmarshal(bytes)).as(name).isEqualTo(key);
         });

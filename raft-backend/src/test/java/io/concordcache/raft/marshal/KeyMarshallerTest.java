@@ -188,7 +188,7 @@ class KeyMarshallerTest {
 
     /** Random nested values, each built twice with different classes, orders and instances. */
     @Property(tries = 500)
-    void whateverIsNested(@ForAll long seed) {
+    void randomNestedKeysAreCanonical(@ForAll long seed) {
         Object one = any(new Random(seed), new Random(1), 3);
         Object same = any(new Random(seed), new Random(2), 3);
         Object other = any(new Random(seed + 1), new Random(1), 3);
@@ -275,18 +275,18 @@ class KeyMarshallerTest {
     }
 
     @Test
-    void nothingStoredIsLeftOut() throws IOException {
+    void everyGoldenKeyIsCovered() throws IOException {
         assertThat(stored().stream().map(Stored::name)).containsExactlyInAnyOrderElementsOf(STORED.keySet());
     }
 
     @ParameterizedTest
     @MethodSource("stored")
-    void whatWasStoredIsFound(Stored stored) {
-        KeyMarshaller.Names names = KEYS.names(stored.key());
+    void legacyEncodingsAreFound(Stored stored) {
+        KeyMarshaller.Encodings names = KEYS.encodings(stored.key());
         assertThat(names.all()).contains(stored.bytes);
         assertThat(KEYS.canonical(stored.bytes)).isEqualTo(names.stored());
         assertThat(KEYS.unmarshal(stored.bytes)).isEqualTo(stored.key());
-        assertThat(KeyMarshaller.asBefore(STANDARD, Object.class).marshal(stored.key()))
+        assertThat(KeyMarshaller.withLegacyEncoding(STANDARD, Object.class).marshal(stored.key()))
                 .isEqualTo(stored.bytes);
     }
 
@@ -304,7 +304,7 @@ class KeyMarshallerTest {
                 default -> List.of();
             };
             for (Object key : equal) {
-                assertThat(KEYS.names(key).all())
+                assertThat(KEYS.encodings(key).all())
                         .as("%s by %s", stored, key.getClass())
                         .contains(stored.bytes);
             }
@@ -313,7 +313,7 @@ class KeyMarshallerTest {
 
     /** Keys that always had a single encoding need no second lookup. */
     @Test
-    void mostKeysHaveOneNameAsEver() {
+    void mostKeysHaveASingleEncoding() {
         for (Object key : List.of(
                 "text",
                 5L,
@@ -326,15 +326,15 @@ class KeyMarshallerTest {
                 Locale.UK,
                 URI.create("a:b"),
                 new HashSet<>(List.of("a")))) {
-            assertThat(KEYS.names(key).all()).as("%s", key).containsExactly(STANDARD.marshal(key));
+            assertThat(KEYS.encodings(key).all()).as("%s", key).containsExactly(STANDARD.marshal(key));
         }
     }
 
     @Test
-    void aKeyThatHoldsItselfIsWrittenAsEver() {
+    void aCyclicKeyKeepsTheStandardEncoding() {
         Samples.Node node = new Samples.Node();
         node.next = node;
-        assertThat(KEYS.names(node).all()).containsExactly(STANDARD.marshal(node));
+        assertThat(KEYS.encodings(node).all()).containsExactly(STANDARD.marshal(node));
     }
 
     @Test
@@ -434,7 +434,7 @@ class KeyMarshallerTest {
     }
 
     @Test
-    void saysNothingOfOthers() {
+    void doesNotWarnAboutOtherClasses() {
         assertThat(warnings(() -> groups().forEach(group -> group.forEach(KEYS::marshal))))
                 .isEmpty();
     }

@@ -86,7 +86,7 @@ class KeyTypesTest {
                 Dates.class,
                 Outer.class
             })
-    void keepTheirPromise(Class<?> type) {
+    void stableTypesHaveEqualBytes(Class<?> type) {
         assertThat(KeyTypes.equalKeysGiveEqualBytes(type)).isTrue();
     }
 
@@ -108,12 +108,12 @@ class KeyTypesTest {
                 java.net.URI.class,
                 java.sql.Timestamp.class
             })
-    void cannotPromise(Class<?> type) {
+    void unstableTypesAreDetected(Class<?> type) {
         assertThat(KeyTypes.equalKeysGiveEqualBytes(type)).isFalse();
     }
 
     @Property
-    void sharedInstancesLeaveNoTrace(
+    void sharedInstancesDoNotAffectTheBytes(
             @ForAll @StringLength(max = 3) String text, @ForAll @IntRange(min = -200, max = 200) int number) {
         StandardMarshaller marshaller = marshaller(Pair.class, Id.class);
         Long one = number + 1_000L;

@@ -147,7 +147,7 @@ class RejectedClassesTest {
     }
 
     @Test
-    void refusalThatAClassSwallowsStillCounts() {
+    void aSwallowedRejectionStillFailsTheWrite() {
         assertThatThrownBy(() -> marshaller(Swallowing.class).marshal(new Swallowing()))
                 .isInstanceOf(MarshalException.class)
                 .hasMessageContaining("Gadget is not allowed");
@@ -165,7 +165,7 @@ class RejectedClassesTest {
     }
 
     @Test
-    void fieldsOfASubtypeAreJudgedAlikeByWriterAndReader() {
+    void writerAndReaderAgreeOnFieldsOfASubtype() {
         Dog dog = new Dog();
         dog.bone = new Bone();
         // A Bone on its own is rejected both by a reader that has never seen a Dog and by a writer that has.
@@ -200,7 +200,7 @@ class RejectedClassesTest {
     }
 
     @Test
-    void whatIsTooDeepIsRefusedByTheWriter() {
+    void writerRejectsTooDeepGraphs() {
         assertThat(roundTrip(marshaller, nodes(80))).isInstanceOf(Node.class);
         assertThat(roundTrip(marshaller, chain(80))).isEqualTo(chain(80));
         assertThat(roundTrip(marshaller, lists(80))).isInstanceOf(ArrayList.class);
@@ -216,7 +216,7 @@ class RejectedClassesTest {
     }
 
     @Test
-    void whatTheWriterAcceptsTheReaderAccepts() {
+    void readerAcceptsEverythingTheWriterAccepts() {
         int accepted = 0;
         for (int depth = 1; depth < 120; depth++) {
             for (Object graph : List.of(nodes(depth), lists(depth), chain(depth), mixed(depth))) {
@@ -235,7 +235,7 @@ class RejectedClassesTest {
 
     @Test
     @DisplayName("Row 21: objects within objects without end")
-    void whatIsTooDeepIsRefusedByTheReader() {
+    void readerRejectsTooDeepGraphs() {
         for (Object deep : List.of(nodes(101), lists(101), nodes(500))) {
             assertThatThrownBy(() -> marshaller.unmarshal(crafted(deep)))
                     .isInstanceOf(MarshalException.class)
@@ -245,7 +245,7 @@ class RejectedClassesTest {
 
     @Test
     @DisplayName("Row 21: sets within sets")
-    void setsWithinSetsTakeNoTimeToRefuse() {
+    void nestedSetsAreRejectedQuickly() {
         for (int depth : new int[] {30, 48, 100}) {
             Set<Object> bomb = bomb(depth);
             assertThatThrownBy(() -> marshaller.unmarshal(crafted(bomb)))
@@ -277,7 +277,7 @@ class RejectedClassesTest {
 
     @Test
     @DisplayName("Row 21: sets within optional values within sets")
-    void optionalValuesHideNoSets() {
+    void nestedSetsInOptionalsAreRejected() {
         Set<Object> bomb = new HashSet<>();
         Set<Object> one = bomb;
         Set<Object> two = new HashSet<>();
@@ -299,7 +299,7 @@ class RejectedClassesTest {
     /** Each view takes a few bytes, but measuring it walks all its elements. */
     @Test
     @DisplayName("Row 21: many views of one large collection")
-    void manyViewsOfOneCollectionTakeNoTimeToRefuse() {
+    void manyViewsOfOneCollectionAreRejectedQuickly() {
         List<Object> large = new ArrayList<>(Collections.nCopies(300_000, null));
         Object[] views = new Object[50_000];
         Arrays.setAll(views, i -> Collections.unmodifiableCollection(large));
@@ -314,7 +314,7 @@ class RejectedClassesTest {
     /** A set whose elements are back references to one large list, which is hashed each time. */
     @Test
     @DisplayName("Row 21: one large list as the element of a set, many times")
-    void oneLargeKeyManyTimesTakesNoTimeToRefuse() {
+    void aRepeatedLargeKeyIsRejectedQuickly() {
         List<Object> large = new ArrayList<>(Collections.nCopies(300_000, null));
         byte[] once = crafted(new Object[] {large, new HashSet<>(List.of(large))});
         int reference = once.length - 6; // before the end of the set
@@ -345,7 +345,7 @@ class RejectedClassesTest {
     /** Each array claims the rest of the stream. */
     @Test
     @DisplayName("Row 21: arrays that each claim the rest of the stream")
-    void arraysInArraysClaimNoByteTwice() {
+    void nestedArraysCannotClaimTheSameBytes() {
         Object inner = new Object[0];
         for (int i = 0; i < 60; i++) {
             inner = new Object[] {inner};

@@ -207,7 +207,7 @@ class RoundTripTest {
     }
 
     @Test
-    void whatIsLeftToJavaSerialization() {
+    void javaSerializedValues() {
         Basket basket = new Basket(List.of(new Point(1, 2)), Map.of("a", Colour.RED));
         assertThat(roundTrip(marshaller, basket)).isEqualTo(basket);
         StandIn standIn = new StandIn(7);

@@ -97,7 +97,7 @@ class StoredFormTest {
 
     @ParameterizedTest
     @MethodSource("values")
-    void comesBackEqual(Object value) {
+    void roundTrips(Object value) {
         assertThat(roundTrip(marshaller, value)).isEqualTo(value);
     }
 
@@ -124,7 +124,7 @@ class StoredFormTest {
     }
 
     @Test
-    void urlsLookForNoHostWhileTheyAreWrittenAndRead() throws Exception {
+    void urlsDoNoDnsLookupOnWriteOrRead() throws Exception {
         URL url = new URL("counting://anna@here/a%20b?c=d#e");
         Counting.lookedFor = 0;
         URL read = roundTrip(marshaller, url);
@@ -151,7 +151,7 @@ class StoredFormTest {
     }
 
     @Test
-    void setsOfUrlsLookForNoHostWhileTheyAreRead() throws Exception {
+    void setsOfUrlsDoNoDnsLookupOnRead() throws Exception {
         URL url = new URL("counting://here/");
         Set<URL> set = new HashSet<>(Set.of(url));
         byte[] bytes = marshaller.marshal(set);
@@ -164,7 +164,7 @@ class StoredFormTest {
 
     /** The stream is built by hand, since a real set has always hashed its URLs. */
     @Test
-    void setsThatNobodyHashedLookForNoHostEither() throws Exception {
+    void setsOfUnhashedUrlsDoNoDnsLookup() throws Exception {
         byte[] bytes = marshaller.marshal(new HashSet<>(Set.of(new URL("counting://here/"))));
         int hash = new URL("counting://here/").hashCode();
         int at = 0;
@@ -186,7 +186,7 @@ class StoredFormTest {
     }
 
     @Test
-    void whatHasNoFormIsRefusedAsBefore() {
+    void otherNonSerializableObjectsAreRejected() {
         assertThatThrownBy(() -> marshaller.marshal(new Object()))
                 .isInstanceOf(MarshalException.class)
                 .hasMessageContaining("java.io.Serializable");
@@ -203,7 +203,7 @@ class StoredFormTest {
     }
 
     @Test
-    void aRecordWhoseConstructorDoesMoreThanComputeIsNotMade() {
+    void aRecordWithConstructorSideEffectsIsNotInstantiated() {
         Object value = new ArrayList<>(List.of(new Eager("a")));
         ClassLoader loader = getClass().getClassLoader();
         StandardMarshaller careful = new StandardMarshaller(ClassFilter.of(FilterMode.DEFAULT, List.of()), loader);

@@ -1,6 +1,6 @@
 package io.concordcache.raft.member;
 
-import static io.concordcache.raft.member.Texts.bytes;
+import static io.concordcache.raft.member.TextCache.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -18,9 +18,9 @@ import io.concordcache.raft.core.LogEntry;
 import io.concordcache.raft.core.Mutation;
 import io.concordcache.raft.core.Outcome;
 import io.concordcache.raft.log.LogLines;
-import io.concordcache.raft.ratis.link.Channels;
+import io.concordcache.raft.ratis.link.MemberChannels;
 import io.concordcache.raft.ratis.link.LinkCompression;
-import io.concordcache.raft.settings.Changed;
+import io.concordcache.raft.settings.RecordCopier;
 import io.concordcache.raft.settings.ClientSettings;
 import io.concordcache.raft.settings.SizeLimits;
 import io.concordcache.raft.store.CacheStore;
@@ -32,9 +32,9 @@ import io.concordcache.raft.store.RequestRejectedException;
 import io.concordcache.raft.store.RequestRejectedException.Reason;
 import io.concordcache.raft.store.StartException;
 import io.concordcache.raft.store.Traces;
-import io.concordcache.raft.tls.Authority;
+import io.concordcache.raft.tls.TestCa;
 import io.concordcache.raft.tls.Secret;
-import io.concordcache.raft.tls.Security;
+import io.concordcache.raft.tls.SecuritySettings;
 import io.concordcache.raft.tls.Tls;
 import io.concordcache.raft.wire.Request;
 import io.concordcache.raft.wire.Response;
@@ -64,7 +64,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(180)
 @Tag("system")
 class AccessIT {
-    private static final Authority AUTHORITY = new Authority("authority");
+    private static final TestCa AUTHORITY = new TestCa("authority");
     private static final String TOKEN = "token-of-the-job-0123456789";
     private static final Bytes KEY = bytes("key");
 
@@ -82,7 +82,7 @@ class AccessIT {
         grant("certificate reader read orders*");
         cluster = LocalCluster.secured(
                 AUTHORITY,
-                security -> security.withAccess(shared.resolve("access")).with(new Security.Limits(1000, 1000, 3)));
+                security -> security.withAccess(shared.resolve("access")).with(new SecuritySettings.Limits(1000, 1000, 3)));
         members = cluster.members();
         admin = ClientStore.connect(client("boss"));
         orders = create(admin, "orders").afterVersion();
@@ -124,7 +124,7 @@ class AccessIT {
     }
 
     private static ClientSettings client(String name, List<Member> asked) throws IOException {
-        return Changed.with(
+        return RecordCopier.with(
                 ClientSettings.of("concord", asked)
                         .with(AUTHORITY.write(shared.resolve("client-" + name), AUTHORITY.issue(name))),
                 Map.of("operationTimeout", Duration.ofSeconds(20)));
@@ -147,7 +147,7 @@ class AccessIT {
     }
 
     @Test
-    void membersDoWhatTheyLike() {
+    void membersNeedNoRoles() {
         for (MemberStore store : cluster.stores()) {
             assertThat(store.execute(put(orders, "order")).held()).isTrue();
             assertThat(store.get(users, KEY, ReadLevel.LINEARIZABLE)).isNotNull();
@@ -156,7 +156,7 @@ class AccessIT {
     }
 
     @Test
-    void aReaderReadsAndHearsWhatItMayAndNothingElse() throws Exception {
+    void aReaderReadsAndSubscribesOnlyToGrantedCaches() throws Exception {
         try (ClientStore reader = ClientStore.connect(client("reader"))) {
             for (int i = 0; i < 6; i++) { // by each member
                 assertThat(reader.get(orders, KEY, ReadLevel.LINEARIZABLE)).isNotNull();
@@ -195,7 +195,7 @@ class AccessIT {
                 .findFirst()
                 .orElseThrow();
         try (Tls tls = Tls.open(client("writer").tls());
-                Channels channels = new Channels("concord", LinkCompression.OFF, tls, null, Traces.none())) {
+                MemberChannels channels = new MemberChannels("concord", LinkCompression.OFF, tls, null, Traces.none())) {
             Request allowed = new Request.Forward(LogEntry.registration(0));
             Request forbidden = new Request.Forward(new LogEntry(0, ClientId.of(9), 1, 0, List.of(put(users, "x"))));
 
@@ -210,7 +210,7 @@ class AccessIT {
     }
 
     @Test
-    void aWriterDoesNotSeeWhatWasThere() throws Exception {
+    void aWriterDoesNotSeePreviousValues() throws Exception {
         try (ClientStore writer = ClientStore.connect(client("writer"))) {
             assertThat(writer.execute(put(orders, "order")).held()).isTrue();
             Mutation.Put value = new Mutation.Put(bytes("order"), Expiry.BY_RULE);
@@ -224,7 +224,7 @@ class AccessIT {
     }
 
     @Test
-    void whatIsRefusedDoesNotFailWhatIsJoinedWithIt() throws Exception {
+    void aRefusedWriteDoesNotFailOthersInItsBatch() throws Exception {
         try (ClientStore both = ClientStore.connect(client("both"))) {
             List<CompletableFuture<List<Outcome>>> allowed = new ArrayList<>();
             List<CompletableFuture<List<Outcome>>> forbidden = new ArrayList<>();
@@ -244,7 +244,7 @@ class AccessIT {
     }
 
     @Test
-    void whatComesInPartsIsJudgedToo() throws Exception {
+    void chunkedCommandsAreAuthorized() throws Exception {
         ClientSettings usual = client("both");
         // Small chunks: without C2, TLS takes seconds for megabytes.
         SizeLimits limits = new SizeLimits(1 << 10, 1 << 20, 64 << 10);
@@ -275,7 +275,7 @@ class AccessIT {
     }
 
     @Test
-    void aTokenCountsBesideTheCertificate() throws Exception {
+    void aTokenAppliesInAdditionToTheCertificate() throws Exception {
         try (ClientStore job = ClientStore.connect(client("nobody").with(new Secret(TOKEN)))) {
             assertThat(job.get(users, KEY, ReadLevel.LINEARIZABLE)).isNotNull();
             assertThat(job.keys(users, ReadLevel.EVENTUAL)).toIterable().isNotEmpty();
@@ -294,7 +294,7 @@ class AccessIT {
     }
 
     @Test
-    void whatAdministratorsDoAndAreRefusedIsTold() throws Exception {
+    void administrativeActionsAndRefusalsAreAudited() throws Exception {
         try (LogLines audit = new LogLines(AuditLog.NAME);
                 ClientStore owner = ClientStore.connect(client("owner"));
                 ClientStore reader = ClientStore.connect(client("reader"))) {
@@ -338,7 +338,7 @@ class AccessIT {
     }
 
     @Test
-    void whatIsTakenBackCountsForOpenConnections() throws Exception {
+    void revocationAppliesToOpenConnections() throws Exception {
         grant("certificate late read orders");
         for (Member member : members) { // members reload the file independently
             ClientSettings asked = client("late", List.of(member));

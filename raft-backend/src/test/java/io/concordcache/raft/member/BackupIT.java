@@ -51,7 +51,7 @@ class BackupIT {
     }
 
     private static Bytes account(int number) {
-        return Texts.bytes("account" + number);
+        return TextCache.bytes("account" + number);
     }
 
     private static Bytes amount(long amount) {
@@ -75,7 +75,7 @@ class BackupIT {
     }
 
     private static long fill(CacheStore store) {
-        long cache = Texts.create(store);
+        long cache = TextCache.create(store);
         List<Command.Write> writes = new ArrayList<>();
         for (int i = 0; i < ACCOUNTS; i++) {
             writes.add(put(cache, account(i), amount(100), Expiry.ETERNAL));
@@ -104,12 +104,12 @@ class BackupIT {
     }
 
     @Test
-    void aBackupUnderWritesIsOfOneMomentAndFillsANewCluster() throws Exception {
+    void aBackupDuringWritesIsConsistentAndRestoresIntoANewCluster() throws Exception {
         try (LocalCluster cluster = LocalCluster.start(3);
                 ClientStore client = ClientStore.connect(ClientSettings.of("concord", cluster.members()))) {
             long cache = fill(cluster.follower());
-            var unused = client.execute(put(cache, Texts.bytes("short"), Texts.bytes("v"), Expiry.after(3_600_000)));
-            unused = client.execute(put(cache, Texts.bytes("gone"), Texts.bytes("v"), Expiry.after(1)));
+            var unused = client.execute(put(cache, TextCache.bytes("short"), TextCache.bytes("v"), Expiry.after(3_600_000)));
+            unused = client.execute(put(cache, TextCache.bytes("gone"), TextCache.bytes("v"), Expiry.after(1)));
             AtomicBoolean end = new AtomicBoolean();
             Thread transfers = transfers(client, cache, end);
             try {
@@ -123,7 +123,7 @@ class BackupIT {
                         assertThat(restored.entries()).isEqualTo(ACCOUNTS + 1L);
                         long again = Objects.requireNonNull(other.cache("c")).id();
                         assertThat(sum(other, again)).isEqualTo(SUM);
-                        Entry dying = other.get(again, Texts.bytes("short"), ReadLevel.LINEARIZABLE);
+                        Entry dying = other.get(again, TextCache.bytes("short"), ReadLevel.LINEARIZABLE);
                         assertThat(Objects.requireNonNull(dying).expiresAtMillis() - other.nowMillis())
                                 .isBetween(1L, 3_600_000L);
                     }
@@ -140,13 +140,13 @@ class BackupIT {
 
     @Test
     @Tag("slow")
-    void whatWasAcknowledgedBeforeIsInTheBackup() throws Exception {
+    void aBackupHasAllAcknowledgedWrites() throws Exception {
         try (LocalCluster cluster = LocalCluster.start(3)) {
             MemberStore follower = cluster.follower();
             MemberStore leader = cluster.store(cluster.leader());
-            long cache = Texts.create(leader);
+            long cache = TextCache.create(leader);
             for (int i = 0; i < 10; i++) {
-                Texts.put(leader, cache, "k" + i, "v");
+                TextCache.put(leader, cache, "k" + i, "v");
                 Path file = temporary.resolve("backup-" + i);
                 assertThat(Backup.take(follower, file, bytes -> {}).entries()).containsEntry("c", i + 1L);
             }
@@ -173,7 +173,7 @@ class BackupIT {
     }
 
     @Test
-    void cachesOfDatabasesAreLeftOut() throws Exception {
+    void databaseCachesAreExcluded() throws Exception {
         try (MemberStore store = MemberStore.start(MemberSettings.memory());
                 MemberStore other = MemberStore.start(MemberSettings.memory())) {
             long cache = store.execute(new Command.CreateCache(CacheDefinition.named("hibernate:Order")))
@@ -189,7 +189,7 @@ class BackupIT {
     }
 
     @Test
-    void whatIsNoWholeBackupIsRefusedWithoutATrace() throws Exception {
+    void anInvalidBackupIsRefusedWithoutSideEffects() throws Exception {
         try (MemberStore store = MemberStore.start(MemberSettings.memory());
                 MemberStore other = MemberStore.start(MemberSettings.memory())) {
             long unused = fill(store);
@@ -222,7 +222,7 @@ class BackupIT {
     }
 
     @Test
-    void namesInABackupAreNoPaths() throws Exception {
+    void namesInABackupAreNotTreatedAsPaths() throws Exception {
         List<String> names = List.of("../../etc/x", "/etc/y", "a/../b", "C:\\z");
         try (MemberStore store = MemberStore.start(MemberSettings.memory());
                 MemberStore other = MemberStore.start(MemberSettings.memory())) {

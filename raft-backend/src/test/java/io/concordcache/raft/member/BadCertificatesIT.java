@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.concordcache.raft.commit.Threads;
+import io.concordcache.raft.commit.StoreThreads;
 import io.concordcache.raft.log.LogLines;
 import io.concordcache.raft.ratis.link.Link;
 import io.concordcache.raft.ratis.link.LinkCompression;
@@ -15,8 +15,8 @@ import io.concordcache.raft.settings.Durability;
 import io.concordcache.raft.settings.MemberSettings;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.StartException;
-import io.concordcache.raft.tls.Authority;
-import io.concordcache.raft.tls.Security;
+import io.concordcache.raft.tls.TestCa;
+import io.concordcache.raft.tls.SecuritySettings;
 import io.concordcache.raft.tls.Tls;
 import io.concordcache.raft.tls.TlsSettings;
 import io.concordcache.raft.wire.Request;
@@ -49,7 +49,7 @@ import org.junit.jupiter.api.Timeout;
 @Tag("slow")
 class BadCertificatesIT extends BadInputFixture {
     /** Presents certificates that a member would refuse to use, and trusts every peer. */
-    private static SSLContext context(Authority.Issued issued) throws Exception {
+    private static SSLContext context(TestCa.Issued issued) throws Exception {
         KeyStore store = KeyStore.getInstance("PKCS12");
         store.load(null, new char[0]);
         if (issued != null) {
@@ -60,12 +60,12 @@ class BadCertificatesIT extends BadInputFixture {
         KeyManagerFactory keys = KeyManagerFactory.getInstance("PKIX");
         keys.init(store, new char[0]);
         SSLContext context = SSLContext.getInstance("TLS");
-        context.init(keys.getKeyManagers(), new TrustManager[] {new Gullible()}, null);
+        context.init(keys.getKeyManagers(), new TrustManager[] {new TrustAllManager()}, null);
         return context;
     }
 
     @SuppressWarnings("CustomX509TrustManager") // the peer does not matter
-    private static final class Gullible implements X509TrustManager {
+    private static final class TrustAllManager implements X509TrustManager {
         @Override
         public void checkClientTrusted(X509Certificate[] chain, String kind) {}
 
@@ -79,7 +79,7 @@ class BadCertificatesIT extends BadInputFixture {
     }
 
     /** Tries the handshake both as a link and as HTTP/2. */
-    private static void assertHandshakeFails(Authority.Issued issued, String... protocols) throws Exception {
+    private static void assertHandshakeFails(TestCa.Issued issued, String... protocols) throws Exception {
         for (boolean link : new boolean[] {true, false}) {
             try (RawPeer peer = RawPeer.silent(securedMember)) {
                 if (link) {
@@ -105,7 +105,7 @@ class BadCertificatesIT extends BadInputFixture {
     @Test
     @DisplayName("33: an expired certificate")
     void expiredCertificate() throws Exception {
-        Authority.Issued expired = AUTHORITY.expired("boss", Duration.ofHours(1));
+        TestCa.Issued expired = AUTHORITY.expired("boss", Duration.ofHours(1));
         assertHandshakeFails(expired, "TLSv1.3");
         TlsSettings files = AUTHORITY.write(own.resolve("expired"), expired);
         assertThatThrownBy(() -> Tls.open(files).close())
@@ -115,8 +115,8 @@ class BadCertificatesIT extends BadInputFixture {
 
     @Test
     @DisplayName("34: a certificate of another authority")
-    void wrongAuthority() throws Exception {
-        assertHandshakeFails(new Authority("other").issue("boss"), "TLSv1.3");
+    void wrongCa() throws Exception {
+        assertHandshakeFails(new TestCa("other").issue("boss"), "TLSv1.3");
     }
 
     @Test
@@ -145,13 +145,13 @@ class BadCertificatesIT extends BadInputFixture {
     }
 
     private static final ScheduledThreadPoolExecutor TIMER =
-            new ScheduledThreadPoolExecutor(1, Threads.daemon("test-timer"));
+            new ScheduledThreadPoolExecutor(1, StoreThreads.daemon("test-timer"));
 
     /** Starts a separate member, whose files the test may corrupt. */
     private MemberStore spoilt(Member member) throws Exception {
         return MemberStore.start(MemberSettings.member(
                         Durability.DISK, own.resolve("data"), new ClusterSettings(member, List.of(member), false))
-                .with(Security.of(AUTHORITY.write(own.resolve("tls"), AUTHORITY.issue("x", member.host())))));
+                .with(SecuritySettings.of(AUTHORITY.write(own.resolve("tls"), AUTHORITY.issue("x", member.host())))));
     }
 
     private static boolean serves(Member member, TlsSettings as) {
@@ -164,13 +164,13 @@ class BadCertificatesIT extends BadInputFixture {
 
     @Test
     @DisplayName("36: an authority that is replaced while the member runs")
-    void replacedAuthority() throws Exception {
+    void replacedCa() throws Exception {
         Member member = LocalCluster.freeMember("x", "127.0.0.1");
-        Authority next = new Authority("next");
+        TestCa next = new TestCa("next");
         TlsSettings before = issuedTo("before");
         TlsSettings after = next.write(own.resolve("after"), next.issue("after"));
         try (MemberStore store = spoilt(member)) {
-            assertThat(store.parts().replica.problem()).isNull();
+            assertThat(store.components().replica.problem()).isNull();
             assertThat(serves(member, before)).isTrue();
             assertThat(serves(member, after)).isFalse();
             next.write(own.resolve("tls"), next.issue("x", member.host()));
@@ -186,7 +186,7 @@ class BadCertificatesIT extends BadInputFixture {
         TlsSettings client = issuedTo("client");
         try (MemberStore store = spoilt(member);
                 LogLines lines = new LogLines("io.concordcache.raft.tls")) {
-            assertThat(store.parts().replica.problem()).isNull();
+            assertThat(store.components().replica.problem()).isNull();
             Files.writeString(own.resolve("tls").resolve("certificate.pem"), "-----BEGIN nonsense");
             await().atMost(20, TimeUnit.SECONDS)
                     .until(() -> lines.all().stream().anyMatch(line -> line.contains("cannot load the changed files")));

@@ -8,9 +8,9 @@ import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.ClientId;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.LogEntry;
-import io.concordcache.raft.ratis.link.Channels;
+import io.concordcache.raft.ratis.link.MemberChannels;
 import io.concordcache.raft.ratis.link.LinkCompression;
-import io.concordcache.raft.settings.Changed;
+import io.concordcache.raft.settings.RecordCopier;
 import io.concordcache.raft.settings.ClientSettings;
 import io.concordcache.raft.settings.MemberSettings;
 import io.concordcache.raft.store.Member;
@@ -35,7 +35,7 @@ class BadEntriesIT {
     private static final int KIB = 1 << 10;
 
     private static MemberSettings smallEntries(MemberSettings s) {
-        return Changed.with(s, Map.of("limits.keyBytes", 8 * KIB, "limits.logEntryBytes", 64 * KIB));
+        return RecordCopier.with(s, Map.of("limits.keyBytes", 8 * KIB, "limits.logEntryBytes", 64 * KIB));
     }
 
     /** It would make each leader step down, as often as it is resent. */
@@ -44,33 +44,33 @@ class BadEntriesIT {
     void anEntryBeyondTheLimitIsRefused() throws Exception {
         try (LocalCluster cluster = LocalCluster.start(3, BadEntriesIT::smallEntries);
                 ClientStore client = ClientStore.connect(ClientSettings.of("concord", cluster.members()))) {
-            long cache = Texts.create(client);
-            Texts.put(client, cache, "k", "v");
+            long cache = TextCache.create(client);
+            TextCache.put(client, cache, "k", "v");
             String leader = cluster.leader();
             long term = client.admin().status().term();
             long begun = System.nanoTime();
-            assertThatThrownBy(() -> Texts.put(client, cache, "k", "x".repeat(1 << 20)))
+            assertThatThrownBy(() -> TextCache.put(client, cache, "k", "x".repeat(1 << 20)))
                     .isInstanceOf(RequestRejectedException.class)
                     .hasMessageContaining("65536")
                     .hasMessageContaining("limits.log-entry")
                     .satisfies(e -> assertThat(((RequestRejectedException) e).reason())
                             .isEqualTo(RequestRejectedException.Reason.BATCH_TOO_LARGE));
             assertThat(Duration.ofNanos(System.nanoTime() - begun)).isLessThan(Duration.ofSeconds(5));
-            assertThat(Texts.get(client, cache, "k", ReadLevel.LINEARIZABLE)).isEqualTo("v");
-            Texts.put(client, cache, "k", "w".repeat(40 * KIB));
+            assertThat(TextCache.get(client, cache, "k", ReadLevel.LINEARIZABLE)).isEqualTo("v");
+            TextCache.put(client, cache, "k", "w".repeat(40 * KIB));
             assertThat(cluster.leader()).isEqualTo(leader);
             assertThat(client.admin().status().term()).isEqualTo(term);
         }
     }
 
     /** A client that uses the wire protocol directly. */
-    private static final class Speaker implements AutoCloseable {
-        private final Channels channels = new Channels("concord", LinkCompression.OFF, null, null, Traces.none());
+    private static final class RawClient implements AutoCloseable {
+        private final MemberChannels channels = new MemberChannels("concord", LinkCompression.OFF, null, null, Traces.none());
         private final Member leader;
         private final ClientId client;
         private long sequence;
 
-        Speaker(Member leader) throws Exception {
+        RawClient(Member leader) throws Exception {
             this.leader = leader;
             Response.Appended registered = (Response.Appended) say(LogEntry.registration(0));
             client = ClientId.of(registered.applied().outcomes().get(0).get(0).afterVersion());
@@ -107,16 +107,16 @@ class BadEntriesIT {
     /** If applied, it would stop every replica, and again after each restart. */
     @Test
     @DisplayName("Row 5: parts that make no command, or make parts again")
-    void partsThatMakeNoCommandAreRefused() throws Exception {
+    void chunksOfAnInvalidCommandAreRefused() throws Exception {
         try (LocalCluster cluster = LocalCluster.start(3)) {
             MemberStore follower = cluster.follower();
-            long cache = Texts.create(follower);
+            long cache = TextCache.create(follower);
             String leader = cluster.leader();
             Member member = cluster.members().stream()
                     .filter(each -> each.id().equals(leader))
                     .findFirst()
                     .orElseThrow();
-            try (Speaker speaker = new Speaker(member)) {
+            try (RawClient speaker = new RawClient(member)) {
                 byte[] noise = new byte[100];
                 new Random(1).nextBytes(noise);
                 noise[0] = 99;
@@ -131,9 +131,9 @@ class BadEntriesIT {
                 }
                 isRefused(speaker.part(0, 0, 1, nested), "must not be chunked");
             }
-            Texts.put(follower, cache, "k", "v");
+            TextCache.put(follower, cache, "k", "v");
             for (String id : List.of("m1", "m2", "m3")) {
-                assertThat(Texts.get(cluster.store(id), cache, "k", ReadLevel.LINEARIZABLE))
+                assertThat(TextCache.get(cluster.store(id), cache, "k", ReadLevel.LINEARIZABLE))
                         .isEqualTo("v");
             }
             assertThat(cluster.leader()).isEqualTo(leader);

@@ -1,7 +1,7 @@
 package io.concordcache.raft.member;
 
-import static io.concordcache.raft.member.Texts.assertFilled;
-import static io.concordcache.raft.member.Texts.fill;
+import static io.concordcache.raft.member.TextCache.assertFilled;
+import static io.concordcache.raft.member.TextCache.fill;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -48,10 +48,10 @@ class BadFilesIT extends FilesFixture {
     /** Creates a single node with closed log segments and no snapshot. */
     private Path closedSegment() {
         try (MemberStore store = MemberStore.start(alone(1_000_000))) {
-            long cache = Texts.create(store);
+            long cache = TextCache.create(store);
             String large = "x".repeat(500_000);
             for (int i = 0; i < 20; i++) {
-                Texts.put(store, cache, "k", large + i);
+                TextCache.put(store, cache, "k", large + i);
             }
         }
         List<Path> closed = files(directory(), "log_").stream()
@@ -63,7 +63,7 @@ class BadFilesIT extends FilesFixture {
 
     @Test
     @DisplayName("Row 28: a byte flipped in the middle or the header of a closed log file")
-    void aDamagedClosedLogFileIsRefused() throws IOException {
+    void aCorruptClosedSegmentIsRefused() throws IOException {
         Path file = closedSegment();
         byte[] good = Files.readAllBytes(file);
         for (int at : new int[] {0, 7, good.length / 2, good.length - 1}) {
@@ -84,7 +84,7 @@ class BadFilesIT extends FilesFixture {
 
     @Test
     @DisplayName("Row 28: a header of an open log file that only seems unfinished")
-    void aDamagedHeaderIsRefused() throws IOException {
+    void aCorruptHeaderIsRefused() throws IOException {
         stopped(alone(1_000_000));
         Path file = only(directory(), "log_");
         byte[] bytes = Files.readAllBytes(file);
@@ -95,7 +95,7 @@ class BadFilesIT extends FilesFixture {
 
     @Test
     @DisplayName("Row 28: the length of an entry near the end of the log, so that it seems to go beyond the file")
-    void aDamagedLengthIsRefused() throws IOException {
+    void aCorruptLengthIsRefused() throws IOException {
         stopped(alone(1_000_000));
         Path file = only(directory(), "log_");
         byte[] good = Files.readAllBytes(file);
@@ -132,7 +132,7 @@ class BadFilesIT extends FilesFixture {
 
     @Test
     @DisplayName("Row 30: raft-meta lost or damaged, alone")
-    void aLostVoteIsRefusedAlone() throws IOException {
+    void aLostVoteIsRefusedOnASingleNode() throws IOException {
         stopped(alone(50));
         Path meta = only(directory(), "current").resolve("raft-meta");
         byte[] good = Files.readAllBytes(meta);
@@ -194,14 +194,14 @@ class BadFilesIT extends FilesFixture {
             }
             // The others never needed it for a quorum.
             long cache = Objects.requireNonNull(cluster.store("m1").cache("c")).id();
-            Texts.put(cluster.store("m1"), cache, "k" + ENTRIES, "v" + ENTRIES);
+            TextCache.put(cluster.store("m1"), cache, "k" + ENTRIES, "v" + ENTRIES);
             assertFilled(cluster.startMember(member), ENTRIES + 1);
         }
     }
 
     @Test
     @DisplayName("a member that ended while it was sent its first snapshot")
-    void aMemberThatWasNeverWholeBeginsAnew() throws Exception {
+    void aMemberThatNeverCompletedItsStartRestartsEmpty() throws Exception {
         try (LocalCluster cluster = LocalCluster.start(3)) {
             fill(cluster.store("m1"), 1);
             Member fourth = LocalCluster.freeMembers("m4").get(0);
@@ -222,7 +222,7 @@ class BadFilesIT extends FilesFixture {
     /** As after a disk failure while Ratis writes the file. */
     @Test
     @DisplayName("Row 30: the list of members damaged, its copy not")
-    void aDamagedListOfMembersIsTakenFromItsCopy() throws Exception {
+    void aCorruptMembersFileIsRestoredFromItsCopy() throws Exception {
         try (LocalCluster cluster = LocalCluster.start(3, settings -> snapshotsEach(settings, 50))) {
             Path directory = stoppedThird(cluster);
             Path file = only(directory, "current").resolve("raft-meta.conf");

@@ -1,6 +1,6 @@
 package io.concordcache.raft.member;
 
-import static io.concordcache.raft.member.Texts.bytes;
+import static io.concordcache.raft.member.TextCache.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordcache.raft.client.ClientStore;
@@ -19,8 +19,8 @@ import io.concordcache.raft.settings.Durability;
 import io.concordcache.raft.settings.MemberSettings;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.ReadLevel;
-import io.concordcache.raft.tls.Authority;
-import io.concordcache.raft.tls.Security;
+import io.concordcache.raft.tls.TestCa;
+import io.concordcache.raft.tls.SecuritySettings;
 import io.concordcache.raft.tls.TlsSettings;
 import io.concordcache.raft.wire.Request;
 import io.concordcache.raft.wire.Response;
@@ -37,7 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** One member without TLS and one with TLS and roles; after each test both must still serve their data. */
 abstract class BadInputFixture {
-    static final Authority AUTHORITY = new Authority("authority");
+    static final TestCa AUTHORITY = new TestCa("authority");
     static final Bytes KEY = bytes("key");
 
     @TempDir
@@ -61,12 +61,12 @@ abstract class BadInputFixture {
     static void start() throws Exception {
         STORED.clear(); // of another class
         plainMember = LocalCluster.freeMember("p1", "127.0.0.1");
-        plain = MemberStore.start(settings(plainMember).with(Security.LOOPBACK));
+        plain = MemberStore.start(settings(plainMember).with(SecuritySettings.LOOPBACK));
         securedMember = LocalCluster.freeMember("m1", "127.0.0.1");
         Path access = shared.resolve("access");
         Files.write(access, List.of("certificate boss read,write,admin *", "certificate app read,write orders"));
         secured = MemberStore.start(settings(securedMember)
-                .with(Security.of(AUTHORITY.write(shared.resolve("m1"), AUTHORITY.issue("m1", "127.0.0.1")))
+                .with(SecuritySettings.of(AUTHORITY.write(shared.resolve("m1"), AUTHORITY.issue("m1", "127.0.0.1")))
                         .withAccess(access)));
         plainClient = ClientStore.connect(ClientSettings.of("concord", List.of(plainMember)));
         securedClient = ClientStore.connect(
@@ -100,7 +100,7 @@ abstract class BadInputFixture {
 
     /** Checks both an existing connection and a new one. */
     @AfterEach
-    void bothServeWhatTheyHad() throws Exception {
+    void bothStillServeTheirData() throws Exception {
         List<ClientStore> clients = List.of(plainClient, securedClient);
         for (int i = 0; i < clients.size(); i++) {
             List<CacheInfo> caches = clients.get(i).caches();

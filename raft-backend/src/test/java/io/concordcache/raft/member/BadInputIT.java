@@ -1,6 +1,6 @@
 package io.concordcache.raft.member;
 
-import static io.concordcache.raft.member.Texts.bytes;
+import static io.concordcache.raft.member.TextCache.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -20,7 +20,7 @@ import io.concordcache.raft.settings.ClusterSettings;
 import io.concordcache.raft.settings.Durability;
 import io.concordcache.raft.settings.MemberSettings;
 import io.concordcache.raft.store.Member;
-import io.concordcache.raft.tls.Security;
+import io.concordcache.raft.tls.SecuritySettings;
 import io.concordcache.raft.tls.TlsSettings;
 import io.concordcache.raft.wire.Request;
 import io.concordcache.raft.wire.RequestCodec;
@@ -146,7 +146,7 @@ class BadInputIT extends BadInputFixture {
                 liars.add(liar);
                 liar.head(60 << 20, Link.Kind.CALL.ordinal()).write(new byte[1000]);
             }
-            bothServeWhatTheyHad();
+            bothStillServeTheirData();
         } finally {
             for (RawPeer liar : liars) {
                 liar.close();
@@ -203,7 +203,7 @@ class BadInputIT extends BadInputFixture {
             assertThat(refused.reason()).isEqualTo("NO_CLUSTER");
             assertThat(refused.message()).contains("of cluster 'concord', not of 'other'");
             RawPeer.Frame answer = peer.frame(
-                            Link.Kind.APPEND_ENTRIES, Forged.append("other", "p2", plainMember, 1_000_000))
+                            Link.Kind.APPEND_ENTRIES, ForgedRequests.append("other", "p2", plainMember, 1_000_000))
                     .read();
             assertThat(answer.kind()).isEqualTo(Link.Kind.FAILURE);
         }
@@ -215,7 +215,7 @@ class BadInputIT extends BadInputFixture {
         for (String id : List.of("m1", "m2")) {
             try (RawPeer peer = RawPeer.greeted(securedMember, issuedTo("m2", "127.0.0.2"))) {
                 RawPeer.Frame answer = peer.frame(
-                                Link.Kind.APPEND_ENTRIES, Forged.append("concord", id, securedMember, 1_000_000))
+                                Link.Kind.APPEND_ENTRIES, ForgedRequests.append("concord", id, securedMember, 1_000_000))
                         .read();
                 assertThat(answer.kind()).isEqualTo(Link.Kind.FAILURE);
                 assertThat(answer.text()).contains("FORBIDDEN", "is not for the member " + id);
@@ -225,12 +225,12 @@ class BadInputIT extends BadInputFixture {
 
     @Test
     @DisplayName("9: votes, appends and leases from the certificate of a client")
-    void memberWorkByAClient() throws Exception {
+    void memberRequestsFromAClient() throws Exception {
         TlsSettings app = issuedTo("app");
-        assertThat(Forged.vote(app, "m1", securedMember, 1_000_000).toString()).contains("FORBIDDEN");
+        assertThat(ForgedRequests.vote(app, "m1", securedMember, 1_000_000).toString()).contains("FORBIDDEN");
         try (RawPeer peer = RawPeer.greeted(securedMember, app)) {
             RawPeer.Frame answer = peer.frame(
-                            Link.Kind.APPEND_ENTRIES, Forged.append("concord", "m1", securedMember, 1_000_000))
+                            Link.Kind.APPEND_ENTRIES, ForgedRequests.append("concord", "m1", securedMember, 1_000_000))
                     .read();
             assertThat(answer.text()).contains("FORBIDDEN", "is not for the member m1");
             Response.Failed position = peer.call(new Request.Position("m1")).refusal();
@@ -295,11 +295,11 @@ class BadInputIT extends BadInputFixture {
         Member member = LocalCluster.freeMember("x", "127.0.0.1");
         MemberSettings few = MemberSettings.member(
                         Durability.DISK, own.resolve("data"), new ClusterSettings(member, List.of(member), false))
-                .with(Security.LOOPBACK.with(new Security.Limits(100, 50, 10)));
+                .with(SecuritySettings.LOOPBACK.with(new SecuritySettings.Limits(100, 50, 10)));
         List<RawPeer> peers = new ArrayList<>();
         try (MemberStore store = MemberStore.start(few);
                 LogLines lines = new LogLines("io.concordcache")) {
-            assertThat(store.parts().replica.problem()).isNull();
+            assertThat(store.components().replica.problem()).isNull();
             RawPeer idle = RawPeer.greeted(member);
             peers.add(idle);
             assertThat(idle.call(new Request.Caches()).read().response()).isInstanceOf(Response.CacheList.class);
@@ -362,7 +362,7 @@ class BadInputIT extends BadInputFixture {
 
     @Test
     @DisplayName("a large command whose chunks form no valid command")
-    void partsOfNothing() throws Exception {
+    void chunksOfAnInvalidCommand() throws Exception {
         try (RawPeer peer = RawPeer.greeted(plainMember)) {
             ClientId client = registered(peer);
             Response.Failed refused = peer.call(append(1, client, new Command.Part(0, 0, 1, bytes("garbage"))))

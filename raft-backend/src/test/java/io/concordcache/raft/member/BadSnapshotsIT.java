@@ -1,7 +1,7 @@
 package io.concordcache.raft.member;
 
-import static io.concordcache.raft.member.Texts.assertFilled;
-import static io.concordcache.raft.member.Texts.fill;
+import static io.concordcache.raft.member.TextCache.assertFilled;
+import static io.concordcache.raft.member.TextCache.fill;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -90,7 +90,7 @@ class BadSnapshotsIT extends FilesFixture {
     @ParameterizedTest
     @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "OF_A_NEWER_FORMAT")
     @DisplayName("Rows 23 to 26: a member alone does not start from a damaged or foreign snapshot")
-    void aDamagedSnapshotIsRefusedAlone(Damage damage) throws IOException {
+    void aCorruptSnapshotIsRefusedOnASingleNode(Damage damage) throws IOException {
         stopped(alone(50));
         damage.apply(directory());
         refuses(alone(50), "corrupt snapshot", "snapshot.", "backup");
@@ -99,7 +99,7 @@ class BadSnapshotsIT extends FilesFixture {
     @ParameterizedTest
     @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "OF_A_NEWER_FORMAT")
     @DisplayName("Rows 23 to 26: one of three members takes the snapshot of another in place of its damaged one")
-    void aDamagedSnapshotIsFetchedFromOthers(Damage damage) throws Exception {
+    void aCorruptSnapshotIsFetchedFromPeers(Damage damage) throws Exception {
         try (LocalCluster cluster = LocalCluster.start(3, settings -> snapshotsEach(settings, 50))) {
             fill(cluster.follower(), ENTRIES);
             String leader = cluster.leader();
@@ -113,7 +113,7 @@ class BadSnapshotsIT extends FilesFixture {
             damage.apply(cluster.directory(victim));
             MemberStore other = cluster.store(cluster.leader());
             long cache = Objects.requireNonNull(other.cache("c")).id();
-            Texts.put(other, cache, "k" + ENTRIES, "v" + ENTRIES);
+            TextCache.put(other, cache, "k" + ENTRIES, "v" + ENTRIES);
             Member member = cluster.members().stream()
                     .filter(each -> each.id().equals(victim))
                     .findFirst()
@@ -151,7 +151,7 @@ class BadSnapshotsIT extends FilesFixture {
     }
 
     @Test
-    void aTransferDeletesWhatABrokenOneHasLeft() throws Exception {
+    void aTransferDeletesLeftoversOfAFailedOne() throws Exception {
         try (LocalCluster cluster = LocalCluster.start(1, settings -> snapshotsEach(settings, 50))) {
             fill(cluster.store("m1"), ENTRIES);
             cluster.store("m1").admin().snapshot(null);
@@ -192,7 +192,7 @@ class BadSnapshotsIT extends FilesFixture {
      */
     @Test
     @DisplayName("the checksum beside the newest snapshot half written, or lost")
-    void aDamagedChecksumOfASnapshotIsNoHindrance() throws IOException {
+    void aCorruptSnapshotChecksumFileIsTolerated() throws IOException {
         stopped(alone(50));
         Path sm = only(directory(), "sm");
         for (int length : new int[] {20, 0, -1}) {
@@ -217,7 +217,7 @@ class BadSnapshotsIT extends FilesFixture {
     /** Ratis finds no snapshot then, and the log begins after it. */
     @Test
     @DisplayName("the checksum beside a snapshot half written, and the log before it dropped")
-    void aDamagedChecksumOfASnapshotThatIsNeededIsMadeAnew() throws Exception {
+    void aCorruptChecksumFileOfARequiredSnapshotIsRecreated() throws Exception {
         String large = "x".repeat(500_000);
         try (LocalCluster cluster = LocalCluster.start(3, settings -> snapshotsEach(settings, 10))) {
             MemberStore leader = cluster.store(cluster.leader());
@@ -225,7 +225,7 @@ class BadSnapshotsIT extends FilesFixture {
             long cache = Objects.requireNonNull(leader.cache("c")).id();
             Path current = only(cluster.directory("m3"), "current");
             await().atMost(PATIENCE).until(() -> {
-                Texts.put(leader, cache, "large", large);
+                TextCache.put(leader, cache, "large", large);
                 return LogFiles.first(current, -1) > 0;
             });
             cluster.stop("m3");
@@ -233,7 +233,7 @@ class BadSnapshotsIT extends FilesFixture {
                     .file();
             Files.write(newest.resolveSibling(newest.getFileName() + ".md5"), new byte[0]);
             MemberStore again = cluster.startMember(cluster.members().get(2));
-            assertThat(Texts.get(again, cache, "k0", ReadLevel.LINEARIZABLE)).isEqualTo("v0");
+            assertThat(TextCache.get(again, cache, "k0", ReadLevel.LINEARIZABLE)).isEqualTo("v0");
         }
     }
 }

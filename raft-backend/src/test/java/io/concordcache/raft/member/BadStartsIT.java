@@ -1,15 +1,15 @@
 package io.concordcache.raft.member;
 
-import static io.concordcache.raft.member.Texts.assertFilled;
-import static io.concordcache.raft.member.Texts.fill;
+import static io.concordcache.raft.member.TextCache.assertFilled;
+import static io.concordcache.raft.member.TextCache.fill;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.concordcache.raft.cluster.Commands;
 import io.concordcache.raft.cluster.Disks;
-import io.concordcache.raft.ratis.link.Channels;
+import io.concordcache.raft.ratis.link.MemberChannels;
 import io.concordcache.raft.ratis.link.LinkCompression;
-import io.concordcache.raft.settings.Changed;
+import io.concordcache.raft.settings.RecordCopier;
 import io.concordcache.raft.settings.ClusterSettings;
 import io.concordcache.raft.settings.Durability;
 import io.concordcache.raft.settings.MemberSettings;
@@ -123,15 +123,15 @@ class BadStartsIT extends FilesFixture {
 
     /** The first member to see the difference exits, and no longer responds. */
     @Test
-    void aListThatDiffersFromOneOfAMemberThatHasEndedIsRefused() throws Exception {
+    void aListThatDiffersFromThatOfAnExitedMemberIsRefused() throws Exception {
         List<Member> members = LocalCluster.freeMembers("m1", "m2", "m3");
         Member ended = members.get(0);
         Member self = members.get(1);
         CompletableFuture<MemberStore> start = CompletableFuture.supplyAsync(() -> MemberStore.start(
                 MemberSettings.member(Durability.DISK, directory(), new ClusterSettings(self, members, false))));
-        try (Channels channels = new Channels("concord", LinkCompression.OFF, null, null, Traces.none())) {
-            Request asked = new Request.Probe(new Request.Starting(ended, 1, List.of(ended, self)));
-            assertThat(channels.callPatiently(self, asked, PATIENCE).get()).isInstanceOf(Response.Here.class);
+        try (MemberChannels channels = new MemberChannels("concord", LinkCompression.OFF, null, null, Traces.none())) {
+            Request asked = new Request.Probe(new Request.PeerIdentity(ended, 1, List.of(ended, self)));
+            assertThat(channels.callWhenConnected(self, asked, PATIENCE).get()).isInstanceOf(Response.ProbeResult.class);
         }
         assertThat(start)
                 .failsWithin(PATIENCE)
@@ -144,7 +144,7 @@ class BadStartsIT extends FilesFixture {
 
     @Test
     @DisplayName("Row 45: the directory of another member, of a store alone, of a member of a cluster")
-    void theDirectoryOfAnotherIsRefused() throws Exception {
+    void anotherMembersDirectoryIsRefused() throws Exception {
         Member self = LocalCluster.freeMembers("m1").get(0);
         Member other = new Member("m2", self.host(), self.port());
         MemberSettings settings =
@@ -174,7 +174,7 @@ class BadStartsIT extends FilesFixture {
             Member self = LocalCluster.freeMembers("m4").get(0);
             List<Member> list =
                     List.of(self, cluster.members().get(0), cluster.members().get(1));
-            MemberSettings other = Changed.with(
+            MemberSettings other = RecordCopier.with(
                     MemberSettings.member(Durability.DISK, directory(), new ClusterSettings(self, list, false)),
                     Map.of("clusterName", "another"));
             assertThatThrownBy(() -> MemberStore.start(other))
@@ -186,7 +186,7 @@ class BadStartsIT extends FilesFixture {
 
     /** It would have no member to request admission from, and would wait in vain. */
     @Test
-    void aNewcomerThatKnowsNobodyIsRefused() throws Exception {
+    void aJoiningMemberWithoutSeedsIsRefused() throws Exception {
         Member member = LocalCluster.freeMembers("m4").get(0);
         MemberSettings settings =
                 MemberSettings.member(Durability.DISK, directory(), new ClusterSettings(member, List.of(member), true));

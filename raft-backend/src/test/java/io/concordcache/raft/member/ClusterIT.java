@@ -1,9 +1,9 @@
 package io.concordcache.raft.member;
 
-import static io.concordcache.raft.member.Texts.bytes;
-import static io.concordcache.raft.member.Texts.create;
-import static io.concordcache.raft.member.Texts.get;
-import static io.concordcache.raft.member.Texts.put;
+import static io.concordcache.raft.member.TextCache.bytes;
+import static io.concordcache.raft.member.TextCache.create;
+import static io.concordcache.raft.member.TextCache.get;
+import static io.concordcache.raft.member.TextCache.put;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -13,7 +13,7 @@ import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.Change;
 import io.concordcache.raft.core.Stamp;
 import io.concordcache.raft.ratis.statemachine.RatisStateMachine;
-import io.concordcache.raft.settings.Changed;
+import io.concordcache.raft.settings.RecordCopier;
 import io.concordcache.raft.settings.ClientSettings;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.ChangeListener;
@@ -40,7 +40,7 @@ import org.junit.jupiter.api.Timeout;
 class ClusterIT {
     /** As a server stops itself when it votes with a configuration that does not include it yet. */
     @Test
-    void aMemberWhoseRaftServerEndsWhileItStartsIsStartedAgain() throws Exception {
+    void aRaftServerThatStopsDuringStartupIsRestarted() throws Exception {
         try (LocalCluster cluster = LocalCluster.start(3)) {
             long cache = create(cluster.follower());
             cluster.stop("m3");
@@ -63,13 +63,13 @@ class ClusterIT {
 
     private static void awaitServing(MemberStore store) {
         await().atMost(60, TimeUnit.SECONDS)
-                .until(() -> store.parts().replica.memberOrNull() != null
-                        && store.parts().replica.problem() == null);
+                .until(() -> store.components().replica.memberOrNull() != null
+                        && store.components().replica.problem() == null);
     }
 
     /** Its threads may stop long after the member has restarted. */
     @Test
-    void aRaftServerThatEndedIsNotHeardAnyMore() throws Exception {
+    void eventsOfAStoppedRaftServerAreIgnored() throws Exception {
         try (LocalCluster cluster = LocalCluster.start(3)) {
             MemberStore follower = cluster.follower();
             RatisStateMachine ended = follower.stateMachine();
@@ -77,26 +77,26 @@ class ClusterIT {
             next(follower, ended);
             awaitServing(follower);
             ended.notifyLogFailed(new IOException("late"), null);
-            assertThat(follower.parts().replica.problem()).isNull();
+            assertThat(follower.components().replica.problem()).isNull();
         }
     }
 
     /** Otherwise it would rely on outdated match indexes of its followers. */
     @Test
-    void aLeaderThatStartsAgainForgetsItsFollowers() throws Exception {
+    void aRestartedLeaderForgetsItsFollowers() throws Exception {
         try (LocalCluster cluster = LocalCluster.start(3)) {
             MemberStore leader = cluster.store(cluster.leader());
             RatisStateMachine first = leader.stateMachine();
-            assertThat(leader.stateMachine().followers().areLed()).isTrue();
+            assertThat(leader.stateMachine().followers().isLeader()).isTrue();
             first.notifyLogFailed(new IOException("disk"), null);
             next(leader, first);
-            assertThat(leader.stateMachine().followers().areLed()).isFalse();
+            assertThat(leader.stateMachine().followers().isLeader()).isFalse();
             awaitServing(leader);
         }
     }
 
     @Test
-    void aLogThatFailsWhileTheMemberStartsAgainIsNotForgotten() throws Exception {
+    void aLogFailureDuringARestartIsNotLost() throws Exception {
         try (LocalCluster cluster = LocalCluster.start(3)) {
             MemberStore follower = cluster.follower();
             RatisStateMachine first = follower.stateMachine();
@@ -111,7 +111,7 @@ class ClusterIT {
     }
 
     @Test
-    void aMemberWithoutMemoryForAnEntryStartsAgain() throws Exception {
+    void aMemberRestartsAfterRunningOutOfMemoryForAnEntry() throws Exception {
         try (LocalCluster cluster = LocalCluster.start(3)) {
             MemberStore follower = cluster.follower();
             long cache = create(follower);
@@ -138,7 +138,7 @@ class ClusterIT {
 
     @Test
     @Tag("slow")
-    void aMemberThatIsClosedWhileItStartsAgainStaysClosed() throws Exception {
+    void aMemberClosedDuringARestartStaysClosed() throws Exception {
         try (LocalCluster cluster = LocalCluster.start(3)) {
             MemberStore follower = cluster.follower();
             long cache = create(follower);
@@ -158,7 +158,7 @@ class ClusterIT {
     /** Its replica is stale until another member reports the commit index. */
     @Test
     @Tag("slow")
-    void neitherASessionNorAListenerGoesBackWhenTheMemberStartsAgain() throws Exception {
+    void sessionsAndListenersStayMonotonicAcrossARestart() throws Exception {
         try (LocalCluster cluster = LocalCluster.start(3)) {
             String id = cluster.leader().equals("m1") ? "m2" : "m1";
             MemberStore follower = cluster.store(id);
@@ -193,7 +193,7 @@ class ClusterIT {
 
     @Test
     @Tag("slow")
-    void aClientThatComesToAMemberThatIsBehindHearsNothingAgain() throws Exception {
+    void aClientOfALaggingMemberReceivesNoDuplicateEvents() throws Exception {
         try (LocalCluster cluster = LocalCluster.start(3)) {
             Member behind = cluster.members().get(0);
             long cache = create(cluster.follower());
@@ -237,17 +237,17 @@ class ClusterIT {
      * A follower that knows of a new leader but has no entry from it yet must check possible expiries through the log.
      */
     @Test
-    void theTimeWithoutALeaderCountsBeforeTheNewOneSaysSo() throws Exception {
+    void leaderlessTimeAppliesToExpiryBeforeTheNewLeaderWrites() throws Exception {
         try (LocalCluster cluster =
-                LocalCluster.start(3, settings -> Changed.with(settings, Map.of("readLease", Duration.ZERO)))) {
+                LocalCluster.start(3, settings -> RecordCopier.with(settings, Map.of("readLease", Duration.ZERO)))) {
             MemberStore follower = cluster.follower();
             create(follower);
             long last = Stamp.millis(follower.lastStamp());
             await().atMost(60, TimeUnit.SECONDS).until(() -> follower.nowMillis() >= last + 500);
             follower.stateMachine().notifyLeaderChanged(follower.current().memberId(), RaftPeerId.valueOf("m1"));
             assertThat(follower.nowMillis()).isLessThan(last + 500);
-            assertThat(follower.parts().consistency.mayBeLate(last + 400)).isTrue();
-            follower.parts().consistency.passTime();
+            assertThat(follower.components().consistency.mayBeExpired(last + 400)).isTrue();
+            follower.components().consistency.advanceTime();
             assertThat(follower.nowMillis()).isGreaterThanOrEqualTo(last + 500);
         }
     }
@@ -275,9 +275,9 @@ class ClusterIT {
     /** A starting member reports an empty log; it must not be sent the same snapshot forever. */
     @Test
     @Tag("slow")
-    void aMemberThatHasMoreThanTheSnapshotIsSentWhatFollowsIt() throws Exception {
+    void aMemberAheadOfTheSnapshotIsSentTheFollowingEntries() throws Exception {
         try (LocalCluster cluster =
-                LocalCluster.start(3, settings -> Changed.with(settings, Map.of("snapshots.entries", 10L)))) {
+                LocalCluster.start(3, settings -> RecordCopier.with(settings, Map.of("snapshots.entries", 10L)))) {
             MemberStore leader = cluster.store(cluster.leader());
             long cache = create(leader);
             String large = "x".repeat(500_000);

@@ -1,12 +1,12 @@
 package io.concordcache.raft.member;
 
-import static io.concordcache.raft.member.Texts.assertFilled;
-import static io.concordcache.raft.member.Texts.fill;
+import static io.concordcache.raft.member.TextCache.assertFilled;
+import static io.concordcache.raft.member.TextCache.fill;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.concordcache.raft.cluster.Disks;
-import io.concordcache.raft.ratis.link.Channels;
+import io.concordcache.raft.ratis.link.MemberChannels;
 import io.concordcache.raft.ratis.link.LinkCompression;
 import io.concordcache.raft.settings.ClusterSettings;
 import io.concordcache.raft.store.Health;
@@ -115,15 +115,15 @@ class ClusterIdIT {
             assertThat(ids(cluster)).containsOnly(id);
 
             Member m1 = cluster.members().get(0);
-            try (Channels other = new Channels("concord", LinkCompression.OFF, null, null, Traces.none())) {
-                other.identify(() -> new ClusterId(2, 0));
+            try (MemberChannels other = new MemberChannels("concord", LinkCompression.OFF, null, null, Traces.none())) {
+                other.setClusterId(() -> new ClusterId(2, 0));
                 assertThat(other.call(m1, new Request.Fence(), PATIENCE).join())
                         .isInstanceOfSatisfying(
                                 Response.Failed.class,
                                 failed -> assertThat(failed.message()).contains(id));
                 CompletableFuture<Response> streamed = new CompletableFuture<>();
                 other.stream(m1, new Request.Backup(), streamed::complete, failure -> {})
-                        .more(1);
+                        .request(1);
                 assertThat(streamed).succeedsWithin(PATIENCE).isInstanceOf(Response.Failed.class);
             }
         }

@@ -8,8 +8,8 @@ import io.concordcache.raft.ratis.link.RawPeer;
 import io.concordcache.raft.settings.ClusterSettings;
 import io.concordcache.raft.settings.MemberSettings;
 import io.concordcache.raft.store.Member;
-import io.concordcache.raft.tls.Authority;
-import io.concordcache.raft.tls.Security;
+import io.concordcache.raft.tls.TestCa;
+import io.concordcache.raft.tls.SecuritySettings;
 import io.concordcache.raft.tls.TlsSettings;
 import io.concordcache.raft.wire.ClusterId;
 import io.concordcache.raft.wire.Envelope;
@@ -31,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Under TLS, members learn of others that neither their seed list nor their log names. */
 @Timeout(60)
 class DiscoveryIT {
-    private static final Authority AUTHORITY = new Authority("authority");
+    private static final TestCa AUTHORITY = new TestCa("authority");
     private static final String HOST = "127.0.0.1";
 
     @TempDir
@@ -48,10 +48,10 @@ class DiscoveryIT {
     /** Probes a member with this subject's certificate, as a member of its cluster that listens on this socket. */
     private void introduce(Member to, ClusterId cluster, String subject, ServerSocket at) throws IOException {
         Member caller = new Member(subject, HOST, at.getLocalPort());
-        Request probe = new Request.Probe(new Request.Starting(caller, 1, List.of(to, caller)));
+        Request probe = new Request.Probe(new Request.PeerIdentity(caller, 1, List.of(to, caller)));
         try (RawPeer peer = RawPeer.greeted(to, issuedTo(subject))) {
             peer.frame(Link.Kind.CALL, RawPeer.bytes(RequestCodec.encode("concord", new Envelope(cluster, ""), probe)));
-            assertThat(peer.read().response()).isInstanceOf(Response.Here.class);
+            assertThat(peer.read().response()).isInstanceOf(Response.ProbeResult.class);
         }
     }
 
@@ -63,11 +63,11 @@ class DiscoveryIT {
                 directory.resolve("access"), List.of("certificate app read,write *", "certificate operator admin *"));
         MemberSettings settings = MemberSettings.memory()
                 .with(new ClusterSettings(self, List.of(self), false))
-                .with(Security.of(issuedTo("m1", HOST)).withAccess(access));
+                .with(SecuritySettings.of(issuedTo("m1", HOST)).withAccess(access));
         try (ServerSocket app = new ServerSocket(0, 10, InetAddress.getByName(HOST));
                 ServerSocket operator = new ServerSocket(0, 10, InetAddress.getByName(HOST));
                 MemberStore store = MemberStore.start(settings)) {
-            ClusterId cluster = store.parts().monitor.guard().clusterId();
+            ClusterId cluster = store.components().monitor.guard().clusterId();
             introduce(self, cluster, "app", app);
             introduce(self, cluster, "operator", operator);
 
@@ -85,17 +85,17 @@ class DiscoveryIT {
     void aSeedRejoinsAClusterThatItsListDoesNotName() throws Exception {
         List<Member> both = LocalCluster.freeMembers("seed", "other");
         Member seed = both.get(0);
-        Security ofSeed = Security.of(issuedTo("seed", HOST));
-        Security ofOther = Security.of(issuedTo("other", HOST));
+        SecuritySettings ofSeed = SecuritySettings.of(issuedTo("seed", HOST));
+        SecuritySettings ofOther = SecuritySettings.of(issuedTo("other", HOST));
         MemberStore first =
                 MemberStore.start(dynamic(seed, List.of(seed), false).with(ofSeed));
         try (MemberStore other =
                 MemberStore.start(dynamic(both.get(1), both, true).with(ofOther))) {
-            Texts.fill(other, 3);
+            TextCache.fill(other, 3);
             first.close();
             try (MemberStore again =
                     MemberStore.start(dynamic(seed, List.of(seed), true).with(ofSeed))) {
-                Texts.assertFilled(again, 3);
+                TextCache.assertFilled(again, 3);
             }
         } finally {
             first.close();

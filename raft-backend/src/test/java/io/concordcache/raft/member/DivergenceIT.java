@@ -1,7 +1,7 @@
 package io.concordcache.raft.member;
 
-import static io.concordcache.raft.member.Texts.assertFilled;
-import static io.concordcache.raft.member.Texts.fill;
+import static io.concordcache.raft.member.TextCache.assertFilled;
+import static io.concordcache.raft.member.TextCache.fill;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -91,18 +91,18 @@ class DivergenceIT extends FilesFixture {
     }
 
     private static void put(MemberStore store, String key, String value) {
-        Texts.put(store, cache(store), key, value);
+        TextCache.put(store, cache(store), key, value);
     }
 
     private static void assertResynchronizes(LocalCluster cluster) {
         MemberStore survivor = cluster.store("m3");
-        assertThat(Texts.get(cluster.store("m1"), cache(cluster.store("m1")), "lost", ReadLevel.LINEARIZABLE))
+        assertThat(TextCache.get(cluster.store("m1"), cache(cluster.store("m1")), "lost", ReadLevel.LINEARIZABLE))
                 .as("the quorum has lost the entries")
                 .isEqualTo("none");
         await().atMost(PATIENCE)
                 .ignoreExceptionsInstanceOf(StoreException.class)
                 .untilAsserted(() -> {
-                    assertThat(Texts.get(survivor, cache(survivor), "lost", ReadLevel.LINEARIZABLE))
+                    assertThat(TextCache.get(survivor, cache(survivor), "lost", ReadLevel.LINEARIZABLE))
                             .isEqualTo("none");
                     assertFilled(survivor, KEPT);
                 });

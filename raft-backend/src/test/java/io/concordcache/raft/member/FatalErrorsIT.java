@@ -62,7 +62,7 @@ class FatalErrorsIT {
         try (MemberStore store = MemberStore.start(MemberSettings.memory())) {
             assertThat(Health.of(store).healthy()).isTrue();
 
-            store.parts().scheduler.execute(FatalErrorsIT::runOutOfMemory);
+            store.components().scheduler.execute(FatalErrorsIT::runOutOfMemory);
 
             awaitUnhealthy(store, "concord-timer");
             assertThat(store.admin().status().members().get(0).problem()).contains("concord-timer");
@@ -80,7 +80,7 @@ class FatalErrorsIT {
                 ClientStore client = ClientStore.connect(ClientSettings.of("concord", cluster.members()))) {
             String broken = cluster.leader();
 
-            cluster.store(broken).parts().snapshotWriter.execute(FatalErrorsIT::runOutOfMemory);
+            cluster.store(broken).components().snapshotWriter.execute(FatalErrorsIT::runOutOfMemory);
 
             awaitUnhealthy(cluster.store(broken), "concord-snapshot");
             patiently().untilAsserted(() -> {
@@ -96,7 +96,7 @@ class FatalErrorsIT {
 
     @Test
     @Tag("slow")
-    void threadsOfRatisAndOfAClientCountForTheirOwnStore() throws Exception {
+    void errorsOnRatisAndClientThreadsAffectOnlyTheirOwnStore() throws Exception {
         try (LocalCluster cluster = LocalCluster.start(3)) {
             Set<Thread> ofMembers = Thread.getAllStackTraces().keySet();
             try (ClientStore client = ClientStore.connect(ClientSettings.of("concord", cluster.members()))) {
@@ -123,12 +123,12 @@ class FatalErrorsIT {
             long term = leader.admin().status().term();
             for (MemberStore store : cluster.stores()) {
                 if (store != leader) {
-                    store.parts().scheduler.execute(FatalErrorsIT::runOutOfMemory);
+                    store.components().scheduler.execute(FatalErrorsIT::runOutOfMemory);
                     awaitUnhealthy(store, "concord-timer");
                 }
             }
 
-            leader.parts().scheduler.execute(FatalErrorsIT::runOutOfMemory);
+            leader.components().scheduler.execute(FatalErrorsIT::runOutOfMemory);
 
             patiently().ignoreExceptions().untilAsserted(() -> {
                 assertThat(leader.admin().status().term()).isGreaterThan(term);

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.concordcache.raft.settings.Changed;
+import io.concordcache.raft.settings.RecordCopier;
 import io.concordcache.raft.settings.Durability;
 import io.concordcache.raft.settings.MemberSettings;
 import io.concordcache.raft.store.StartException;
@@ -40,7 +40,7 @@ abstract class FilesFixture {
 
     /** Takes a snapshot every so many entries. */
     static MemberSettings snapshotsEach(MemberSettings settings, long entries) {
-        return Changed.with(
+        return RecordCopier.with(
                 settings,
                 Map.of(
                         "snapshots.entries",
@@ -113,7 +113,7 @@ abstract class FilesFixture {
     /** Creates a stopped single node whose log continues after its newest snapshot. */
     void stopped(MemberSettings settings) {
         try (MemberStore store = MemberStore.start(settings)) {
-            Texts.fill(store, ENTRIES);
+            TextCache.fill(store, ENTRIES);
             if (settings.snapshots().entries() < ENTRIES) {
                 await().atMost(PATIENCE)
                         .until(() -> !files(directory(), "snapshot.").isEmpty());

@@ -2,7 +2,7 @@ package io.concordcache.raft.member;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.concordcache.raft.settings.Changed;
+import io.concordcache.raft.settings.RecordCopier;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -61,17 +61,17 @@ class FollowerLogIT {
      * A follower has an entry in memory that it could not write; it must not acknowledge the entry when it is resent.
      */
     @Test
-    void whatIsAcknowledgedIsInTheFilesOfAMajority() throws Exception {
+    void acknowledgedWritesAreInTheFilesOfAMajority() throws Exception {
         try (LocalCluster cluster =
-                LocalCluster.start(3, settings -> Changed.with(settings, Map.of("readLease", Duration.ZERO)))) {
+                LocalCluster.start(3, settings -> RecordCopier.with(settings, Map.of("readLease", Duration.ZERO)))) {
             String leader = cluster.leader();
             List<String> others =
                     Stream.of("m1", "m2", "m3").filter(id -> !id.equals(leader)).toList();
-            long cache = Texts.create(cluster.store(leader));
+            long cache = TextCache.create(cluster.store(leader));
             cluster.stop(others.get(0));
-            Texts.put(cluster.store(leader), cache, "k", "the old value");
+            TextCache.put(cluster.store(leader), cache, "k", "the old value");
             breakFile(cluster.store(others.get(1)));
-            Texts.put(cluster.store(leader), cache, "k", "the new value");
+            TextCache.put(cluster.store(leader), cache, "k", "the new value");
             assertThat(isInLog(cluster.directory(others.get(1)), "the new value"))
                     .isTrue();
         }

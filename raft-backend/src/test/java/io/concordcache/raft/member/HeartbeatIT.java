@@ -2,11 +2,11 @@ package io.concordcache.raft.member;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.concordcache.raft.settings.Changed;
+import io.concordcache.raft.settings.RecordCopier;
 import io.concordcache.raft.settings.MemberSettings;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.ReadLevel;
-import io.concordcache.raft.tls.Authority;
+import io.concordcache.raft.tls.TestCa;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Timeout(120)
 @Tag("slow")
 class HeartbeatIT {
-    private static final Authority AUTHORITY = new Authority("authority");
+    private static final TestCa AUTHORITY = new TestCa("authority");
 
     /** The entry takes two seconds to reach a follower, as with a slow network, or with TLS in a JVM that has just started. */
     @ParameterizedTest
@@ -37,14 +37,14 @@ class HeartbeatIT {
                         settings -> behindProxy(
                                 hasTls ? LocalCluster.withTls(settings, AUTHORITY, security -> security) : settings,
                                 ports))) {
-            long cache = Texts.create(cluster.store("m1"));
+            long cache = TextCache.create(cluster.store("m1"));
             MemberStore leader = cluster.store(cluster.leader());
             long term = leader.admin().status().term();
 
-            Texts.put(leader, cache, "k", "x".repeat(3_000_000));
+            TextCache.put(leader, cache, "k", "x".repeat(3_000_000));
 
             assertThat(leader.admin().status().term()).isEqualTo(term);
-            assertThat(Texts.get(cluster.follower(), cache, "k", ReadLevel.LINEARIZABLE))
+            assertThat(TextCache.get(cluster.follower(), cache, "k", ReadLevel.LINEARIZABLE))
                     .hasSize(3_000_000);
         }
     }
@@ -55,7 +55,7 @@ class HeartbeatIT {
 
     private static MemberSettings behindProxy(MemberSettings settings, List<Member> ports) {
         Member listen = ports.get(ports.indexOf(settings.cluster().self()) + 3);
-        return Changed.with(
+        return RecordCopier.with(
                 settings,
                 Map.of(
                         "listen",

@@ -11,7 +11,7 @@ import io.concordcache.raft.core.Entry;
 import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.core.ExpiryRule;
 import io.concordcache.raft.core.Mutation;
-import io.concordcache.raft.evict.Workload;
+import io.concordcache.raft.evict.ZipfWorkload;
 import io.concordcache.raft.settings.ClientSettings;
 import io.concordcache.raft.settings.MemberSettings;
 import io.concordcache.raft.store.CacheStore;
@@ -47,7 +47,7 @@ import org.tukaani.xz.XZInputStream;
 class HitRatioIT {
     private static final int BOUND = 300;
     private static final int THREADS = 12;
-    private static final int[] REQUESTS = Workload.zipf(1_500, 12_000);
+    private static final int[] REQUESTS = ZipfWorkload.zipf(1_500, 12_000);
     private static final Bytes VALUE = Bytes.wrap(new byte[100]);
 
     private static Bytes key(int number) {
@@ -138,7 +138,7 @@ class HitRatioIT {
     @Test
     @EnabledIfSystemProperty(named = "concord.trace", matches = ".+")
     @Timeout(value = 1, unit = TimeUnit.HOURS)
-    void aTraceHitsAsOften() throws Exception {
+    void aTraceHasCaffeinesHitRatio() throws Exception {
         Path file = Path.of(System.getProperty("concord.trace"));
         int[] requests = trace(file, Integer.getInteger("concord.trace.requests", 5_000_000));
         List<String> wrong = new ArrayList<>();
@@ -149,7 +149,7 @@ class HitRatioIT {
             for (String bound :
                     System.getProperty("concord.trace.bounds", "500,1000,5000").split(",")) {
                 int entries = Integer.parseInt(bound);
-                double caffeine = Workload.caffeine(requests, entries);
+                double caffeine = ZipfWorkload.caffeine(requests, entries);
                 double one = inTurn(requests, entries, List.of(alone));
                 double three = inTurn(requests, entries, all);
                 double near = throughNearCache(requests, entries, client);
@@ -165,8 +165,8 @@ class HitRatioIT {
     }
 
     @Test
-    void readsOnAnyMemberAndOfClientsCount() throws Exception {
-        double caffeine = Workload.caffeine(REQUESTS, BOUND);
+    void readsOnAllMembersAndClientsInformEviction() throws Exception {
+        double caffeine = ZipfWorkload.caffeine(REQUESTS, BOUND);
         try (LocalCluster cluster = LocalCluster.start(3);
                 ClientStore client = ClientStore.connect(ClientSettings.of("concord", cluster.members()))) {
             MemberStore leader = cluster.store(cluster.leader());

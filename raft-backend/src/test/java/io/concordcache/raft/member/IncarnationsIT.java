@@ -1,10 +1,10 @@
 package io.concordcache.raft.member;
 
-import static io.concordcache.raft.member.Texts.assertFilled;
-import static io.concordcache.raft.member.Texts.create;
-import static io.concordcache.raft.member.Texts.fill;
-import static io.concordcache.raft.member.Texts.get;
-import static io.concordcache.raft.member.Texts.put;
+import static io.concordcache.raft.member.TextCache.assertFilled;
+import static io.concordcache.raft.member.TextCache.create;
+import static io.concordcache.raft.member.TextCache.fill;
+import static io.concordcache.raft.member.TextCache.get;
+import static io.concordcache.raft.member.TextCache.put;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -95,7 +95,7 @@ class IncarnationsIT {
 
     /** A directory resumes the incarnation that began in it. */
     @Test
-    void aLaterLifeGoesOnAfterARestart() throws Exception {
+    void aLaterIncarnationResumesAfterARestart() throws Exception {
         try (LocalCluster cluster = LocalCluster.start(3)) {
             fill(cluster.follower(), 20);
             Member member = cluster.members().get(0);
@@ -113,7 +113,7 @@ class IncarnationsIT {
 
     /** The replacement has another address, as in a recreated container; the old directory reappears later. */
     @Test
-    void whosePlaceWasTakenIsTold() throws Exception {
+    void aReplacedMemberReportsItsReplacement() throws Exception {
         try (LocalCluster cluster = LocalCluster.start(3)) {
             fill(cluster.follower(), 20);
             cluster.stop("m1");
@@ -136,7 +136,7 @@ class IncarnationsIT {
 
     /** Two wait for the third, which has the data, until it is lost as well. */
     @Test
-    void aClusterThatLostAllBeginsAnew() throws Exception {
+    void aClusterThatLostAllDataRestartsEmpty() throws Exception {
         try (LocalCluster cluster = LocalCluster.start(3)) {
             fill(cluster.follower(), 5);
             for (Member member : cluster.members()) {
@@ -176,7 +176,7 @@ class IncarnationsIT {
      */
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void whatIsLeftGoesOnWhenItIsTold(boolean waited) throws Exception {
+    void theSurvivorContinuesAfterARecovery(boolean waited) throws Exception {
         try (LocalCluster cluster = LocalCluster.start(3)) {
             fill(cluster.follower(), 30);
             await().atMost(PATIENCE).untilAsserted(() -> assertFilled(cluster.store("m3"), 30));
@@ -234,7 +234,7 @@ class IncarnationsIT {
     }
 
     @Test
-    void aMemberThatWasRemovedWhileItRanIsTold() throws Exception {
+    void aRunningMemberDetectsItsRemoval() throws Exception {
         try (LocalCluster cluster = LocalCluster.start(3)) {
             create(cluster.follower());
             String leader = cluster.leader();
@@ -249,7 +249,7 @@ class IncarnationsIT {
     }
 
     @Test
-    void aDirectoryThatIsLostTwiceIsNoMatter() throws Exception {
+    void aMemberRejoinsAfterLosingItsDirectoryTwice() throws Exception {
         try (LocalCluster cluster = LocalCluster.start(3)) {
             fill(cluster.follower(), 20);
             for (int i = 0; i < 3; i++) {

@@ -1,12 +1,12 @@
 package io.concordcache.raft.member;
 
-import static io.concordcache.raft.member.Texts.create;
-import static io.concordcache.raft.member.Texts.get;
-import static io.concordcache.raft.member.Texts.put;
+import static io.concordcache.raft.member.TextCache.create;
+import static io.concordcache.raft.member.TextCache.get;
+import static io.concordcache.raft.member.TextCache.put;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.concordcache.raft.settings.Changed;
+import io.concordcache.raft.settings.RecordCopier;
 import io.concordcache.raft.store.ReadLevel;
 import java.io.IOException;
 import java.time.Duration;
@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(120)
 class LeasesIT {
     private static LocalCluster start(Duration lease) throws IOException {
-        return LocalCluster.start(3, settings -> Changed.with(settings, Map.of("readLease", lease)));
+        return LocalCluster.start(3, settings -> RecordCopier.with(settings, Map.of("readLease", lease)));
     }
 
     private static boolean isHeld(MemberStore store) {
@@ -33,7 +33,7 @@ class LeasesIT {
 
     /** Members check three times per lease period, so a request that waited for the next check would be too late. */
     @Test
-    void theFirstReadAsksForALeaseAtOnceAndForItsMemberAlone() throws Exception {
+    void theFirstReadRequestsALeaseAtOnceForItsMemberOnly() throws Exception {
         try (LocalCluster cluster = start(Duration.ofHours(1))) {
             MemberStore follower = cluster.follower();
             long cache = create(follower);
@@ -52,7 +52,7 @@ class LeasesIT {
 
     /** Otherwise writes would wait for it for an hour. */
     @Test
-    void aMemberThatClosesGivesItsLeaseBack() throws Exception {
+    void aClosingMemberReleasesItsLease() throws Exception {
         try (LocalCluster cluster = start(Duration.ofHours(1))) {
             String leader = cluster.leader();
             String id = leader.equals("m1") ? "m2" : "m1";
@@ -66,7 +66,7 @@ class LeasesIT {
     }
 
     @Test
-    void aLeaseIsRenewedWhileReadsComeAndThenTheLogStandsStill() throws Exception {
+    void aLeaseIsRenewedOnlyWhileReadsArrive() throws Exception {
         Duration lease = Duration.ofMillis(600);
         try (LocalCluster cluster = start(lease)) {
             MemberStore follower = cluster.follower();

@@ -23,14 +23,14 @@ class LinkAppenderIT {
      * socket accepts at once may be sent there; otherwise a follower that does not read would block the leader.
      */
     @Test
-    void whoNotifiesAppendersSendsNothingLarge() throws Exception {
+    void theNotifyingThreadSendsNothingLarge() throws Exception {
         String value = "x".repeat(2 << 20);
         try (LocalCluster cluster = LocalCluster.start(3)) {
             MemberStore leader = cluster.store(cluster.leader());
-            long cache = Texts.create(leader);
+            long cache = TextCache.create(leader);
             CompletableFuture<Void> writes = CompletableFuture.runAsync(() -> {
                 for (int i = 0; i < 40; i++) {
-                    Texts.put(leader, cache, "k", value + i);
+                    TextCache.put(leader, cache, "k", value + i);
                 }
             });
             int inline = 0;
@@ -47,7 +47,7 @@ class LinkAppenderIT {
                 }
             }
             writes.join();
-            assertThat(Texts.get(cluster.follower(), cache, "k", ReadLevel.LINEARIZABLE))
+            assertThat(TextCache.get(cluster.follower(), cache, "k", ReadLevel.LINEARIZABLE))
                     .endsWith("x39");
             assertThat(apart).isPositive();
             assertThat(inline).isZero();

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordcache.raft.cluster.Jvm;
 import io.concordcache.raft.marshal.compress.Compression;
-import io.concordcache.raft.settings.Changed;
+import io.concordcache.raft.settings.RecordCopier;
 import io.concordcache.raft.settings.ClusterSettings;
 import io.concordcache.raft.settings.Durability;
 import io.concordcache.raft.settings.MemberSettings;
@@ -46,30 +46,30 @@ class LinkCompressionIT {
 
     @ParameterizedTest
     @EnumSource(names = {"LZ4", "ZSTD"})
-    void whatIsWrittenArrivesEverywhereInFewerBytes(Compression how) throws Exception {
+    void writesAreReplicatedInFewerBytes(Compression how) throws Exception {
         try (LocalCluster cluster =
-                LocalCluster.start(3, settings -> Changed.with(settings, Map.of("linkCompression", how)))) {
-            long cache = Texts.create(cluster.follower());
+                LocalCluster.start(3, settings -> RecordCopier.with(settings, Map.of("linkCompression", how)))) {
+            long cache = TextCache.create(cluster.follower());
             List<MemberStore> all = List.of(cluster.store("m1"), cluster.store("m2"), cluster.store("m3"));
             for (int i = 0; i < 120; i++) {
-                Texts.put(all.get(i % 3), cache, "k" + i, value(i));
-                assertThat(Texts.get(all.get((i + 1) % 3), cache, "k" + i, ReadLevel.LINEARIZABLE))
+                TextCache.put(all.get(i % 3), cache, "k" + i, value(i));
+                assertThat(TextCache.get(all.get((i + 1) % 3), cache, "k" + i, ReadLevel.LINEARIZABLE))
                         .isEqualTo(value(i));
             }
             // The leader replicates to two followers, and they forward their writes: each link carries part of 120 kB.
             for (MemberStore store : all) {
-                assertThat(store.parts().linkCompression.savedBytes()).isGreaterThan(20_000);
+                assertThat(store.components().linkCompression.savedBytes()).isGreaterThan(20_000);
             }
         }
     }
 
     /** A member in its own process, without one of the libraries; writes and reads on command. */
-    static final class Without {
+    static final class MemberWithoutLibrary {
         public static void main(String[] args) throws IOException {
             List<Member> members =
                     Arrays.stream(args[0].split(",")).map(Member::parse).toList();
             Compression how = Compression.valueOf(args[3]);
-            try (MemberStore store = MemberStore.start(Changed.with(
+            try (MemberStore store = MemberStore.start(RecordCopier.with(
                     MemberSettings.member(
                             Durability.DISK,
                             Path.of(args[2]),
@@ -78,8 +78,8 @@ class LinkCompressionIT {
                 System.out.println("up");
                 var unused = System.in.read();
                 long cache = Objects.requireNonNull(store.cache("c")).id();
-                System.out.println(Texts.get(store, cache, "k", ReadLevel.LINEARIZABLE));
-                System.out.println(store.parts().linkCompression.savedBytes());
+                System.out.println(TextCache.get(store, cache, "k", ReadLevel.LINEARIZABLE));
+                System.out.println(store.components().linkCompression.savedBytes());
                 unused = System.in.read();
             }
         }
@@ -101,7 +101,7 @@ class LinkCompressionIT {
                         "-Xmx256m",
                         "-cp",
                         classPath,
-                        Without.class.getName(),
+                        MemberWithoutLibrary.class.getName(),
                         members.stream().map(Member::toString).collect(Collectors.joining(",")),
                         id,
                         temporary.resolve(id).toString(),
@@ -115,11 +115,11 @@ class LinkCompressionIT {
         List<Member> members = LocalCluster.freeMembers("m1", "m2", "m3");
         Process without = start(members, "m3", Compression.OFF, "lz4");
         List<CompletableFuture<MemberStore>> starting = Stream.of("m1", "m2")
-                .map(id -> Changed.with(
+                .map(id -> RecordCopier.with(
                         MemberSettings.member(
                                 Durability.DISK,
                                 temporary.resolve(id),
-                                new ClusterSettings(Without.member(members, id), members, false)),
+                                new ClusterSettings(MemberWithoutLibrary.member(members, id), members, false)),
                         Map.of("linkCompression", Compression.LZ4)))
                 .map(settings -> CompletableFuture.supplyAsync(
                         () -> MemberStore.start(settings), task -> new Thread(task).start()))
@@ -129,9 +129,9 @@ class LinkCompressionIT {
         try (BufferedReader says = without.inputReader(StandardCharsets.UTF_8);
                 PrintWriter to = new PrintWriter(without.outputWriter(StandardCharsets.UTF_8), true)) {
             assertThat(says.readLine()).isEqualTo("up");
-            long cache = Texts.create(stores.get(0));
+            long cache = TextCache.create(stores.get(0));
             for (MemberStore store : stores) {
-                Texts.put(store, cache, "k", value(7));
+                TextCache.put(store, cache, "k", value(7));
             }
             to.println();
             assertThat(says.readLine()).isEqualTo(value(7));
@@ -144,7 +144,7 @@ class LinkCompressionIT {
     }
 
     @Test
-    void aMemberThatIsToCompressDoesNotStartWithoutTheLibrary() throws Exception {
+    void aMemberConfiguredToCompressDoesNotStartWithoutTheLibrary() throws Exception {
         Process without = start(LocalCluster.freeMembers("m1", "m2", "m3"), "m1", Compression.ZSTD, "zstd");
         try {
             assertThat(without.waitFor(60, TimeUnit.SECONDS)).isTrue();

@@ -7,8 +7,8 @@ import io.concordcache.raft.settings.MemberSettings;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.ClusterStatus;
 import io.concordcache.raft.store.Member;
-import io.concordcache.raft.tls.Authority;
-import io.concordcache.raft.tls.Security;
+import io.concordcache.raft.tls.TestCa;
+import io.concordcache.raft.tls.SecuritySettings;
 import io.concordcache.raft.tls.TlsSettings;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -67,18 +67,18 @@ public final class LocalCluster implements AutoCloseable {
     }
 
     /** Starts three members with TLS, each on its own address, which its certificate names. */
-    static LocalCluster secured(Authority authority, UnaryOperator<Security> adapt) throws IOException {
+    static LocalCluster secured(TestCa authority, UnaryOperator<SecuritySettings> adapt) throws IOException {
         List<Member> members =
                 List.of(freeMember("m1", "127.0.0.1"), freeMember("m2", "127.0.0.2"), freeMember("m3", "127.0.0.3"));
         return start(members, settings -> withTls(settings, authority, adapt));
     }
 
-    static MemberSettings withTls(MemberSettings settings, Authority authority, UnaryOperator<Security> adapt) {
+    static MemberSettings withTls(MemberSettings settings, TestCa authority, UnaryOperator<SecuritySettings> adapt) {
         Member self = settings.cluster().self();
         Path files = settings.directory().resolveSibling("tls-" + self.id());
         try {
             TlsSettings tls = authority.write(files, authority.issue(self.id(), self.host()));
-            return settings.with(adapt.apply(Security.of(tls)));
+            return settings.with(adapt.apply(SecuritySettings.of(tls)));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

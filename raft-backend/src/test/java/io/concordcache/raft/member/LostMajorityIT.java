@@ -1,14 +1,14 @@
 package io.concordcache.raft.member;
 
-import static io.concordcache.raft.member.Texts.assertFilled;
-import static io.concordcache.raft.member.Texts.fill;
+import static io.concordcache.raft.member.TextCache.assertFilled;
+import static io.concordcache.raft.member.TextCache.fill;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.concordcache.raft.cluster.Disks;
 import io.concordcache.raft.settings.ClusterSettings;
-import io.concordcache.raft.settings.LostMajority;
+import io.concordcache.raft.settings.LostMajorityPolicy;
 import io.concordcache.raft.settings.MemberSettings;
 import io.concordcache.raft.store.ClusterStatus.MemberStatus;
 import io.concordcache.raft.store.Member;
@@ -33,7 +33,7 @@ class LostMajorityIT {
     private static MemberSettings startingEmpty(MemberSettings settings) {
         ClusterSettings of = settings.cluster();
         return settings.with(new ClusterSettings(
-                of.self(), of.members(), false, ClusterSettings.ALL, Duration.ofSeconds(2), LostMajority.START_EMPTY));
+                of.self(), of.members(), false, ClusterSettings.ALL, Duration.ofSeconds(2), LostMajorityPolicy.START_EMPTY));
     }
 
     private static CompletableFuture<MemberStore> begin(LocalCluster cluster, int number) {
@@ -55,7 +55,7 @@ class LostMajorityIT {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     @DisplayName("Row 49: a member with old data comes back after an empty cluster has begun")
-    void theRestBeginsAnEmptyCluster(boolean inMemory) throws Exception {
+    void theRemainingMembersBootstrapAnEmptyCluster(boolean inMemory) throws Exception {
         UnaryOperator<MemberSettings> kept = inMemory
                 ? on -> startingEmpty(MemberSettings.memory().with(on.cluster()))
                 : LostMajorityIT::startingEmpty;
@@ -82,7 +82,7 @@ class LostMajorityIT {
 
     /** The third member keeps running, and its users continue with the new cluster. */
     @Test
-    void whoeverStillHasDataDropsItAndJoins() throws Exception {
+    void aMemberWithDataDiscardsItAndJoins() throws Exception {
         try (LocalCluster cluster = LocalCluster.start(3, LostMajorityIT::startingEmpty)) {
             fill(cluster.follower(), 20);
             MemberStore third = cluster.store("m3");
@@ -104,7 +104,7 @@ class LostMajorityIT {
 
     /** A member that has returned waits for the others, which then lose their directories too. */
     @Test
-    void aClusterThatIsLostOneByOneBeginsAnew() throws Exception {
+    void aClusterThatIsLostOneByOneRestartsEmpty() throws Exception {
         try (LocalCluster cluster = LocalCluster.start(3)) {
             fill(cluster.follower(), 5);
             cluster.stop("m2");

@@ -1,9 +1,9 @@
 package io.concordcache.raft.member;
 
-import static io.concordcache.raft.member.Texts.assertFilled;
-import static io.concordcache.raft.member.Texts.bytes;
-import static io.concordcache.raft.member.Texts.create;
-import static io.concordcache.raft.member.Texts.fill;
+import static io.concordcache.raft.member.TextCache.assertFilled;
+import static io.concordcache.raft.member.TextCache.bytes;
+import static io.concordcache.raft.member.TextCache.create;
+import static io.concordcache.raft.member.TextCache.fill;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -15,7 +15,7 @@ import io.concordcache.raft.core.Condition;
 import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.core.Mutation;
 import io.concordcache.raft.core.Outcome;
-import io.concordcache.raft.settings.Changed;
+import io.concordcache.raft.settings.RecordCopier;
 import io.concordcache.raft.settings.Durability;
 import io.concordcache.raft.settings.MemberSettings;
 import io.concordcache.raft.store.ReadLevel;
@@ -64,14 +64,14 @@ class MemberStoreIT extends FilesFixture {
 
     /** An application may be unloaded as soon as it has closed its store. */
     @Test
-    void nothingOfAStoreThatKeepsNothingGoesOnOnceItIsClosed() {
+    void nothingKeepsRunningAfterAMemoryStoreCloses() {
         Set<Thread> before = ofRatis();
         MemberStore store = MemberStore.start(MemberSettings.memory());
         fill(store, 10);
         assertThat(ofRatis()).hasSizeGreaterThan(before.size());
         store.close();
         assertThat(ofRatis()).isSubsetOf(before);
-        assertThat(store.parts().directory.path()).doesNotExist();
+        assertThat(store.components().directory.path()).doesNotExist();
     }
 
     @Test
@@ -104,7 +104,7 @@ class MemberStoreIT extends FilesFixture {
         }
         if (refused > 0 && refused < 3_000) {
             try {
-                Texts.put(store, cache, "k" + refused % 100, "v");
+                TextCache.put(store, cache, "k" + refused % 100, "v");
             } catch (StackOverflowError e) {
                 // expected if the stack is exhausted
             }
@@ -115,9 +115,9 @@ class MemberStoreIT extends FilesFixture {
 
     /** A write runs entirely on its caller's thread, whose stack may overflow at any point. */
     @Test
-    void aCallerWithoutRoomOnItsStackLeavesTheStoreWhole() throws Exception {
+    void aStackOverflowInACallerLeavesTheStoreIntact() throws Exception {
         try (MemberStore store = MemberStore.start(MemberSettings.memory())) {
-            long cache = Texts.create(store);
+            long cache = TextCache.create(store);
             AtomicReference<Throwable> failure = new AtomicReference<>();
             Thread deep = new Thread(
                     null,
@@ -133,15 +133,15 @@ class MemberStoreIT extends FilesFixture {
             deep.start();
             deep.join();
             assertThat(failure.get()).isNull();
-            Texts.put(store, cache, "after", "v");
-            assertThat(Texts.get(store, cache, "after", ReadLevel.LINEARIZABLE)).isEqualTo("v");
+            TextCache.put(store, cache, "after", "v");
+            assertThat(TextCache.get(store, cache, "after", ReadLevel.LINEARIZABLE)).isEqualTo("v");
         }
     }
 
     @Test
     void memoryKeepsNothingAndLeavesNothing() {
         MemberStore store = MemberStore.start(MemberSettings.memory());
-        Path path = store.parts().directory.path();
+        Path path = store.components().directory.path();
         fill(store, 10);
         assertThat(path).isDirectory();
         store.close();
@@ -195,7 +195,7 @@ class MemberStoreIT extends FilesFixture {
     @Test
     void snapshotsAreTakenByBytes() {
         try (MemberStore store =
-                MemberStore.start(Changed.with(snapshotsEach(disk(), 1L << 40), Map.of("snapshots.bytes", 1L << 20)))) {
+                MemberStore.start(RecordCopier.with(snapshotsEach(disk(), 1L << 40), Map.of("snapshots.bytes", 1L << 20)))) {
             long cacheId = create(store);
             store.execute(put(cacheId, "large", Bytes.wrap(new byte[1 << 20])));
             Awaitility.await().until(() -> files(directory(), "snapshot.").size() == 1);
@@ -205,7 +205,7 @@ class MemberStoreIT extends FilesFixture {
     @Test
     void snapshotsAreTakenByTimeWithoutTraffic() {
         try (MemberStore store = MemberStore.start(
-                Changed.with(snapshotsEach(disk(), 1L << 40), Map.of("snapshots.interval", Duration.ofMillis(200))))) {
+                RecordCopier.with(snapshotsEach(disk(), 1L << 40), Map.of("snapshots.interval", Duration.ofMillis(200))))) {
             fill(store, 3);
             Awaitility.await().until(() -> !files(directory(), "snapshot.").isEmpty());
         }
@@ -218,7 +218,7 @@ class MemberStoreIT extends FilesFixture {
         try (MemberStore store = MemberStore.start(disk())) {
             store.execute(put(create(store), "large", large));
         }
-        MemberSettings lower = Changed.with(disk(), Map.of("limits.logEntryBytes", 1 << 20));
+        MemberSettings lower = RecordCopier.with(disk(), Map.of("limits.logEntryBytes", 1 << 20));
         try (MemberStore store = MemberStore.start(lower)) {
             assertThat(Objects.requireNonNull(store.get(open(store), bytes("large"), ReadLevel.LINEARIZABLE))
                             .value())
@@ -260,7 +260,7 @@ class MemberStoreIT extends FilesFixture {
 
     @Test
     @DisplayName("Rows 12 to 14: keys, values and batches beyond their limits")
-    void whatIsTooLargeIsRefusedBeforeTheLog() {
+    void oversizedWritesAreRefusedBeforeTheLog() {
         try (MemberStore store = MemberStore.start(MemberSettings.memory())) {
             long cacheId = create(store);
             assertThatThrownBy(() -> store.execute(put(cacheId, "k", Bytes.wrap(new byte[(16 << 20) + 1]))))
@@ -284,7 +284,7 @@ class MemberStoreIT extends FilesFixture {
     }
 
     @Test
-    void entriesBeyondTheBoundLeave() {
+    void entriesBeyondTheBoundAreEvicted() {
         CacheDefinition bounded = new CacheDefinition(
                 "bounded", CacheDefinition.named("x").expiry(), 100, CacheDefinition.UNBOUNDED, new TreeMap<>());
         try (MemberStore store = MemberStore.start(disk())) {
@@ -304,19 +304,19 @@ class MemberStoreIT extends FilesFixture {
 
     /** Evictions are committed separately, so that the next write need not wait for them. */
     @Test
-    void evictionsAreNotAmongTheWritesOfCallers() {
+    void evictionsAreCommittedSeparatelyFromUserWrites() {
         CacheDefinition bounded = new CacheDefinition(
                 "bounded", CacheDefinition.named("x").expiry(), 100, CacheDefinition.UNBOUNDED, new TreeMap<>());
         try (MemberStore store = MemberStore.start(disk())) {
             long cacheId = store.execute(new Command.CreateCache(bounded)).afterVersion();
-            assertThat(store.parts().backgroundCommit.metrics().commands())
+            assertThat(store.components().backgroundCommit.metrics().commands())
                     .as("the feature level")
                     .isOne();
             fill(store, cacheId, 1000);
             Awaitility.await().until(() -> store.size(cacheId) <= 100);
-            assertThat(store.parts().commit.metrics().commands()).isEqualTo(1 + 1000);
+            assertThat(store.components().commit.metrics().commands()).isEqualTo(1 + 1000);
             assertThat(store.metrics().commit().commands())
-                    .isEqualTo(1 + 1000 + store.parts().backgroundCommit.metrics().commands());
+                    .isEqualTo(1 + 1000 + store.components().backgroundCommit.metrics().commands());
         }
     }
 
@@ -360,7 +360,7 @@ class MemberStoreIT extends FilesFixture {
     void anotherClustersDirectoryIsRefused() {
         MemberSettings mine = disk();
         MemberStore.start(mine).close();
-        MemberSettings other = Changed.with(mine, Map.of("clusterName", "other"));
+        MemberSettings other = RecordCopier.with(mine, Map.of("clusterName", "other"));
         assertThatThrownBy(() -> MemberStore.start(other))
                 .isInstanceOf(StartException.class)
                 .hasMessageContaining("a cluster other than");
@@ -370,7 +370,7 @@ class MemberStoreIT extends FilesFixture {
     @DisplayName("Row 44: a port that is taken, by a store alone")
     void anAddressThatIsTakenIsRefusedAndTheJvmLivesOn() throws IOException {
         try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            MemberSettings listening = Changed.with(
+            MemberSettings listening = RecordCopier.with(
                     MemberSettings.memory(),
                     Map.of("listen", new InetSocketAddress(InetAddress.getLoopbackAddress(), taken.getLocalPort())));
             assertThatThrownBy(() -> MemberStore.start(listening))
@@ -389,7 +389,7 @@ class MemberStoreIT extends FilesFixture {
 
     @Test
     @DisplayName("Row 28: a flipped bit in an open log file")
-    void aDamagedLogIsRefused() throws IOException {
+    void aCorruptLogIsRefused() throws IOException {
         try (MemberStore store = MemberStore.start(disk())) {
             fill(store, 100);
         }
@@ -412,7 +412,7 @@ class MemberStoreIT extends FilesFixture {
 
     @Test
     @DisplayName("Row 29: a log file that is cut off")
-    void aLogCutOffWithinItsLastEntryLosesThatEntryOnly() throws IOException {
+    void aLogTruncatedWithinItsLastEntryLosesOnlyThatEntry() throws IOException {
         try (MemberStore store = MemberStore.start(disk())) {
             fill(store, 100);
         }
@@ -438,7 +438,7 @@ class MemberStoreIT extends FilesFixture {
 
     @Test
     @DisplayName("Row 24: a flipped bit in each snapshot")
-    void aDamagedSnapshotIsRefused() throws IOException {
+    void aCorruptSnapshotIsRefused() throws IOException {
         MemberSettings settings = snapshotsEach(disk(), 20);
         try (MemberStore store = MemberStore.start(settings)) {
             fill(store, 50);

@@ -14,7 +14,7 @@ import io.concordcache.raft.core.ExpiryRule;
 import io.concordcache.raft.core.LockId;
 import io.concordcache.raft.core.Mutation;
 import io.concordcache.raft.core.Slot;
-import io.concordcache.raft.settings.Changed;
+import io.concordcache.raft.settings.RecordCopier;
 import io.concordcache.raft.settings.ClientSettings;
 import io.concordcache.raft.settings.Durability;
 import io.concordcache.raft.settings.MemberSettings;
@@ -50,7 +50,7 @@ class MemoryBudgetIT {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
 
     private static MemberSettings with(MemberSettings settings, long budget) {
-        return Changed.with(
+        return RecordCopier.with(
                 settings, Map.of("limits", new SizeLimits(1 << 10, 16 << 20, 256 << 10, MemoryLimit.ofBytes(budget))));
     }
 
@@ -176,14 +176,14 @@ class MemoryBudgetIT {
                         3,
                         settings ->
                                 with(settings, settings.cluster().self().id().equals("m3") ? BUDGET : 8 * BUDGET));
-                ClientStore client = ClientStore.connect(Changed.with(
+                ClientStore client = ClientStore.connect(RecordCopier.with(
                         ClientSettings.of("concord", cluster.members()),
                         Map.of("limits", new SizeLimits(1 << 10, 16 << 20, 256 << 10))))) {
             client.admin().transferLeadership("m1");
             for (String id : List.of("m1", "m2")) {
                 await().atMost(PATIENCE)
                         .until(() ->
-                                cluster.store(id).parts().dataLimit().member().equals("m3"));
+                                cluster.store(id).components().dataLimit().member().equals("m3"));
             }
             evictsThenRefusesThenRecovers(client, cluster.store("m1"));
             evictsThenRefusesThenRecovers(cluster.store("m2"), cluster.store("m1"));
@@ -200,7 +200,7 @@ class MemoryBudgetIT {
     @Tag("slow")
     void aFullStoreReportsAnOutageWithoutAQuorumAndIsFullAgainAfterARestart() throws Exception {
         try (LocalCluster cluster = LocalCluster.start(3, settings -> with(settings, BUDGET));
-                ClientStore client = ClientStore.connect(Changed.with(
+                ClientStore client = ClientStore.connect(RecordCopier.with(
                         ClientSettings.of("concord", cluster.members()),
                         Map.of("operationTimeout", Duration.ofSeconds(3))))) {
             long cache = create(cluster.store("m1"), "pinned", CacheDefinition.UNBOUNDED);
@@ -234,7 +234,7 @@ class MemoryBudgetIT {
     }
 
     @Test
-    void aValueThatWasReturnedByItsRemovalLeavesItsRoomAndOneInPartsCanBeOverwritten() {
+    void aRemovedValueFreesItsSpaceAndAChunkedOneCanBeOverwritten() {
         try (MemberStore store = MemberStore.start(with(MemberSettings.memory(), BUDGET))) {
             long cache = create(store, "pinned", CacheDefinition.UNBOUNDED);
             long other = create(store, "other", CacheDefinition.UNBOUNDED);
@@ -250,7 +250,7 @@ class MemoryBudgetIT {
     }
 
     @Test
-    void aCommandThatIsRefusedAtItsLastPartLeavesItsRoomToOthers() {
+    void aCommandRefusedAtItsLastChunkFreesItsSpace() {
         try (MemberStore store = MemberStore.start(with(MemberSettings.memory(), BUDGET))) {
             long cache = create(store, "pinned", CacheDefinition.UNBOUNDED);
             long other = create(store, "other", CacheDefinition.UNBOUNDED);
@@ -259,7 +259,7 @@ class MemoryBudgetIT {
             store.execute(new Command.DestroyCache(other));
 
             assertRefused(() -> store.executeAll(putAll(cache, 10_000, 40)));
-            assertThat(store.parts().replica.state().transferBytes()).isPositive();
+            assertThat(store.components().replica.state().transferBytes()).isPositive();
             assertThat(store.executeAll(putAll(cache, 10_000, 20))).hasSize(20);
         }
     }
@@ -277,7 +277,7 @@ class MemoryBudgetIT {
     }
 
     @Test
-    void aCommandInPartsReservesRoomForItsCopiesWithTheFirstPart() {
+    void aChunkedCommandReservesSpaceWithItsFirstChunk() {
         try (MemberStore store = MemberStore.start(with(MemberSettings.memory(), BUDGET))) {
             long bounded = create(store, "bounded", 1_000_000);
             long pinned = create(store, "pinned", CacheDefinition.UNBOUNDED);
@@ -286,7 +286,7 @@ class MemoryBudgetIT {
             }
 
             assertRefused(() -> store.executeAll(putAll(pinned, 0, 250))); // it would fit, but not three times
-            assertThat(store.parts().replica.state().transferBytes()).isZero();
+            assertThat(store.components().replica.state().transferBytes()).isZero();
             assertThat(store.size(bounded)).as("nothing is evicted in vain").isEqualTo(300);
 
             assertThat(store.executeAll(putAll(pinned, 0, 100))).hasSize(100);
@@ -333,7 +333,7 @@ class MemoryBudgetIT {
         try (MemberStore store = MemberStore.start(with(settings, BUDGET))) {
             for (int i = 0; i < 100; i++) {
                 store.execute(new Command.Write(cache, key(-1), Condition.ANY, Mutation.REMOVE));
-                store.parts().pollBudgets();
+                store.components().pollBudgets();
             }
             assertThat(store.size(cache)).isEqualTo(800);
 

@@ -12,7 +12,7 @@ import io.concordcache.raft.core.Condition;
 import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.core.ExpiryRule;
 import io.concordcache.raft.core.Mutation;
-import io.concordcache.raft.settings.Changed;
+import io.concordcache.raft.settings.RecordCopier;
 import io.concordcache.raft.settings.ClientSettings;
 import io.concordcache.raft.settings.MemberSettings;
 import io.concordcache.raft.settings.SizeLimits;
@@ -37,7 +37,7 @@ class MemoryStatusIT {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
 
     private static MemberSettings with(MemberSettings settings, long budget) {
-        return Changed.with(
+        return RecordCopier.with(
                 settings, Map.of("limits", new SizeLimits(1 << 10, 16 << 20, 256 << 10, MemoryLimit.ofBytes(budget))));
     }
 
@@ -96,7 +96,7 @@ class MemoryStatusIT {
                 ClientStore client = ClientStore.connect(ClientSettings.of("concord", cluster.members()))) {
             await().atMost(PATIENCE)
                     .until(() -> cluster.store(cluster.leader())
-                            .parts()
+                            .components()
                             .dataLimit()
                             .member()
                             .equals("m2"));

@@ -9,7 +9,7 @@ import io.concordcache.raft.core.Entry;
 import io.concordcache.raft.member.identity.IdentityFile;
 import io.concordcache.raft.member.identity.IncarnationFiles;
 import io.concordcache.raft.ratis.RatisMember;
-import io.concordcache.raft.ratis.link.MemberNames;
+import io.concordcache.raft.ratis.link.RaftPeers;
 import io.concordcache.raft.ratis.log.LogFiles;
 import io.concordcache.raft.ratis.log.MemberLog;
 import io.concordcache.raft.ratis.storage.SnapshotFile;
@@ -85,11 +85,11 @@ class OlderClusterTest {
     void foundersRememberTheOriginalIncarnations() {
         IdentityFile m1 = identity(MEMBERS.get(0));
         IdentityFile m2 = identity(MEMBERS.get(1));
-        assertThat(m1.known("m2")).isEqualTo(m2.incarnation());
-        assertThat(m2.known("m1")).isEqualTo(m1.incarnation());
-        assertThat(m1.known("m3"))
+        assertThat(m1.directoryNumberOf("m2")).isEqualTo(m2.incarnation());
+        assertThat(m2.directoryNumberOf("m1")).isEqualTo(m1.incarnation());
+        assertThat(m1.directoryNumberOf("m3"))
                 .isNotZero()
-                .isEqualTo(m2.known("m3"))
+                .isEqualTo(m2.directoryNumberOf("m3"))
                 .isNotEqualTo(identity(MEMBERS.get(2)).incarnation());
     }
 
@@ -99,7 +99,7 @@ class OlderClusterTest {
         try (RaftStorage storage = storage(name)) {
             RaftConfiguration configuration = ((RaftStorageImpl) storage).readRaftConfiguration();
             assertThat(configuration.getCurrentPeers())
-                    .map(MemberNames::member)
+                    .map(RaftPeers::member)
                     .containsExactlyInAnyOrderElementsOf(
                             MEMBERS.stream().map(this::resumed).toList());
             assertThat(configuration.getPreviousPeers()).isEmpty();
@@ -120,8 +120,8 @@ class OlderClusterTest {
 
         assertThat(machine.state().size(cache)).isEqualTo(20);
         for (int i = 0; i < 20; i++) {
-            Entry entry = requireNonNull(machine.state().get(cache, Texts.bytes("k" + i)));
-            assertThat(entry.value()).isEqualTo(Texts.bytes("v" + i));
+            Entry entry = requireNonNull(machine.state().get(cache, TextCache.bytes("k" + i)));
+            assertThat(entry.value()).isEqualTo(TextCache.bytes("v" + i));
         }
     }
 
@@ -141,7 +141,7 @@ class OlderClusterTest {
 
     private void replay(String name, long snapshotIndex, CacheMachine machine) throws IOException {
         long last = LogFiles.check(group(name).resolve("current"), snapshotIndex);
-        RaftGroupMemberId id = RaftGroupMemberId.valueOf(MemberNames.raftId(name), RatisMember.groupId(CLUSTER));
+        RaftGroupMemberId id = RaftGroupMemberId.valueOf(RaftPeers.raftId(name), RatisMember.groupId(CLUSTER));
         try (RaftStorage storage = storage(name);
                 MemberLog log = new MemberLog(id, storage, Durability.DISK, new NoOpListener())) {
             log.open(snapshotIndex, configuration -> {});
@@ -163,7 +163,7 @@ class OlderClusterTest {
         public void configured() {}
 
         @Override
-        public void forced() {}
+        public void synced() {}
 
         @Override
         public void failed(IOException cause, @Nullable LogEntryProto entry) {}

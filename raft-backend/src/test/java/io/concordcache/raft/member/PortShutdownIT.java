@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 
 class PortShutdownIT {
     @Test
-    void aMemberThatStopsClosesConnectionsThatHaveNotSpokenYet() throws Exception {
+    void aStoppingMemberClosesConnectionsBeforeTheirHandshake() throws Exception {
         try (LocalCluster cluster = LocalCluster.start(1)) {
             Member member = cluster.members().get(0);
             try (Socket early = new Socket(member.host(), member.port())) {

@@ -1,7 +1,7 @@
 package io.concordcache.raft.member;
 
-import static io.concordcache.raft.member.Texts.assertFilled;
-import static io.concordcache.raft.member.Texts.fill;
+import static io.concordcache.raft.member.TextCache.assertFilled;
+import static io.concordcache.raft.member.TextCache.fill;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -11,13 +11,13 @@ import io.concordcache.raft.ratis.lease.ClientLeaseManager;
 import io.concordcache.raft.ratis.link.Caller;
 import io.concordcache.raft.ratis.log.PowerLossFiles;
 import io.concordcache.raft.ratis.storage.Directories;
-import io.concordcache.raft.settings.Changed;
+import io.concordcache.raft.settings.RecordCopier;
 import io.concordcache.raft.settings.Durability;
 import io.concordcache.raft.settings.MemberSettings;
 import io.concordcache.raft.store.BufferPool;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.MemoryBudget;
-import io.concordcache.raft.tls.Peer;
+import io.concordcache.raft.tls.PeerCertificate;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -100,7 +100,7 @@ class PowerLossIT extends FilesFixture {
                     () -> {},
                     new BufferPool(MemoryBudget.unshared()));
             leases.opened(0);
-            var unused = leases.grant("client", 0, new Caller("test", Peer.NOBODY, null));
+            var unused = leases.grant("client", 0, new Caller("test", PeerCertificate.NOBODY, null));
         } finally {
             timer.shutdownNow();
         }
@@ -158,7 +158,7 @@ class PowerLossIT extends FilesFixture {
             try (MemberStore added = MemberStore.start(cluster.settings(second, true))) {
                 first.admin().addMember(second);
                 int last = ENTRIES - 1;
-                Texts.put(added, Objects.requireNonNull(first.cache("c")).id(), "k" + last, "v" + last);
+                TextCache.put(added, Objects.requireNonNull(first.cache("c")).id(), "k" + last, "v" + last);
                 after = losePower();
             }
             cluster.stop("m1");
@@ -178,7 +178,7 @@ class PowerLossIT extends FilesFixture {
 
     private MemberSettings onDisk(MemberSettings settings) {
         String id = Objects.requireNonNull(settings.cluster()).self().id();
-        return Changed.with(
+        return RecordCopier.with(
                 snapshotsEach(settings, id.equals("m2") ? 1_000_000 : 50),
                 Map.of("durability", Durability.FSYNC, "directory", disk.resolve(id)));
     }

@@ -50,11 +50,11 @@ class ProcessIT {
     }
 
     /** Starts a memory store, writes, and returns from main without closing it. */
-    static final class Forgetful {
+    static final class UnclosedStoreMain {
         public static void main(String[] args) {
             MemberStore store = MemberStore.start(MemberSettings.memory());
             var unused = store.execute(new Command.CreateCache(CacheDefinition.named("c")));
-            System.out.println(store.parts().directory.path());
+            System.out.println(store.components().directory.path());
         }
     }
 
@@ -62,7 +62,7 @@ class ProcessIT {
     static final class Waiter {
         public static void main(String[] args) throws IOException {
             System.out.println(
-                    MemberStore.start(MemberSettings.memory()).parts().directory.path());
+                    MemberStore.start(MemberSettings.memory()).components().directory.path());
             var unused = System.in.read();
         }
     }
@@ -158,8 +158,8 @@ class ProcessIT {
             Process waiter = start(Waiter.class);
             try (BufferedReader says = waiter.inputReader()) {
                 assertThat(Path.of(Objects.requireNonNull(says.readLine()))).exists();
-                assertThat(first.parts().directory.path()).exists();
-                assertThat(second.parts().directory.path()).exists();
+                assertThat(first.components().directory.path()).exists();
+                assertThat(second.components().directory.path()).exists();
             } finally {
                 end(waiter);
             }
@@ -167,8 +167,8 @@ class ProcessIT {
     }
 
     @Test
-    void aProgramThatForgetsToCloseEndsAndLeavesNothing() throws Exception {
-        Process forgetful = start(Forgetful.class);
+    void aProgramThatForgetsToCloseExitsAndLeavesNothing() throws Exception {
+        Process forgetful = start(UnclosedStoreMain.class);
         try (BufferedReader says = forgetful.inputReader()) {
             Path directory = Path.of(Objects.requireNonNull(says.readLine()));
             assertThat(forgetful.waitFor(30, TimeUnit.SECONDS)).isTrue();
@@ -180,7 +180,7 @@ class ProcessIT {
     }
 
     @Test
-    void whatAKilledProcessLeftIsRemovedByTheNext() throws Exception {
+    void leftoversOfAKilledProcessAreRemovedByTheNext() throws Exception {
         Process waiter = start(Waiter.class);
         Path directory;
         try (BufferedReader says = waiter.inputReader()) {

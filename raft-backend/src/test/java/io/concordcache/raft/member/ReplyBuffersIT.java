@@ -7,7 +7,7 @@ import io.concordcache.raft.client.ClientStore;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.Change;
 import io.concordcache.raft.ratis.link.Link;
-import io.concordcache.raft.settings.Changed;
+import io.concordcache.raft.settings.RecordCopier;
 import io.concordcache.raft.settings.ClientSettings;
 import io.concordcache.raft.settings.SizeLimits;
 import io.concordcache.raft.store.Member;
@@ -53,11 +53,11 @@ class ReplyBuffersIT {
     @BeforeEach
     void start() throws IOException {
         SizeLimits limits = new SizeLimits(1 << 10, 2 * MB, 3 * MB, MemoryLimit.ofBytes(32 * MB));
-        cluster = LocalCluster.start(1, settings -> Changed.with(settings, Map.of("limits", limits)));
+        cluster = LocalCluster.start(1, settings -> RecordCopier.with(settings, Map.of("limits", limits)));
         member = cluster.store("m1");
         client = ClientStore.connect(
-                Changed.with(ClientSettings.of("concord", cluster.members()), Map.of("operationTimeout", PATIENCE)));
-        cache = Texts.create(member);
+                RecordCopier.with(ClientSettings.of("concord", cluster.members()), Map.of("operationTimeout", PATIENCE)));
+        cache = TextCache.create(member);
     }
 
     @AfterEach
@@ -70,7 +70,7 @@ class ReplyBuffersIT {
     }
 
     @SuppressWarnings("EnumOrdinal") // the protocol
-    private void askWithoutReading(Member at, Request request, int times) throws IOException {
+    private void requestWithoutReading(Member at, Request request, int times) throws IOException {
         URI address = URI.create("tcp://" + at.address());
         Socket socket = new Socket();
         sockets.add(socket);
@@ -90,20 +90,20 @@ class ReplyBuffersIT {
     @Test
     void clientsThatDoNotReadHoldNoMoreThanThePoolAndOthersAreServed() throws IOException {
         List<Bytes> keys =
-                IntStream.range(0, 8).mapToObj(i -> Texts.bytes("k" + i)).toList();
+                IntStream.range(0, 8).mapToObj(i -> TextCache.bytes("k" + i)).toList();
         for (int i = 0; i < keys.size(); i++) {
-            Texts.put(member, cache, "k" + i, "x".repeat(MB));
+            TextCache.put(member, cache, "k" + i, "x".repeat(MB));
         }
         MemoryBudget memory = member.memory();
         LongAccumulator peak = new LongAccumulator(Math::max, 0);
         LongSupplier pool = () -> {
-            long bytes = member.parts().buffers.bytes();
+            long bytes = member.components().buffers.bytes();
             peak.accumulate(bytes);
             return bytes;
         };
 
         for (int i = 0; i < 3; i++) {
-            askWithoutReading(cluster.members().get(0), new Request.Read(cache, keys, ReadLevel.EVENTUAL, 0), 10);
+            requestWithoutReading(cluster.members().get(0), new Request.Read(cache, keys, ReadLevel.EVENTUAL, 0), 10);
         }
         await().atMost(PATIENCE).until(() -> pool.getAsLong() > 8 * MB);
         assertThat(memory.use().bufferBytes()).isGreaterThan(8 * MB);
@@ -118,11 +118,11 @@ class ReplyBuffersIT {
         List<Change> heard = new CopyOnWriteArrayList<>();
         var unused = client.subscribe(cache, heard::add);
 
-        Texts.put(client, cache, "k", "a".repeat(2 * MB));
-        Texts.put(client, cache, "k", "b".repeat(2 * MB));
+        TextCache.put(client, cache, "k", "a".repeat(2 * MB));
+        TextCache.put(client, cache, "k", "b".repeat(2 * MB));
 
         assertThat(heard).extracting(Change::kind).containsExactly(Change.Kind.CREATED, Change.Kind.UPDATED);
-        assertThat(client.get(cache, Texts.bytes("k"), ReadLevel.LINEARIZABLE))
+        assertThat(client.get(cache, TextCache.bytes("k"), ReadLevel.LINEARIZABLE))
                 .isEqualTo(heard.get(1).after());
     }
 }

@@ -65,7 +65,7 @@ final class SmallHeapMember {
             switch (command) {
                 case "read" ->
                     System.out.println("read "
-                            + (char) Objects.requireNonNull(idle.get(Texts.bytes("k0"), ReadLevel.LINEARIZABLE))
+                            + (char) Objects.requireNonNull(idle.get(TextCache.bytes("k0"), ReadLevel.LINEARIZABLE))
                                     .value()
                                     .unwrap()[0]);
                 case "iterate" -> iterate(open);
@@ -76,7 +76,7 @@ final class SmallHeapMember {
     }
 
     private static Bytes key() {
-        return Texts.bytes("k" + ThreadLocalRandom.current().nextInt(ENTRIES));
+        return TextCache.bytes("k" + ThreadLocalRandom.current().nextInt(ENTRIES));
     }
 
     private static void keepReading(BooleanSupplier isRight) {
@@ -113,7 +113,7 @@ final class SmallHeapMember {
         Awaitility.await()
                 .atMost(Duration.ofSeconds(60))
                 .until(() ->
-                        store.stateMachine() != before && store.parts().replica.unreadable() == null);
+                        store.stateMachine() != before && store.components().replica.unreadable() == null);
         System.out.println("restarted");
     }
 }

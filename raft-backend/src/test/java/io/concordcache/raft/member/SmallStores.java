@@ -1,7 +1,7 @@
 package io.concordcache.raft.member;
 
 import io.concordcache.raft.config.SettingsLoader;
-import io.concordcache.raft.node.Nodes;
+import io.concordcache.raft.node.NodeRegistry;
 import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.Member;
 import java.io.IOException;
@@ -40,7 +40,7 @@ public final class SmallStores implements AutoCloseable {
     }
 
     private static CacheStore open(String uri) {
-        return Nodes.store(SettingsLoader.ofThisProcess()
+        return NodeRegistry.openPrivateStore(SettingsLoader.ofThisProcess()
                 .load(URI.create(uri), SmallStores.class.getClassLoader(), null)
                 .node());
     }

@@ -46,7 +46,7 @@ class SnapshotInstallIT {
     @BeforeEach
     void fillWithoutTheThirdMember() throws Exception {
         cluster = LocalCluster.start(3);
-        cache = Texts.create(cluster.store("m3"));
+        cache = TextCache.create(cluster.store("m3"));
         cluster.stop("m3");
         write(SmallHeapMember.ENTRIES, "a");
     }
@@ -62,17 +62,17 @@ class SnapshotInstallIT {
     /** Writes this many entries, and purges most of their log. */
     private void write(int entries, String letter) {
         MemberStore leader = cluster.store(cluster.leader());
-        Mutation put = new Mutation.Put(Texts.bytes(letter.repeat(VALUE_BYTES)), Expiry.BY_RULE);
+        Mutation put = new Mutation.Put(TextCache.bytes(letter.repeat(VALUE_BYTES)), Expiry.BY_RULE);
         for (int from = 0; from < entries; from += BATCH) {
             var unused = leader.executeAll(new Command.Batch(
                     cache,
                     IntStream.range(from, from + BATCH)
-                            .mapToObj(i -> new Command.Write(cache, Texts.bytes("k" + i), Condition.ANY, put))
+                            .mapToObj(i -> new Command.Write(cache, TextCache.bytes("k" + i), Condition.ANY, put))
                             .toList()));
         }
         long written = leader.stateMachine().applied().get();
         for (String id : List.of("m1", "m2")) {
-            cluster.store(id).parts().snapshots.want();
+            cluster.store(id).components().snapshots.requestSnapshot();
             Path log =
                     RatisMember.groupDirectory(cluster.directory(id), "concord").resolve("current");
             await().atMost(PATIENCE).ignoreExceptions().until(() -> LogFiles.first(log, -1) > written - 20);

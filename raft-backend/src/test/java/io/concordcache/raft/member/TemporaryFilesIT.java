@@ -1,14 +1,14 @@
 package io.concordcache.raft.member;
 
-import static io.concordcache.raft.member.Texts.assertFilled;
-import static io.concordcache.raft.member.Texts.fill;
+import static io.concordcache.raft.member.TextCache.assertFilled;
+import static io.concordcache.raft.member.TextCache.fill;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.concordcache.raft.backup.Backup;
 import io.concordcache.raft.member.replica.StoreDirectory;
 import io.concordcache.raft.ratis.storage.Directories;
-import io.concordcache.raft.settings.Changed;
+import io.concordcache.raft.settings.RecordCopier;
 import io.concordcache.raft.settings.Durability;
 import io.concordcache.raft.settings.MemberSettings;
 import io.concordcache.raft.store.Member;
@@ -35,11 +35,11 @@ class TemporaryFilesIT extends FilesFixture {
         Map<String, Object> changes = new HashMap<>();
         changes.put("durability", Durability.MEMORY);
         changes.put("directory", null);
-        return Changed.with(snapshotsEach(settings, 50), changes);
+        return RecordCopier.with(snapshotsEach(settings, 50), changes);
     }
 
     private static Path directoryOf(MemberStore store) {
-        return store.parts().directory.path();
+        return store.components().directory.path();
     }
 
     /** Retries while members restart their Raft servers. */
@@ -48,7 +48,7 @@ class TemporaryFilesIT extends FilesFixture {
                 .pollInSameThread()
                 .pollDelay(Duration.ZERO)
                 .ignoreExceptionsInstanceOf(StoreException.class)
-                .untilAsserted(() -> Texts.put(store, cache, "k" + key, "v" + key));
+                .untilAsserted(() -> TextCache.put(store, cache, "k" + key, "v" + key));
     }
 
     private static void awaitRestored(MemberStore store, int entries) {

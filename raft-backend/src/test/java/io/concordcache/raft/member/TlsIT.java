@@ -1,6 +1,6 @@
 package io.concordcache.raft.member;
 
-import static io.concordcache.raft.member.Texts.bytes;
+import static io.concordcache.raft.member.TextCache.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -17,7 +17,7 @@ import io.concordcache.raft.core.Mutation;
 import io.concordcache.raft.log.LogLines;
 import io.concordcache.raft.ratis.link.Link;
 import io.concordcache.raft.ratis.link.RawPeer;
-import io.concordcache.raft.settings.Changed;
+import io.concordcache.raft.settings.RecordCopier;
 import io.concordcache.raft.settings.ClientSettings;
 import io.concordcache.raft.settings.ClusterSettings;
 import io.concordcache.raft.settings.Durability;
@@ -26,8 +26,8 @@ import io.concordcache.raft.store.CacheStore;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.ReadLevel;
 import io.concordcache.raft.store.StartException;
-import io.concordcache.raft.tls.Authority;
-import io.concordcache.raft.tls.Security;
+import io.concordcache.raft.tls.TestCa;
+import io.concordcache.raft.tls.SecuritySettings;
 import io.concordcache.raft.tls.Tls;
 import io.concordcache.raft.tls.TlsSettings;
 import java.io.IOException;
@@ -51,7 +51,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(120)
 @Tag("system")
 class TlsIT {
-    private static final Authority AUTHORITY = new Authority("authority");
+    private static final TestCa AUTHORITY = new TestCa("authority");
 
     private static LocalCluster cluster;
     private static List<Member> members;
@@ -75,7 +75,7 @@ class TlsIT {
     private static MemberSettings settings(Path parent, Member self, List<Member> all, TlsSettings tls) {
         return MemberSettings.member(
                         Durability.DISK, parent.resolve("data-" + self.id()), new ClusterSettings(self, all, false))
-                .with(Security.of(tls));
+                .with(SecuritySettings.of(tls));
     }
 
     private static ClientSettings client() {
@@ -83,7 +83,7 @@ class TlsIT {
     }
 
     private static ClientSettings client(List<Member> servers) {
-        return Changed.with(ClientSettings.of("concord", servers), Map.of("operationTimeout", Duration.ofSeconds(20)));
+        return RecordCopier.with(ClientSettings.of("concord", servers), Map.of("operationTimeout", Duration.ofSeconds(20)));
     }
 
     private TlsSettings issuedTo(String subject, String... hosts) throws IOException {
@@ -125,7 +125,7 @@ class TlsIT {
     }
 
     @Test
-    void aClientWithoutTlsIsTold() {
+    void aClientWithoutTlsGetsAnExplanation() {
         refused(client(), "accepts only TLS", "tls.enabled");
     }
 
@@ -139,8 +139,8 @@ class TlsIT {
     }
 
     @Test
-    void aClientOfAnotherAuthorityIsRefused() throws Exception {
-        Authority other = new Authority("other");
+    void aClientOfAnotherCaIsRefused() throws Exception {
+        TestCa other = new TestCa("other");
         TlsSettings foreign = other.write(own.resolve("foreign"), other.issue("client"));
         TlsSettings right = issuedTo("client");
         refused(
@@ -150,8 +150,8 @@ class TlsIT {
     }
 
     @Test
-    void aMemberOfAnotherAuthorityIsNotTrusted() throws Exception {
-        Authority other = new Authority("other");
+    void aMemberOfAnotherCaIsNotTrusted() throws Exception {
+        TestCa other = new TestCa("other");
         TlsSettings foreign = other.write(own.resolve("foreign"), other.issue("client"));
         TlsSettings right = issuedTo("client");
         refused(
@@ -161,7 +161,7 @@ class TlsIT {
     }
 
     @Test
-    void aClientWithTlsIsToldThatAMemberHasNone() throws Exception {
+    void aTlsClientReportsAPlaintextMember() throws Exception {
         try (LocalCluster plain = LocalCluster.start(1)) {
             ClientSettings settings = ClientSettings.of("concord", plain.members());
             try (ClientStore store = ClientStore.connect(settings)) {
@@ -174,7 +174,7 @@ class TlsIT {
     private static RawPeer.Frame append(TlsSettings as, String requestor) throws IOException {
         Member to = members.get(0);
         try (RawPeer peer = RawPeer.greeted(to, as)) {
-            return peer.frame(Link.Kind.APPEND_ENTRIES, Forged.append("concord", requestor, to, 0))
+            return peer.frame(Link.Kind.APPEND_ENTRIES, ForgedRequests.append("concord", requestor, to, 0))
                     .read();
         }
     }
@@ -192,11 +192,11 @@ class TlsIT {
     }
 
     private static Status vote(TlsSettings as, String requestor) {
-        return Forged.vote(as, requestor, members.get(0), 0);
+        return ForgedRequests.vote(as, requestor, members.get(0), 0);
     }
 
     @Test
-    void onlyTheMemberItselfAsksForVotes() throws Exception {
+    void onlyTheMemberItselfRequestsVotes() throws Exception {
         assertThat(vote(issuedTo("m2", "127.0.0.2"), "m2").isOk()).isTrue();
         assertThat(vote(issuedTo("client", "app.example"), "m2").toString()).contains("FORBIDDEN");
         assertThat(vote(issuedTo("m3", "127.0.0.3"), "m2").toString()).contains("FORBIDDEN");
@@ -204,13 +204,13 @@ class TlsIT {
 
     /** Others may still know the previous member at that address for a while, so it could vote twice. */
     @Test
-    void whatIsMeantForAnotherMemberIsNotAnswered() throws Exception {
+    void requestsForAnotherMemberAreRefused() throws Exception {
         Member here = members.get(0);
         Member before = new Member("m0", here.host(), here.port());
         TlsSettings other = issuedTo("m2", "127.0.0.2");
-        assertThat(Forged.vote(other, "m2", before, 0).toString()).contains("this address belongs to member m1, not m0");
+        assertThat(ForgedRequests.vote(other, "m2", before, 0).toString()).contains("this address belongs to member m1, not m0");
         try (RawPeer peer = RawPeer.greeted(here, other)) {
-            RawPeer.Frame refused = peer.frame(Link.Kind.APPEND_ENTRIES, Forged.append("concord", "m2", before, 0))
+            RawPeer.Frame refused = peer.frame(Link.Kind.APPEND_ENTRIES, ForgedRequests.append("concord", "m2", before, 0))
                     .read();
             assertThat(refused.kind()).isEqualTo(Link.Kind.FAILURE);
             assertThat(refused.text()).contains("this address belongs to member m1, not m0");
@@ -243,14 +243,14 @@ class TlsIT {
     }
 
     @Test
-    void anAddedMemberIsLetInAndALateOneLearnsOfIt() throws Exception {
+    void anAddedMemberIsAcceptedAndALateOneDiscoversIt() throws Exception {
         Member fourth = LocalCluster.freeMember("m4", "127.0.0.4");
         TlsSettings tls = issuedTo("m4", "127.0.0.4");
         List<Member> list = new ArrayList<>(members);
         list.add(fourth);
         MemberSettings joining = MemberSettings.member(
                         Durability.DISK, own.resolve("data"), new ClusterSettings(fourth, list, true))
-                .with(Security.of(tls));
+                .with(SecuritySettings.of(tls));
         assertThat(append(tls, "m4").text()).contains("FORBIDDEN");
         try (MemberStore store = MemberStore.start(joining)) {
             cluster.store("m1").admin().addMember(fourth);
@@ -261,8 +261,8 @@ class TlsIT {
     }
 
     @Test
-    void newFilesCountForNewConnections() throws Exception {
-        Authority next = new Authority("next");
+    void reloadedFilesApplyToNewConnections() throws Exception {
+        TestCa next = new TestCa("next");
         TlsSettings before = issuedTo("client");
         Member only = LocalCluster.freeMember("y", "127.0.0.6");
         Path files = own.resolve("y");
@@ -296,10 +296,10 @@ class TlsIT {
     }
 
     @Test
-    void plaintextWhereOthersReachItMustBeAskedFor() throws Exception {
+    void plaintextOnAReachableAddressRequiresOptIn() throws Exception {
         Member self = members.get(0);
         int port = LocalCluster.freeMember("any", "0.0.0.0").port();
-        MemberSettings anywhere = Changed.with(
+        MemberSettings anywhere = RecordCopier.with(
                 MemberSettings.member(
                         Durability.DISK, own.resolve("data"), new ClusterSettings(self, List.of(self), false)),
                 Map.of("listen", new InetSocketAddress("0.0.0.0", port)));
@@ -308,7 +308,7 @@ class TlsIT {
                 .hasMessageContaining("0.0.0.0:" + port)
                 .hasMessageContaining("tls.enabled")
                 .hasMessageContaining("plaintext: allowed");
-        try (MemberStore store = MemberStore.start(anywhere.with(Security.PLAINTEXT))) {
+        try (MemberStore store = MemberStore.start(anywhere.with(SecuritySettings.PLAINTEXT))) {
             serves(store);
         }
     }

@@ -1,17 +1,17 @@
 package io.concordcache.raft.membership;
 
-import static io.concordcache.raft.membership.Answers.A;
-import static io.concordcache.raft.membership.Answers.B;
-import static io.concordcache.raft.membership.Answers.C;
-import static io.concordcache.raft.membership.Answers.ID;
-import static io.concordcache.raft.membership.Answers.THREE;
-import static io.concordcache.raft.membership.Answers.answer;
-import static io.concordcache.raft.membership.Answers.context;
-import static io.concordcache.raft.membership.Answers.peers;
+import static io.concordcache.raft.membership.ProbeResponseBuilder.A;
+import static io.concordcache.raft.membership.ProbeResponseBuilder.B;
+import static io.concordcache.raft.membership.ProbeResponseBuilder.C;
+import static io.concordcache.raft.membership.ProbeResponseBuilder.ID;
+import static io.concordcache.raft.membership.ProbeResponseBuilder.THREE;
+import static io.concordcache.raft.membership.ProbeResponseBuilder.answer;
+import static io.concordcache.raft.membership.ProbeResponseBuilder.context;
+import static io.concordcache.raft.membership.ProbeResponseBuilder.peers;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordcache.raft.settings.ClusterSettings;
-import io.concordcache.raft.settings.LostMajority;
+import io.concordcache.raft.settings.LostMajorityPolicy;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.wire.ClusterId;
 import io.concordcache.raft.wire.Envelope;
@@ -22,13 +22,13 @@ import org.junit.jupiter.api.Test;
 class ClusterIdPolicyTest {
     private static final ClusterId OTHER = new ClusterId(8, 0);
 
-    private static Answers upgraded(Member member) {
+    private static ProbeResponseBuilder upgraded(Member member) {
         return answer(member).in(0, THREE).of(ClusterId.NONE).ledBy(A);
     }
 
-    private static Decision leaderDecides(Answers... followers) {
+    private static Decision leaderDecides(ProbeResponseBuilder... followers) {
         MemberPolicy policy =
-                new MemberPolicy(context(A, ClusterSettings.ALL, LostMajority.WAIT), new PeerSeedLists(THREE), 0);
+                new MemberPolicy(context(A, ClusterSettings.ALL, LostMajorityPolicy.WAIT), new PeerSeedLists(THREE), 0);
         return policy.decide(peers(upgraded(A), followers), true, 0);
     }
 

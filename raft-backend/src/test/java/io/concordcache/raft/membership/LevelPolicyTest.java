@@ -1,12 +1,12 @@
 package io.concordcache.raft.membership;
 
-import static io.concordcache.raft.membership.Answers.A;
-import static io.concordcache.raft.membership.Answers.B;
-import static io.concordcache.raft.membership.Answers.C;
-import static io.concordcache.raft.membership.Answers.D;
-import static io.concordcache.raft.membership.Answers.THREE;
-import static io.concordcache.raft.membership.Answers.answer;
-import static io.concordcache.raft.membership.Answers.peers;
+import static io.concordcache.raft.membership.ProbeResponseBuilder.A;
+import static io.concordcache.raft.membership.ProbeResponseBuilder.B;
+import static io.concordcache.raft.membership.ProbeResponseBuilder.C;
+import static io.concordcache.raft.membership.ProbeResponseBuilder.D;
+import static io.concordcache.raft.membership.ProbeResponseBuilder.THREE;
+import static io.concordcache.raft.membership.ProbeResponseBuilder.answer;
+import static io.concordcache.raft.membership.ProbeResponseBuilder.peers;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordcache.raft.store.Member;
@@ -14,7 +14,7 @@ import io.concordcache.raft.wire.ClusterId;
 import org.junit.jupiter.api.Test;
 
 class LevelPolicyTest {
-    private static Answers member(Member member) {
+    private static ProbeResponseBuilder member(Member member) {
         return answer(member).in(0, THREE, D);
     }
 
@@ -25,7 +25,7 @@ class LevelPolicyTest {
     }
 
     @Test
-    void anOlderReplicaBlocksItForGood() {
+    void anOlderLearnerBlocksItPermanently() {
         LevelPolicy.Blocked blocked =
                 LevelPolicy.raise(peers(member(A), member(B), member(D).of(null)), 2);
 
@@ -34,7 +34,7 @@ class LevelPolicyTest {
     }
 
     @Test
-    void aSilentMemberOrAStrangerAtItsAddressBlocksItForNow() {
+    void aSilentMemberOrAnotherAtItsAddressBlocksItTemporarily() {
         LevelPolicy.Blocked blocked =
                 LevelPolicy.raise(peers(member(A), member(B), member(C).of(new ClusterId(9, 0))), 2);
 

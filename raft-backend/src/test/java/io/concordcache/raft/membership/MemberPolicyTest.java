@@ -1,17 +1,17 @@
 package io.concordcache.raft.membership;
 
-import static io.concordcache.raft.membership.Answers.A;
-import static io.concordcache.raft.membership.Answers.B;
-import static io.concordcache.raft.membership.Answers.C;
-import static io.concordcache.raft.membership.Answers.D;
-import static io.concordcache.raft.membership.Answers.THREE;
-import static io.concordcache.raft.membership.Answers.answer;
-import static io.concordcache.raft.membership.Answers.context;
-import static io.concordcache.raft.membership.Answers.peers;
+import static io.concordcache.raft.membership.ProbeResponseBuilder.A;
+import static io.concordcache.raft.membership.ProbeResponseBuilder.B;
+import static io.concordcache.raft.membership.ProbeResponseBuilder.C;
+import static io.concordcache.raft.membership.ProbeResponseBuilder.D;
+import static io.concordcache.raft.membership.ProbeResponseBuilder.THREE;
+import static io.concordcache.raft.membership.ProbeResponseBuilder.answer;
+import static io.concordcache.raft.membership.ProbeResponseBuilder.context;
+import static io.concordcache.raft.membership.ProbeResponseBuilder.peers;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordcache.raft.settings.ClusterSettings;
-import io.concordcache.raft.settings.LostMajority;
+import io.concordcache.raft.settings.LostMajorityPolicy;
 import io.concordcache.raft.store.Member;
 import java.time.Duration;
 import java.util.List;
@@ -28,8 +28,8 @@ class MemberPolicyTest {
 
     @Test
     void aBootstrapWaitsForSlowFollowers() {
-        MemberPolicy policy = policy(context(A, ClusterSettings.ALL, LostMajority.WAIT));
-        Peers slow = peers(answer(A).in(-1, THREE), answer(B), answer(C));
+        MemberPolicy policy = policy(context(A, ClusterSettings.ALL, LostMajorityPolicy.WAIT));
+        ProbeResults slow = peers(answer(A).in(-1, THREE), answer(B), answer(C));
 
         assertThat(policy.decide(slow, true, 9 * SECOND)).isEqualTo(Decision.NONE);
         assertThat(policy.decide(slow, true, 10 * SECOND)).isInstanceOf(Decision.Discard.class);
@@ -37,8 +37,8 @@ class MemberPolicyTest {
 
     @Test
     void seedsWithEmptyDisksDoNotBootstrapBesideData() {
-        MemberPolicy policy = policy(context(A.nextLife(1), 3, LostMajority.WAIT));
-        Peers peers =
+        MemberPolicy policy = policy(context(A.nextLife(1), 3, LostMajorityPolicy.WAIT));
+        ProbeResults peers =
                 peers(answer(A.nextLife(1)), answer(B), answer(C), answer(D).in(5, List.of(A, B, D), C));
 
         var unused = policy.decide(peers, false, 0);
@@ -48,9 +48,9 @@ class MemberPolicyTest {
 
     @Test
     void aRecoveryWaitsForASurvivorThatMayBeRecoveringItself() {
-        MemberPolicy policy = policy(context(A, 3, LostMajority.WAIT));
+        MemberPolicy policy = policy(context(A, 3, LostMajorityPolicy.WAIT));
         var unused = policy.decide(peers(answer(A).in(0, THREE, D), answer(D).in(0, THREE, D)), true, 0);
-        Peers alone = peers(answer(A).in(0, THREE, D));
+        ProbeResults alone = peers(answer(A).in(0, THREE, D));
 
         assertThat(policy.awaitsSurvivor(alone, 9 * SECOND)).isTrue();
         assertThat(policy.awaitsSurvivor(alone, 10 * SECOND)).isFalse();
@@ -58,14 +58,14 @@ class MemberPolicyTest {
 
     private static MemberPolicy rejoining(Member self, LogPosition retired) {
         return policy(new MemberContext(
-                context(self, 3, LostMajority.WAIT).cluster(), true, Duration.ZERO, null, retired, () -> 1));
+                context(self, 3, LostMajorityPolicy.WAIT).cluster(), true, Duration.ZERO, null, retired, () -> 1));
     }
 
     @Test
     void aPartialCopyGivesWayToTheRetiredDataWhenTheQuorumIsLost() {
         Member next = C.nextLife(1);
         MemberPolicy policy = rejoining(next, new LogPosition(1, 50));
-        Peers alone = peers(answer(next).in(0, THREE).log(1, 20));
+        ProbeResults alone = peers(answer(next).in(0, THREE).log(1, 20));
 
         assertThat(((Decision.Wait) policy.decide(alone, true, SECOND)).problem())
                 .doesNotContain("members recover");
@@ -77,7 +77,7 @@ class MemberPolicyTest {
     void aCopyThatHasPassedTheRetiredDataStays() {
         Member next = C.nextLife(1);
         MemberPolicy policy = rejoining(next, new LogPosition(1, 50));
-        Peers alone = peers(answer(next).in(0, THREE).log(1, 60));
+        ProbeResults alone = peers(answer(next).in(0, THREE).log(1, 60));
 
         assertThat(((Decision.Wait) policy.decide(alone, true, 10 * SECOND)).problem())
                 .contains("members recover");
@@ -89,8 +89,8 @@ class MemberPolicyTest {
         List<Member> two = List.of(A, B);
         MemberPolicy policy = policy(
                 new MemberContext(new ClusterSettings(C, THREE, true), true, Duration.ZERO, null, null, () -> 1));
-        Answers a = answer(A).in(9, two).ledBy(A);
-        Answers b = answer(B).in(9, two).ledBy(A);
+        ProbeResponseBuilder a = answer(A).in(9, two).ledBy(A);
+        ProbeResponseBuilder b = answer(B).in(9, two).ledBy(A);
 
         assertThat(policy.decide(peers(answer(C), a, b), false, 0)).isInstanceOf(Decision.Join.class);
         assertThat(policy.decide(peers(answer(C).in(0, THREE).ledBy(A), a, b), true, SECOND))

@@ -2,9 +2,9 @@ package io.concordcache.raft.membership;
 
 import io.concordcache.raft.membership.Violation.Kind;
 import io.concordcache.raft.settings.ClusterSettings;
-import io.concordcache.raft.settings.LostMajority;
+import io.concordcache.raft.settings.LostMajorityPolicy;
 import io.concordcache.raft.store.Member;
-import io.concordcache.raft.wire.Response.Here;
+import io.concordcache.raft.wire.Response.ProbeResult;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -46,20 +46,20 @@ final class MembershipSimulation {
     private final SimulatedNetwork network;
     private final List<SimulatedHost> hosts;
     private final int voters;
-    private final LostMajority lostMajority;
+    private final LostMajorityPolicy lostMajority;
     private final List<Member> seeds = new ArrayList<>();
     private final Map<SimulatedHost, SimulatedDirectory> lostDirectories = new HashMap<>();
     private int lastPort;
 
     /** @param trace receives each event; null for none */
-    MembershipSimulation(long seed, Rules rules, BrokenPromise broken, List<String> trace) {
+    MembershipSimulation(long seed, SimulatedPolicies rules, BrokenPromise broken, List<String> trace) {
         this.broken = broken;
         random = new Random(new Random(seed).nextLong());
         network = new SimulatedNetwork(random, rules, trace);
         cluster = new SimulatedCluster(network, random.nextInt(5) < 3);
         hosts = cluster.hosts;
         int kind = broken == BrokenPromise.NONE ? random.nextInt(10) : 0;
-        lostMajority = kind < 2 ? LostMajority.START_EMPTY : LostMajority.WAIT;
+        lostMajority = kind < 2 ? LostMajorityPolicy.START_EMPTY : LostMajorityPolicy.WAIT;
         voters = kind < 4 ? ClusterSettings.ALL : kind == 4 ? 1 : kind == 5 ? 5 : 3;
         int size = voters == ClusterSettings.ALL ? (random.nextInt(3) == 0 ? 5 : 3) : random.nextInt(6) == 0 ? 1 : 3;
         while (seeds.size() < size) {
@@ -388,7 +388,7 @@ final class MembershipSimulation {
             return "nobody answers";
         }
         Set<Long> reached =
-                network.probe(asked, false).all().map(Here::incarnation).collect(Collectors.toSet());
+                network.probe(asked, false).all().map(ProbeResult::incarnation).collect(Collectors.toSet());
         List<SimulatedHost> others = hosts.stream()
                 .filter(host -> host.running == null || !reached.contains(host.directory.number))
                 .toList();

@@ -1,7 +1,7 @@
 package io.concordcache.raft.membership;
 
-import static io.concordcache.raft.membership.Answers.context;
-import static io.concordcache.raft.membership.Answers.peers;
+import static io.concordcache.raft.membership.ProbeResponseBuilder.context;
+import static io.concordcache.raft.membership.ProbeResponseBuilder.peers;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordcache.raft.fuzz.SampleSize;
@@ -10,7 +10,7 @@ import io.concordcache.raft.membership.Violation.Kind;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.wire.ClusterId;
 import io.concordcache.raft.wire.Envelope;
-import io.concordcache.raft.wire.Response.Here;
+import io.concordcache.raft.wire.Response.ProbeResult;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -46,13 +46,13 @@ class MembershipSimulationTest {
         LongAdder unannounced = new LongAdder();
         LongAdder bootstrappedAgain = new LongAdder();
         LongStream.range(FIRST, FIRST + SEEDS).parallel().forEach(seed -> {
-            MembershipSimulation simulation = new MembershipSimulation(seed, new Rules(), BrokenPromise.NONE, null);
+            MembershipSimulation simulation = new MembershipSimulation(seed, new SimulatedPolicies(), BrokenPromise.NONE, null);
             Violation violation = run(simulation);
             if (violation != null && violation.kind == Kind.UNANNOUNCED_CLUSTER) {
                 unannounced.increment();
             } else if (violation != null) {
                 List<String> trace = new ArrayList<>();
-                var unused = run(new MembershipSimulation(seed, new Rules(), BrokenPromise.NONE, trace));
+                var unused = run(new MembershipSimulation(seed, new SimulatedPolicies(), BrokenPromise.NONE, trace));
                 throw new AssertionError(
                         "seed " + seed + ": " + violation.getMessage() + "\n" + String.join("\n", trace));
             }
@@ -64,7 +64,7 @@ class MembershipSimulationTest {
         assertThat(bootstrappedAgain.sum()).as("runs with a second bootstrap").isGreaterThanOrEqualTo(SEEDS / 20);
     }
 
-    private static boolean finds(Rules rules, BrokenPromise broken, Set<Kind> kinds) {
+    private static boolean finds(SimulatedPolicies rules, BrokenPromise broken, Set<Kind> kinds) {
         return LongStream.range(0, 20_000).anyMatch(seed -> {
             Violation violation = run(new MembershipSimulation(seed, rules, broken, null));
             return violation != null && kinds.contains(violation.kind);
@@ -75,61 +75,61 @@ class MembershipSimulationTest {
     @ParameterizedTest
     @EnumSource(value = BrokenPromise.class, names = "NONE", mode = EnumSource.Mode.EXCLUDE)
     void startEmptyNeedsBothOfItsPromises(BrokenPromise broken) {
-        assertThat(finds(new Rules(), broken, Set.of(Kind.SECOND_CLUSTER, Kind.STALE_READ)))
+        assertThat(finds(new SimulatedPolicies(), broken, Set.of(Kind.SECOND_CLUSTER, Kind.STALE_READ)))
                 .isTrue();
     }
 
     @Tag("slow")
     @ParameterizedTest(name = "{0}")
     @MethodSource("canaries")
-    void eachRuleIsNeeded(String without, Kind expected, Rules rules) {
+    void eachRuleIsNeeded(String without, Kind expected, SimulatedPolicies rules) {
         assertThat(finds(rules, BrokenPromise.NONE, Set.of(expected))).isTrue();
     }
 
     static Stream<Arguments> canaries() {
         return Stream.of(
-                Arguments.of("a member forgets its cluster", Kind.FORGOT_CLUSTER, new Rules() {
+                Arguments.of("a member forgets its cluster", Kind.FORGOT_CLUSTER, new SimulatedPolicies() {
                     @Override
                     Decision decide(
-                            MemberPolicy policy, MemberContext context, Peers peers, boolean hasGroup, long now) {
+                            MemberPolicy policy, MemberContext context, ProbeResults peers, boolean hasGroup, long now) {
                         Decision decision = super.decide(policy, context, peers, hasGroup, now);
                         return decision instanceof Decision.Retire retire
                                 ? new Decision.Retire(retire.why(), retire.next(), retire.position(), null)
                                 : decision;
                     }
                 }),
-                Arguments.of("a leader does not announce itself", Kind.SECOND_CLUSTER, new Rules() {
+                Arguments.of("a leader does not announce itself", Kind.SECOND_CLUSTER, new SimulatedPolicies() {
                     @Override
                     boolean hearsIntroductions() {
                         return false;
                     }
                 }),
-                Arguments.of("a replica never doubts its leader", Kind.STUCK_AFTER_PAUSE, new Rules() {
+                Arguments.of("a replica never doubts its leader", Kind.STUCK_AFTER_PAUSE, new SimulatedPolicies() {
                     @Override
                     Duration leaderTimeout(boolean isVoter) {
                         return isVoter ? super.leaderTimeout(true) : Duration.ofDays(1);
                     }
                 }),
-                Arguments.of("a read counts addresses", Kind.STALE_READ, new Rules() {
+                Arguments.of("a read counts addresses", Kind.STALE_READ, new SimulatedPolicies() {
                     @Override
                     boolean reportsPosition(
                             Member self, ClusterId own, Membership now, Member reader, Envelope envelope) {
                         return now.find(self.id()) != null;
                     }
                 }),
-                Arguments.of("a recovery counts replicas as voters", Kind.RECOVERY_FAILED, new Rules() {
+                Arguments.of("a recovery counts replicas as voters", Kind.RECOVERY_FAILED, new SimulatedPolicies() {
                     @Override
-                    RecoveryPolicy.Outcome recover(Peers peers, boolean isElectionStalled) {
-                        Here own = peers.own();
-                        return peers.answering(Membership.of(own)).size()
+                    RecoveryPolicy.Outcome recover(ProbeResults peers, boolean isElectionStalled) {
+                        ProbeResult own = peers.own();
+                        return peers.reachableIds(Membership.of(own)).size()
                                         > own.all().size() / 2
                                 ? new RecoveryPolicy.Refused("more than half of the members run")
                                 : super.recover(peers, isElectionStalled);
                     }
                 }),
-                Arguments.of("only seeds are asked", Kind.STUCK_IN_SCALING, new Rules() {
+                Arguments.of("only seeds are asked", Kind.STUCK_IN_SCALING, new SimulatedPolicies() {
                     @Override
-                    List<Member> referrals(Collection<Here> answers, Set<String> asked) {
+                    List<Member> referrals(Collection<ProbeResult> answers, Set<String> asked) {
                         return List.of();
                     }
 
@@ -138,7 +138,7 @@ class MembershipSimulationTest {
                         return false;
                     }
                 }),
-                Arguments.of("a stop is taken for scaling down", Kind.NO_QUORUM_OF_DISKS, new Rules() {
+                Arguments.of("a stop is taken for scaling down", Kind.NO_QUORUM_OF_DISKS, new SimulatedPolicies() {
                     @Override
                     ShutdownPolicy.Change shutdown(
                             Member self, boolean hasDisk, Membership now, Set<String> answering) {

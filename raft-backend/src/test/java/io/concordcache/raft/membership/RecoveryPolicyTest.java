@@ -1,12 +1,12 @@
 package io.concordcache.raft.membership;
 
-import static io.concordcache.raft.membership.Answers.A;
-import static io.concordcache.raft.membership.Answers.B;
-import static io.concordcache.raft.membership.Answers.C;
-import static io.concordcache.raft.membership.Answers.D;
-import static io.concordcache.raft.membership.Answers.THREE;
-import static io.concordcache.raft.membership.Answers.answer;
-import static io.concordcache.raft.membership.Answers.peers;
+import static io.concordcache.raft.membership.ProbeResponseBuilder.A;
+import static io.concordcache.raft.membership.ProbeResponseBuilder.B;
+import static io.concordcache.raft.membership.ProbeResponseBuilder.C;
+import static io.concordcache.raft.membership.ProbeResponseBuilder.D;
+import static io.concordcache.raft.membership.ProbeResponseBuilder.THREE;
+import static io.concordcache.raft.membership.ProbeResponseBuilder.answer;
+import static io.concordcache.raft.membership.ProbeResponseBuilder.peers;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordcache.raft.store.Member;
@@ -17,11 +17,11 @@ import org.junit.jupiter.api.Test;
 class RecoveryPolicyTest {
     private static final List<Member> FIVE = List.of(A, B, C, D, new Member("e", "e", 1));
 
-    private static Answers voter(Member member, long lastTerm, long lastIndex) {
+    private static ProbeResponseBuilder voter(Member member, long lastTerm, long lastIndex) {
         return answer(member).in(0, FIVE).log(lastTerm, lastIndex);
     }
 
-    private static RecoveryPolicy.Outcome decide(Answers own, Answers... others) {
+    private static RecoveryPolicy.Outcome decide(ProbeResponseBuilder own, ProbeResponseBuilder... others) {
         return RecoveryPolicy.decide(peers(own, others), false);
     }
 
@@ -34,7 +34,7 @@ class RecoveryPolicyTest {
     }
 
     @Test
-    void ofEqualLogsOnlyOneProceeds() {
+    void withEqualLogsOnlyOneMemberProceeds() {
         assertThat(decide(voter(A, 1, 9), voter(B, 1, 9))).isEqualTo(proceed(List.of(A, B)));
         assertThat(decide(voter(B, 1, 9), voter(A, 1, 9))).isEqualTo(new RecoveryPolicy.Forward(A));
     }
@@ -45,19 +45,19 @@ class RecoveryPolicyTest {
     }
 
     @Test
-    void theTermCountsBeforeTheIndex() {
+    void theTermTakesPrecedenceOverTheIndex() {
         assertThat(decide(voter(A, 1, 20), voter(B, 2, 9))).isEqualTo(new RecoveryPolicy.Forward(B));
     }
 
     @Test
     void aQuorumNeedsNoHelpUnlessItElectsNobody() {
-        Peers three = peers(voter(A, 1, 9), voter(B, 1, 9), voter(C, 1, 9));
+        ProbeResults three = peers(voter(A, 1, 9), voter(B, 1, 9), voter(C, 1, 9));
         assertThat(why(RecoveryPolicy.decide(three, false))).contains("elect a leader by themselves");
         assertThat(RecoveryPolicy.decide(three, true)).isEqualTo(proceed(THREE));
     }
 
     @Test
-    void replicasAreNeitherCountedNorPromoted() {
+    void learnersAreNeitherCountedNorPromoted() {
         Member e = FIVE.get(4);
         assertThat(decide(
                         answer(A).in(0, THREE, D, e),
@@ -67,7 +67,7 @@ class RecoveryPolicyTest {
     }
 
     @Test
-    void aReplicaWithTheNewestLogBecomesTheOnlyVoter() {
+    void aLearnerWithTheNewestLogBecomesTheOnlyVoter() {
         assertThat(decide(
                         answer(D).in(0, THREE, D).log(1, 9),
                         answer(A).in(0, THREE, D).log(1, 8)))

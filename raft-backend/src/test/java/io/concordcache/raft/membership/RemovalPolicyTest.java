@@ -1,17 +1,17 @@
 package io.concordcache.raft.membership;
 
-import static io.concordcache.raft.membership.Answers.A;
-import static io.concordcache.raft.membership.Answers.B;
-import static io.concordcache.raft.membership.Answers.C;
-import static io.concordcache.raft.membership.Answers.ID;
-import static io.concordcache.raft.membership.Answers.THREE;
-import static io.concordcache.raft.membership.Answers.answer;
-import static io.concordcache.raft.membership.Answers.context;
-import static io.concordcache.raft.membership.Answers.peers;
+import static io.concordcache.raft.membership.ProbeResponseBuilder.A;
+import static io.concordcache.raft.membership.ProbeResponseBuilder.B;
+import static io.concordcache.raft.membership.ProbeResponseBuilder.C;
+import static io.concordcache.raft.membership.ProbeResponseBuilder.ID;
+import static io.concordcache.raft.membership.ProbeResponseBuilder.THREE;
+import static io.concordcache.raft.membership.ProbeResponseBuilder.answer;
+import static io.concordcache.raft.membership.ProbeResponseBuilder.context;
+import static io.concordcache.raft.membership.ProbeResponseBuilder.peers;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordcache.raft.settings.ClusterSettings;
-import io.concordcache.raft.settings.LostMajority;
+import io.concordcache.raft.settings.LostMajorityPolicy;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.wire.ClusterId;
 import java.util.List;
@@ -22,9 +22,9 @@ class RemovalPolicyTest {
     private static final List<Member> REPLACED = List.of(SUCCESSOR, B, C);
     private static final List<Member> TWO = List.of(B, C);
 
-    private static Decision decide(long ownIndex, Answers... others) {
+    private static Decision decide(long ownIndex, ProbeResponseBuilder... others) {
         return RemovalPolicy.decide(
-                context(A, ClusterSettings.ALL, LostMajority.WAIT),
+                context(A, ClusterSettings.ALL, LostMajorityPolicy.WAIT),
                 peers(answer(A).in(ownIndex, THREE), others));
     }
 
@@ -33,19 +33,19 @@ class RemovalPolicyTest {
     }
 
     @Test
-    void aQuorumThatNamesAnotherIncarnationCounts() {
+    void aQuorumThatNamesAnotherIncarnationProvesRemoval() {
         assertThat(why(decide(5, answer(B).in(9, REPLACED), answer(C).in(9, REPLACED))))
                 .contains("d:1 started with an empty directory", "took the place of a", "remove the directory");
     }
 
     @Test
-    void aQuorumWithoutThisMemberCounts() {
+    void aQuorumWithoutThisMemberProvesRemoval() {
         assertThat(why(decide(9, answer(B).in(9, TWO), answer(C).in(9, TWO))))
                 .contains("a=a:1 was removed", "concord members add a=a:1");
     }
 
     @Test
-    void anEntryThatMayBeTruncatedDoesNotCount() {
+    void anEntryThatMayBeTruncatedIsIgnored() {
         assertThat(decide(5, answer(B).in(9, REPLACED), answer(C).in(5, THREE))).isNull();
         assertThat(decide(5, answer(B).in(9, REPLACED))).isNull();
         assertThat(decide(5)).isNull();
@@ -57,7 +57,7 @@ class RemovalPolicyTest {
     }
 
     @Test
-    void anOlderConfigurationDoesNotCount() {
+    void anOlderConfigurationIsIgnored() {
         assertThat(decide(10, answer(B).in(9, TWO), answer(C).in(9, TWO))).isNull();
     }
 
@@ -65,14 +65,14 @@ class RemovalPolicyTest {
     void aCopyOfADirectoryStopsBesideItsOriginal() {
         Member copy = new Member("a", "d", 1);
         Decision decision = RemovalPolicy.decide(
-                context(A, 3, LostMajority.WAIT),
+                context(A, 3, LostMajorityPolicy.WAIT),
                 peers(answer(copy).copyOf(A).in(5, THREE), answer(A).in(5, THREE)));
 
         assertThat(why(decision)).contains("a copy of that of a=a:1", "empty directory");
     }
 
     @Test
-    void anotherClusterDoesNotCount() {
+    void anotherClusterIsIgnored() {
         ClusterId other = new ClusterId(8, 0);
         assertThat(decide(
                         5, answer(B).in(9, TWO).of(other), answer(C).in(9, TWO).of(other)))
@@ -80,14 +80,14 @@ class RemovalPolicyTest {
     }
 
     @Test
-    void aRecoveryCountsWhateverItsIndex() {
+    void aRecoveryProvesRemovalWhateverItsIndex() {
         assertThat(why(decide(10, answer(B).in(9, TWO).of(ID.recovered())))).contains("by a recovery");
     }
 
     @Test
     void withDynamicMembershipItRejoinsTheSameCluster() {
         Decision decision = RemovalPolicy.decide(
-                context(A, 3, LostMajority.WAIT),
+                context(A, 3, LostMajorityPolicy.WAIT),
                 peers(answer(A).in(5, THREE), answer(B).in(9, TWO), answer(C).in(9, TWO)));
 
         assertThat(((Decision.Retire) decision).predecessor()).isEqualTo(new Predecessor(ID, TWO));

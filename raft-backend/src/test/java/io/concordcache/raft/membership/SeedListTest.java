@@ -53,7 +53,7 @@ class SeedListTest {
                 }
             }
             boolean isFirst = known.stream().allMatch(other -> self.name().compareTo(other.name()) <= 0);
-            if (!seeds.learn(lists) && isFirst && !isAnyMember && seeds.isAgreed(lists)) {
+            if (!seeds.merge(lists) && isFirst && !isAnyMember && seeds.isAgreed(lists)) {
                 begun = known;
                 cluster = self.name();
             }
@@ -81,7 +81,7 @@ class SeedListTest {
      */
     @Test
     @Tag("sampled")
-    void oneMemberIsNotOfTwoClustersThatServe() {
+    void noMemberBelongsToTwoServingClusters() {
         int serving = 0;
         for (int seed = 0; seed < SEEDS; seed++) {
             Random random = new Random(seed);
@@ -112,9 +112,9 @@ class SeedListTest {
     }
 
     @Test
-    void anAddressThatIsKnownIsNotTwoMembers() {
+    void aKnownAddressIsNotAddedTwice() {
         SeedList seeds = new SeedList(List.of(member(1), member(2)));
-        assertThat(seeds.learn(List.of(List.of(new Member("other", "10.0.0.2", 7800)))))
+        assertThat(seeds.merge(List.of(List.of(new Member("other", "10.0.0.2", 7800)))))
                 .isFalse();
         assertThat(seeds.members()).containsExactly(member(1), member(2));
     }

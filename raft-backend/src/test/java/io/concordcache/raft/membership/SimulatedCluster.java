@@ -4,7 +4,7 @@ import io.concordcache.raft.membership.Violation.Kind;
 import io.concordcache.raft.settings.ClusterSettings;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.wire.ClusterId;
-import io.concordcache.raft.wire.Response.Here;
+import io.concordcache.raft.wire.Response.ProbeResult;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -121,11 +121,11 @@ final class SimulatedCluster {
                 attempt < 6
                         && member != null
                         && host.running == member
-                        && member.context.cluster().takesIn();
+                        && member.context.cluster().hasDynamicMembership();
                 attempt++) {
             member.isPaused = false;
             Membership now = member.membership();
-            Set<String> answering = network.probe(member, false).answering(now);
+            Set<String> answering = network.probe(member, false).reachableIds(now);
             ShutdownPolicy.Change change = network.rules.shutdown(member.self(), hasDisks, now, answering);
             if (change == null || !now.isQuorum(voter -> answering.contains(voter.id()))) {
                 break;
@@ -147,10 +147,10 @@ final class SimulatedCluster {
         if (removed == null) {
             return true;
         }
-        Set<String> answering = network.probe(leader, false).answering(now);
-        Function<Member, VoterPolicy.Seen> seen = member -> answering.contains(member.id())
+        Set<String> answering = network.probe(leader, false).reachableIds(now);
+        Function<Member, VoterPolicy.FollowerStatus> seen = member -> answering.contains(member.id())
                 ? raft.seenBy(leader).apply(member)
-                : raft.seenBy(leader).apply(member).unanswered();
+                : raft.seenBy(leader).apply(member).asUnresponsive();
         VoterPolicy policy = SimulatedRaft.voterPolicy(leader);
         Member self = SimulatedRaft.configured(leader);
         Membership next = change instanceof ShutdownPolicy.Replace
@@ -164,8 +164,8 @@ final class SimulatedCluster {
 
     private void monitor(SimulatedMember member) {
         SimulatedDirectory directory = member.directory;
-        Here own = network.own(member);
-        Peers peers = member.policy.needsProbes(own) ? network.probe(member, true) : new Peers(own, Map.of());
+        ProbeResult own = network.own(member);
+        ProbeResults peers = member.policy.needsProbes(own) ? network.probe(member, true) : new ProbeResults(own, Map.of());
         Decision decision = network.rules.decide(member.policy, member.context, peers, directory.hasGroup, network.now);
         if (member.applied != null) {
             directory.retired = null;
@@ -186,7 +186,7 @@ final class SimulatedCluster {
             directory.clusterId = join.clusterId();
             directory.hasGroup = true;
         } else if (decision instanceof Decision.RequestAdmission request) {
-            member.policy.admissionAnswered(admit(member, request.leader()), network.now);
+            member.policy.onAdmissionResponse(admit(member, request.leader()), network.now);
         } else if (decision instanceof Decision.AssignId assign) {
             directory.clusterId = ExchangePolicy.following(directory.clusterId, assign.clusterId());
         } else if (decision instanceof Decision.Recover recover) {
@@ -213,7 +213,7 @@ final class SimulatedCluster {
         if (host.knowsCluster && !host.settings.startsEmpty()) {
             throw new Violation(Kind.FORGOT_CLUSTER, member + " takes part in " + bootstrap);
         }
-        if (host.settings.takesIn() && history.hasQuorumOfData() && !couldAnnounce(member)) {
+        if (host.settings.hasDynamicMembership() && history.hasQuorumOfData() && !couldAnnounce(member)) {
             throw new Violation(Kind.UNANNOUNCED_CLUSTER, bootstrap.toString());
         }
         SimulatedDirectory directory = bootstrap.self().equals(member.self())
@@ -244,7 +244,7 @@ final class SimulatedCluster {
         if (leader == null || !leader.leads || !leader.directory.clusterId.matches(member.directory.clusterId)) {
             return null;
         }
-        Set<String> answering = network.probe(leader, false).answering(leader.membership());
+        Set<String> answering = network.probe(leader, false).reachableIds(leader.membership());
         AdmissionPolicy.Outcome outcome = AdmissionPolicy.decide(
                 leader.context.cluster(),
                 leader.directory.clusterId,

@@ -4,7 +4,7 @@ import io.concordcache.raft.store.ClusterStatus.MemberStatus;
 import io.concordcache.raft.store.ClusterStatus.Role;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.wire.Response;
-import io.concordcache.raft.wire.Response.Here;
+import io.concordcache.raft.wire.Response.ProbeResult;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -29,7 +29,7 @@ final class SimulatedMember {
     String problem;
 
     /** An earlier response to a probe, which may still be in flight. */
-    Here earlier;
+    ProbeResult earlier;
 
     SimulatedMember(SimulatedHost host, SimulatedDirectory directory, MemberContext context, long now) {
         this.host = host;
@@ -52,7 +52,7 @@ final class SimulatedMember {
     }
 
     /** @param caller null for this member's own view */
-    Here here(Member caller, Rules rules, long now) {
+    ProbeResult here(Member caller, SimulatedPolicies rules, long now) {
         Membership membership = membership();
         boolean isVoter = isVoter();
         boolean isLed = leader != null
@@ -62,7 +62,7 @@ final class SimulatedMember {
                 : membership.find(self().id()) == null
                         ? Role.JOINING
                         : !isLed ? Role.CANDIDATE : isVoter ? Role.FOLLOWER : Role.REPLICA;
-        return new Here(
+        return new ProbeResult(
                 new MemberStatus(self(), role, directory.term, directory.lastIndex(), -1, -1, 0, 0, problem),
                 directory.number,
                 caller == null ? 0 : directory.initialDirectories.getOrDefault(caller.id(), 0L),

@@ -2,7 +2,7 @@ package io.concordcache.raft.membership;
 
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.wire.Request;
-import io.concordcache.raft.wire.Response.Here;
+import io.concordcache.raft.wire.Response.ProbeResult;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -15,7 +15,7 @@ import java.util.function.Supplier;
 /** The running members, their connectivity, and the clock. */
 final class SimulatedNetwork {
     final Random random;
-    final Rules rules;
+    final SimulatedPolicies rules;
     final List<SimulatedMember> members = new ArrayList<>();
     final Set<List<SimulatedHost>> cuts = new HashSet<>();
     long now;
@@ -24,7 +24,7 @@ final class SimulatedNetwork {
     /** Null unless the run is traced. */
     private final List<String> trace;
 
-    SimulatedNetwork(Random random, Rules rules, List<String> trace) {
+    SimulatedNetwork(Random random, SimulatedPolicies rules, List<String> trace) {
         this.random = random;
         this.rules = rules;
         this.trace = trace;
@@ -48,14 +48,14 @@ final class SimulatedNetwork {
         return null;
     }
 
-    Here own(SimulatedMember member) {
+    ProbeResult own(SimulatedMember member) {
         return member.here(null, rules, now);
     }
 
     /** One round of probes, as {@code PeerProber} sends them. */
-    Peers probe(SimulatedMember caller, boolean mayBeLate) {
-        Here own = own(caller);
-        Map<String, Here> answers = new LinkedHashMap<>();
+    ProbeResults probe(SimulatedMember caller, boolean mayBeLate) {
+        ProbeResult own = own(caller);
+        Map<String, ProbeResult> answers = new LinkedHashMap<>();
         Set<String> asked = new HashSet<>(Set.of(caller.self().address()));
         List<Member> next = caller.policy.contacts(own, now);
         while (!next.isEmpty()) {
@@ -68,13 +68,13 @@ final class SimulatedNetwork {
             }
             next = rules.referrals(answers.values(), asked);
         }
-        return new Peers(own, answers);
+        return new ProbeResults(own, answers);
     }
 
-    private Here answer(SimulatedMember peer, SimulatedMember caller, boolean mayBeLate) {
+    private ProbeResult answer(SimulatedMember peer, SimulatedMember caller, boolean mayBeLate) {
         if (rules.hearsIntroductions()) {
-            peer.introductions.heard(
-                    new Request.Starting(caller.self(), caller.directory.number, caller.policy.list()),
+            peer.introductions.recordProbe(
+                    new Request.PeerIdentity(caller.self(), caller.directory.number, caller.policy.list()),
                     caller.directory.clusterId,
                     peer.directory.clusterId,
                     now);

@@ -93,7 +93,7 @@ final class SimulatedRaft {
         }
         leader.leads &= network.now - leader.quorumAt < ELECTION_NANOS;
         ClusterSettings cluster = leader.context.cluster();
-        if (leader.leads && cluster.takesIn()) {
+        if (leader.leads && cluster.hasDynamicMembership()) {
             Membership next = voterPolicy(leader).next(own.membership(), configured(leader), seenBy(leader));
             if (next != null) {
                 change(leader, next);
@@ -111,10 +111,10 @@ final class SimulatedRaft {
                 leader.context.cluster().voters(), leader.context.cluster().away());
     }
 
-    Function<Member, VoterPolicy.Seen> seenBy(SimulatedMember leader) {
+    Function<Member, VoterPolicy.FollowerStatus> seenBy(SimulatedMember leader) {
         return member -> {
             Long at = leader.answeredAt.get(member.id());
-            return new VoterPolicy.Seen(
+            return new VoterPolicy.FollowerStatus(
                     (network.now - (at == null ? leader.leadsSince : at)) / 1_000_000, at == null ? -1 : 1);
         };
     }

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 class VoterPolicyTest {
     private static final long AWAY = 60_000;
     private final VoterPolicy policy = new VoterPolicy(3, Duration.ofMillis(AWAY));
-    private final Map<Member, VoterPolicy.Seen> seen = new HashMap<>();
+    private final Map<Member, VoterPolicy.FollowerStatus> seen = new HashMap<>();
 
     private static Member member(String id) {
         return new Member(id, id, 1);
@@ -32,11 +32,11 @@ class VoterPolicyTest {
     }
 
     private void silent(String id, long millis) {
-        seen.put(member(id), new VoterPolicy.Seen(millis, 5));
+        seen.put(member(id), new VoterPolicy.FollowerStatus(millis, 5));
     }
 
-    private VoterPolicy.Seen seen(Member member) {
-        return seen.getOrDefault(member, new VoterPolicy.Seen(0, 10));
+    private VoterPolicy.FollowerStatus seen(Member member) {
+        return seen.getOrDefault(member, new VoterPolicy.FollowerStatus(0, 10));
     }
 
     private Membership next(Membership now) {
@@ -48,22 +48,22 @@ class VoterPolicyTest {
     }
 
     @Test
-    void replicasVoteUntilThereAreEnough() {
+    void learnersArePromotedUntilThereAreEnoughVoters() {
         assertThat(next(seats("a", "b c d"))).isEqualTo(seats("a b", "c d"));
         assertThat(next(seats("a b", "c d"))).isEqualTo(seats("a b c", "d"));
         assertThat(next(seats("a b c", "d"))).isNull();
     }
 
     @Test
-    void whoHasMostOfTheLogIsFirst() {
-        seen.put(member("b"), new VoterPolicy.Seen(0, 8));
+    void theLearnerWithTheLongestLogIsPromotedFirst() {
+        seen.put(member("b"), new VoterPolicy.FollowerStatus(0, 8));
         assertThat(next(seats("a x", "b c"))).isEqualTo(seats("a x c", "b"));
         silent("c", 5_000);
         assertThat(next(seats("a x", "b c"))).isEqualTo(seats("a x b", "c"));
     }
 
     @Test
-    void whoStaysAwayIsReplacedAfterAWhile() {
+    void anUnreachableVoterIsReplacedAfterTheTimeout() {
         silent("b", AWAY - 1);
         assertThat(next(seats("a b c", "d"))).isNull();
         silent("b", AWAY);
@@ -71,7 +71,7 @@ class VoterPolicyTest {
     }
 
     @Test
-    void nobodyIsRemovedWhomNobodyReplaces() {
+    void noVoterIsRemovedWithoutAReplacement() {
         silent("b", 10 * AWAY);
         assertThat(next(seats("a b c", ""))).isNull();
         silent("d", AWAY / 2);
@@ -79,19 +79,19 @@ class VoterPolicyTest {
     }
 
     @Test
-    void replicasThatStayAwayAreForgotten() {
+    void unreachableLearnersAreRemoved() {
         silent("d", AWAY);
         assertThat(next(seats("a b c", "d e"))).isEqualTo(seats("a b c", "e"));
     }
 
     @Test
-    void ofTooManyVotersThoseThatStayAwayGo() {
+    void surplusUnreachableVotersAreRemoved() {
         silent("c", AWAY);
         assertThat(next(seats("a b c d e", "f"))).isEqualTo(seats("a b d e", "f"));
     }
 
     @Test
-    void aReplicaTakesThePlaceOfOneThatLeaves() {
+    void aLearnerReplacesALeavingVoter() {
         assertThat(without("b", seats("a b c", "d e"))).isEqualTo(seats("a c d", "e"));
         assertThat(without("d", seats("a b c", "d e"))).isEqualTo(seats("a b c", "e"));
     }
@@ -107,7 +107,7 @@ class VoterPolicyTest {
 
     /** Two of three have stopped with their data on disk; the second leaves so that the first can continue alone. */
     @Test
-    void whoeverIsLeftCanGoOn() {
+    void theRemainingVotersKeepAQuorum() {
         silent("c", 5_000);
         assertThat(without("b", seats("a b c", ""))).isEqualTo(seats("a", ""));
         assertThat(without("b", seats("a b c d e", ""))).isEqualTo(seats("a c d e", ""));
@@ -115,16 +115,16 @@ class VoterPolicyTest {
 
     /** Otherwise the unreachable voter might be needed for a quorum once this one has left. */
     @Test
-    void nobodyLeavesBeforeItIsKnownWhoAnswers() {
-        seen.put(member("c"), new VoterPolicy.Seen(700, -1));
+    void noVoterLeavesBeforeReachabilityIsKnown() {
+        seen.put(member("c"), new VoterPolicy.FollowerStatus(700, -1));
         assertThat(without("b", seats("a b c", ""))).isNull();
-        seen.put(member("c"), new VoterPolicy.Seen(1_000, -1));
+        seen.put(member("c"), new VoterPolicy.FollowerStatus(1_000, -1));
         assertThat(without("b", seats("a b c", ""))).isEqualTo(seats("a", ""));
     }
 
     /** Whichever members join, leave or fall silent, none is lost or listed twice, and the changes terminate. */
     @Test
-    void eachSeriesOfChangesEnds() {
+    void everySequenceOfChangesTerminates() {
         for (long seed = 1; seed <= 5_000; seed++) {
             Random random = new Random(seed);
             seen.clear();
@@ -132,7 +132,7 @@ class VoterPolicyTest {
             List<Member> replicas = new ArrayList<>();
             for (Member member : members("b c d e f g h i")) {
                 (random.nextInt(3) == 0 ? voters : replicas).add(member);
-                seen.put(member, new VoterPolicy.Seen(random.nextInt(2) * AWAY, random.nextInt(5)));
+                seen.put(member, new VoterPolicy.FollowerStatus(random.nextInt(2) * AWAY, random.nextInt(5)));
             }
             Membership now = new Membership(voters, replicas);
             int changes = 0;
@@ -149,9 +149,9 @@ class VoterPolicyTest {
                 assertThat(++changes).as("seed %d", seed).isLessThan(20);
             }
             long answering =
-                    now.all().stream().filter(member -> seen(member).answers()).count();
+                    now.all().stream().filter(member -> seen(member).isResponsive()).count();
             long voting = now.voters().stream()
-                    .filter(member -> seen(member).answers())
+                    .filter(member -> seen(member).isResponsive())
                     .count();
             assertThat(voting).as("seed %d", seed).isGreaterThanOrEqualTo(Math.min(answering, 2));
         }

@@ -37,7 +37,7 @@ class NearCopiesTest {
     private void fence(long now, long index) {
         NearCopies.Fence fence = copies.fence(now);
         assertThat(fence).isNotNull();
-        copies.answered(fence, index);
+        copies.onFenceResponse(fence, index);
     }
 
     private Entry get() {
@@ -49,7 +49,7 @@ class NearCopiesTest {
     }
 
     @Test
-    void servesWhatWasLoadedUntilItsBound() {
+    void servesALoadedEntryUntilTheStalenessBound() {
         feed(5);
         fence(0, 5);
         assertThat(get()).isNull();
@@ -80,12 +80,12 @@ class NearCopiesTest {
         NearCopies.Fence fence = copies.fence(0);
         assertThat(copies.fence(1)).as("one at a time").isNull();
         assertThat(copies.fence(BOUND)).as("unless it is not answered").isNotNull();
-        copies.answered(fence, 5);
+        copies.onFenceResponse(fence, 5);
         assertThat(copies.get(KEY, 0, BOUND + 1)).isNull();
     }
 
     @Test
-    void takesNobodyBackBehindWhatHeSaw() {
+    void servesNothingOlderThanTheReaderHasSeen() {
         feed(5);
         fence(0, 5);
         load(3, 5);
@@ -96,7 +96,7 @@ class NearCopiesTest {
     }
 
     @Test
-    void aChangeEndsACopy() {
+    void aChangeInvalidatesAnEntry() {
         feed(5);
         fence(0, 5);
         for (Change.Kind kind : Change.Kind.values()) {
@@ -108,7 +108,7 @@ class NearCopiesTest {
     }
 
     @Test
-    void aReadThatAChangePassedIsNotKept() {
+    void aReadOvertakenByAChangeIsNotCached() {
         feed(5);
         fence(0, 5);
         NearCopies.Load load = copies.begin(KEY);
@@ -119,7 +119,7 @@ class NearCopiesTest {
 
     /** The next member repeats the changes that a more advanced member has delivered. */
     @Test
-    void aChangeThatIsToldAgainPassesAReadToo() {
+    void aRedeliveredChangeAlsoOvertakesARead() {
         feed(6, put(KEY, 4));
         copies.missed();
         feed(5);
@@ -131,7 +131,7 @@ class NearCopiesTest {
     }
 
     @Test
-    void anAnswerOlderThanTheFeedIsNotKept() {
+    void aResponseOlderThanTheFeedIsNotCached() {
         feed(6, put(KEY, 4));
         fence(0, 6);
         load(3, 5);
@@ -158,7 +158,7 @@ class NearCopiesTest {
         feed(4); // from a lagging member
         load(3, 4);
         assertThat(get()).as("nothing is known of how fresh this feed is").isNull();
-        copies.answered(fence, 5);
+        copies.onFenceResponse(fence, 5);
         assertThat(copies.get(KEY, 0, BOUND)).isNull();
         feed(5);
         assertThat(copies.get(KEY, 0, BOUND)).isEqualTo(entry(3));
@@ -166,7 +166,7 @@ class NearCopiesTest {
 
     /** Whatever the staleness bound: otherwise nothing would be served for a third of it. */
     @Test
-    void thereAreCopiesAgainAtOnceAfterAGap() {
+    void cachingResumesImmediatelyAfterAGap() {
         feed(5);
         fence(0, 5);
         copies.missed();
@@ -177,7 +177,7 @@ class NearCopiesTest {
     }
 
     @Test
-    void aFeedThatLagsIsFoundGoodInTheEnd() {
+    void aLaggingFeedEventuallyCountsAsFresh() {
         feed(5);
         load(3, 5);
         fence(0, 7);

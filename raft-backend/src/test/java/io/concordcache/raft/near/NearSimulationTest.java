@@ -226,7 +226,7 @@ class NearSimulationTest {
             if (fence != null) {
                 onTheirWay.add(() -> {
                     long acknowledged = log.size();
-                    onTheirWay.add(() -> copies.answered(fence, acknowledged));
+                    onTheirWay.add(() -> copies.onFenceResponse(fence, acknowledged));
                 });
             }
             int key = random.nextInt(3);
@@ -269,7 +269,7 @@ class NearSimulationTest {
     }
 
     @Test
-    void noCopyIsOlderThanItsBoundOrThanWhatWasSeen() {
+    void noEntryIsStalerThanTheBoundOrTheSession() {
         long served = 0;
         for (int seed = 0; seed < SEEDS; seed++) {
             World world = new World(seed, Duration.ofNanos(BOUND));
@@ -288,7 +288,7 @@ class NearSimulationTest {
 
     /** Checks the history of reads and writes alone, without the log. */
     @Test
-    void theHistoryOfCopiesIsWithinTheirBound() {
+    void theHistoryRespectsTheStalenessBound() {
         for (int seed = 0; seed < HISTORIES; seed++) {
             World world = new World(seed, Duration.ofNanos(BOUND));
             world.run();
@@ -299,7 +299,7 @@ class NearSimulationTest {
 
     /** The canary: some changes do not invalidate the client's entries. */
     @Test
-    void theHistoryTellsOfSkippedInvalidations() {
+    void theHistoryRevealsSkippedInvalidations() {
         int caught = 0;
         for (int seed = 0; seed < HISTORIES; seed++) {
             World world = new World(seed, Duration.ofNanos(BOUND)) {
@@ -323,7 +323,7 @@ class NearSimulationTest {
 
     /** The canary: the near cache has a different bound from the one that is checked. */
     @Test
-    void withoutTheBoundSomeWouldBe() {
+    void aLargerBoundIsDetected() {
         int wrong = 0;
         for (int seed = 0; seed < 200; seed++) {
             World world = new World(seed, Duration.ofDays(1));

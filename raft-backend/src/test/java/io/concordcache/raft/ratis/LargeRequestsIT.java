@@ -7,15 +7,15 @@ import static org.awaitility.Awaitility.await;
 import io.concordcache.raft.client.ClientStore;
 import io.concordcache.raft.commit.GroupCommit;
 import io.concordcache.raft.commit.LeaderClock;
-import io.concordcache.raft.commit.Logged;
+import io.concordcache.raft.commit.AppendResult;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.ClientId;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.LogEntry;
 import io.concordcache.raft.member.LocalCluster;
-import io.concordcache.raft.member.Texts;
+import io.concordcache.raft.member.TextCache;
 import io.concordcache.raft.ratis.statemachine.RatisStateMachine;
-import io.concordcache.raft.settings.Changed;
+import io.concordcache.raft.settings.RecordCopier;
 import io.concordcache.raft.settings.ClientSettings;
 import io.concordcache.raft.settings.Durability;
 import io.concordcache.raft.settings.MemberSettings;
@@ -49,21 +49,21 @@ class LargeRequestsIT {
 
     /** A busy machine may take longer than usual for 70 MB. */
     private static ClientSettings patient(List<Member> members) {
-        return Changed.with(ClientSettings.of("concord", members), Map.of("operationTimeout", Duration.ofSeconds(30)));
+        return RecordCopier.with(ClientSettings.of("concord", members), Map.of("operationTimeout", Duration.ofSeconds(30)));
     }
 
     @Test
-    void anAnswerThatIsTooLargeIsRefusedAndTheConnectionStays() throws Exception {
+    void anOversizedResponseFailsWithoutClosingTheConnection() throws Exception {
         int count = 70;
         String value = "x".repeat(1 << 20);
         try (LocalCluster cluster = LocalCluster.start(1);
                 ClientStore client = ClientStore.connect(patient(cluster.members()))) {
-            long cache = Texts.create(client);
+            long cache = TextCache.create(client);
             List<Bytes> keys = IntStream.range(0, count)
-                    .mapToObj(i -> Texts.bytes("k" + i))
+                    .mapToObj(i -> TextCache.bytes("k" + i))
                     .toList();
             for (int i = 0; i < count; i++) {
-                Texts.put(client, cache, "k" + i, value);
+                TextCache.put(client, cache, "k" + i, value);
             }
             assertThatThrownBy(() -> client.getAll(cache, keys, ReadLevel.LINEARIZABLE))
                     .isInstanceOfSatisfying(
@@ -93,7 +93,7 @@ class LargeRequestsIT {
      * Submits 160 MB while the leader applies nothing. Each entry is eventually applied, or rejected as not appended.
      */
     @Test
-    void whatALeaderCannotTakeInIsKnownNotToBeInTheLog() throws Exception {
+    void entriesBeyondTheBacklogAreRejectedAsNotAppended() throws Exception {
         AtomicBoolean holds = new AtomicBoolean();
         CountDownLatch held = new CountDownLatch(1);
         CountDownLatch goOn = new CountDownLatch(1);
@@ -102,7 +102,7 @@ class LargeRequestsIT {
                 settings,
                 MemoryBudget.unshared(),
                 new LeaderClock(System::currentTimeMillis, System::nanoTime),
-                new RatisStateMachine.LogWatch() {},
+                new RatisStateMachine.LogObserver() {},
                 new RatisStateMachine.Listener() {
                     @Override
                     public void advanced() {
@@ -115,8 +115,8 @@ class LargeRequestsIT {
                 Runnable::run,
                 () -> {});
         Bytes large = Bytes.wrap(new byte[3_900_000]);
-        List<CompletableFuture<Logged>> all = new ArrayList<>();
-        try (RatisMember member = RatisLauncher.startAlone(settings, directory, machine)) {
+        List<CompletableFuture<AppendResult>> all = new ArrayList<>();
+        try (RatisMember member = RatisLauncher.startSingleNode(settings, directory, machine)) {
             await().until(member::isReady);
             holds.set(true);
             // The first appending thread applies the committed entries, and so blocks.
@@ -128,7 +128,7 @@ class LargeRequestsIT {
             }
             goOn.countDown();
             int refused = 0;
-            for (CompletableFuture<Logged> each : all) {
+            for (CompletableFuture<AppendResult> each : all) {
                 try {
                     assertThat(each.get(60, TimeUnit.SECONDS).index()).isPositive();
                 } catch (ExecutionException e) {

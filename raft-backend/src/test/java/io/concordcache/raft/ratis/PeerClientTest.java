@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.concordcache.raft.commit.GroupCommit;
-import io.concordcache.raft.commit.Logged;
+import io.concordcache.raft.commit.AppendResult;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.ClientId;
 import io.concordcache.raft.core.Command;
@@ -30,13 +30,13 @@ import org.junit.jupiter.api.Timeout;
 class PeerClientTest {
     /** Callers and the member itself each have an entry in flight; both would wait for the former leader. */
     @Test
-    void aChangeOfTheLeaderEndsEachEntryThatIsUnderWay() throws Exception {
+    void aLeaderChangeFailsAllEntriesInFlight() throws Exception {
         try (ServerSocket silent = new ServerSocket(0, 10, InetAddress.getLoopbackAddress());
                 PeerClient forwarding = new PeerClient("concord", LinkCompression.OFF, null, Traces.none())) {
             Member leader = new Member("m1", "127.0.0.1", silent.getLocalPort());
             Member self = new Member("m2", "127.0.0.1", 1);
-            CompletableFuture<Logged> first = forwarding.append(leader, self, LogEntry.registration(0));
-            CompletableFuture<Logged> second = forwarding.append(leader, self, LogEntry.registration(0));
+            CompletableFuture<AppendResult> first = forwarding.append(leader, self, LogEntry.registration(0));
+            CompletableFuture<AppendResult> second = forwarding.append(leader, self, LogEntry.registration(0));
             assertThat(first).isNotDone();
             assertThat(second).isNotDone();
             forwarding.leaderChanged();
@@ -51,7 +51,7 @@ class PeerClientTest {
         return new Request.Forward(new LogEntry(0, ClientId.of(1), 1, 0, List.of(write)));
     }
 
-    private static boolean isRefused(CompletableFuture<Logged> relayed) {
+    private static boolean isRefused(CompletableFuture<AppendResult> relayed) {
         Throwable failure = relayed.handle((logged, thrown) -> thrown).getNow(null);
         return failure instanceof GroupCommit.NotAppendedException
                 && failure.getMessage().contains("too many writes");
@@ -71,7 +71,7 @@ class PeerClientTest {
             });
             new Thread(reading).start();
 
-            CompletableFuture<Logged> first = forwarding.relay(leader, self, large);
+            CompletableFuture<AppendResult> first = forwarding.relay(leader, self, large);
             assertThat(isRefused(forwarding.relay(leader, self, large))).isTrue();
             assertThat(isRefused(forwarding.relay(leader, self, put(100)))).isFalse();
             assertThat(isRefused(forwarding.append(leader, self, large.entry())))

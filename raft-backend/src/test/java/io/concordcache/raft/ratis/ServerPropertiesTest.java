@@ -24,7 +24,7 @@ class ServerPropertiesTest {
 
     /** A leader receives nothing from a follower while a chunk is in flight, and steps down if that takes too long. */
     @Test
-    void aPieceOfASnapshotCrossesASlowNetworkBeforeTheLeaderStepsDown() {
+    void aSnapshotChunkCrossesASlowNetworkBeforeTheLeaderStepsDown() {
         long bytes = RaftServerConfigKeys.Log.Appender.snapshotChunkSizeMax(properties)
                 .getSize();
         long patience = RaftServerConfigKeys.Rpc.timeoutMax(properties).toLong(TimeUnit.MILLISECONDS);
@@ -34,7 +34,7 @@ class ServerPropertiesTest {
 
     /** Ratis uses the step-down wait time as its JVM pause threshold: {@code RaftServerProxy.handleJvmPause}. */
     @Test
-    void aLeaderKeepsTheLeadOverAPauseThatItsFollowersWaitOut() {
+    void aLeaderSurvivesAPauseThatItsFollowersTolerate() {
         ElectionTimeout longest = new ElectionTimeout(null, MemberSettings.DEFAULT_OPERATION_TIMEOUT, () -> 1L << 40);
         assertThat(RaftServerConfigKeys.LeaderElection.leaderStepDownWaitTime(properties))
                 .isGreaterThanOrEqualTo(longest.maxRpcTimeout());

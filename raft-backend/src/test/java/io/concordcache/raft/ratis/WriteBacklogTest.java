@@ -17,7 +17,7 @@ class WriteBacklogTest {
     private final WriteBacklog backlog = new WriteBacklog(memory);
 
     @Test
-    void takesNoMoreThanItsBoundsUntilSomeIsAnswered() {
+    void rejectsBeyondTheByteLimitUntilEntriesComplete() {
         int taken = 0;
         while (backlog.add(LARGE) == null) {
             taken++;
@@ -38,7 +38,7 @@ class WriteBacklogTest {
     }
 
     @Test
-    void takesNoMoreEntriesThanItsBound() {
+    void rejectsBeyondTheEntryLimit() {
         for (int i = 0; i < WriteBacklog.MAX_ENTRIES; i++) {
             assertThat(backlog.add(1)).isNull();
         }
@@ -47,7 +47,7 @@ class WriteBacklogTest {
 
     /** Otherwise Ratis would reject entries without saying whether they are in the log. */
     @Test
-    void itsBoundsAreBelowThoseOfTheEngine() {
+    void limitsAreBelowThoseOfRatis() {
         RaftProperties engine = new RaftProperties();
         assertThat(WriteBacklog.MAX_ENTRIES).isLessThan(RaftServerConfigKeys.Write.elementLimit(engine));
         assertThat(LogMemory.MAX_IN_FLIGHT_BYTES + WriteBacklog.RESERVE_BYTES + LARGE)

@@ -116,12 +116,12 @@ public abstract class CacheStoreContract {
     }
 
     @Test
-    void writesFollowEachOtherWithoutWaiting() {
+    void chainedWritesArePipelined() {
         await().atMost(PATIENCE).until(() -> heldInSuccession(20) == 20);
     }
 
     @Test
-    void noWriteFollowsOneThatWasReplaced() {
+    void anInterveningWriteBreaksTheChain() {
         Succession succession = new Succession();
         Outcome first =
                 Answers.await(store.submit(put("k", "1"), succession), PATIENCE).get(0);
@@ -195,7 +195,7 @@ public abstract class CacheStoreContract {
     }
 
     @Test
-    void executeAllBringsOneOutcomeForEachKey() {
+    void executeAllReturnsOneOutcomePerKey() {
         store.execute(put("a", "0"));
         List<Outcome> outcomes = store.executeAll(new Command.Batch(cache, List.of(put("a", "1"), put("b", "1"))));
         assertThat(outcomes).extracting(Outcome::existed).containsExactly(true, false);
@@ -219,7 +219,7 @@ public abstract class CacheStoreContract {
     // Reads
 
     @Test
-    void getAllAnswersInTheOrderOfTheKeys() {
+    void getAllReturnsEntriesInKeyOrder() {
         store.executeAll(new Command.Batch(cache, List.of(put("a", "1"), put("b", "2"))));
         List<Entry> entries =
                 store.getAll(cache, List.of(bytes("b"), bytes("x"), bytes("a"), bytes("b")), LINEARIZABLE);
@@ -230,7 +230,7 @@ public abstract class CacheStoreContract {
     }
 
     @Test
-    void keysMeetsEachKeyOnceAndSizeCounts() {
+    void keysReturnsEachKeyOnceAndSizeCountsThem() {
         Set<Bytes> expected = new HashSet<>();
         for (int i = 0; i < 100; i++) {
             store.execute(put("k" + i, "v"));
@@ -262,14 +262,14 @@ public abstract class CacheStoreContract {
     }
 
     @Test
-    void aNameThatIsTakenBringsTheIdOfItsCache() {
+    void creatingAnExistingCacheReturnsItsId() {
         Outcome taken = store.execute(new Command.CreateCache(CacheDefinition.named(name)));
         assertThat(taken.status()).isEqualTo(Outcome.Status.FAILED);
         assertThat(taken.beforeVersion()).isEqualTo(cache);
     }
 
     @Test
-    void nothingIsDoneWithoutACache() {
+    void operationsOnAMissingCacheFail() {
         store.execute(put("k", "1"));
         store.execute(new Command.DestroyCache(cache));
         assertThat(store.execute(put("k", "1")).status()).isEqualTo(Outcome.Status.NO_CACHE);
@@ -324,7 +324,7 @@ public abstract class CacheStoreContract {
     }
 
     @Test
-    void aSubscriptionHearsItsCacheOnlyAndNothingOnceClosed() {
+    void aSubscriptionReceivesOnlyItsCacheUntilClosed() {
         long other = create(name + "-other");
         List<Change> seen = new CopyOnWriteArrayList<>();
         List<Change> kept = new CopyOnWriteArrayList<>();
@@ -344,7 +344,7 @@ public abstract class CacheStoreContract {
     }
 
     @Test
-    void aListenerSubscribedTwiceIsEndedOnceEach() {
+    void twoSubscriptionsOfAListenerCloseIndependently() {
         List<Change> seen = new CopyOnWriteArrayList<>();
         ChangeListener listener = seen::add;
         CacheStore.Subscription first = store.subscribe(cache, listener);
@@ -411,7 +411,7 @@ public abstract class CacheStoreContract {
     }
 
     @Test
-    void expiredEntriesLeaveWithoutTraffic() {
+    void expiredEntriesAreRemovedWithoutTraffic() {
         List<Change> seen = new CopyOnWriteArrayList<>();
         try (CacheStore.Subscription subscription = store.subscribe(cache, seen::add)) {
             assertThat(subscription).isNotNull();
@@ -434,7 +434,7 @@ public abstract class CacheStoreContract {
     // Locks
 
     @Test
-    void aLockKeepsOthersOutUntilItIsGivenBack() {
+    void aLockBlocksOtherWritersUntilReleased() {
         store.execute(put("k", "1"));
         Outcome lock = store.execute(new Command.LockKey(cache, bytes("k"), 60_000));
         assertThat(lock.held()).isTrue();
@@ -450,7 +450,7 @@ public abstract class CacheStoreContract {
     }
 
     @Test
-    void aLockEndsByItself() {
+    void aLockExpires() {
         store.execute(new Command.LockKey(cache, bytes("k"), 100));
         await().atMost(PATIENCE).until(() -> store.execute(put("k", "2")).held());
     }
@@ -458,7 +458,7 @@ public abstract class CacheStoreContract {
     // Close
 
     @Test
-    void aLoadGetsInUnlessItsKeyWasWrittenAfterItBegan() {
+    void aLoadIsStoredUnlessItsKeyWasWrittenSinceItStarted() {
         Slot slot = new Slot(cache, bytes("k"));
         store.execute(put("other", "1"));
         long began = store.lastStamp() + 1;
@@ -481,7 +481,7 @@ public abstract class CacheStoreContract {
     }
 
     @Test
-    void everyCallAfterCloseEndsWithAnException() {
+    void everyCallAfterCloseThrows() {
         store.close();
         store.close();
         assertThatThrownBy(() -> store.execute(put("k", "1"))).isInstanceOf(StoreException.class);
@@ -503,7 +503,7 @@ public abstract class CacheStoreContract {
     }
 
     @Test
-    void aClosedStoreSaysSoInsteadOfItsHealth() {
+    void healthReportsAClosedStore() {
         store.close();
         Health health = Health.of(store);
         assertThat(health.healthy()).isFalse();
@@ -561,7 +561,7 @@ public abstract class CacheStoreContract {
     }
 
     @Test
-    void aBatchIsSeenWhole() throws Exception {
+    void aBatchIsSeenAtomically() throws Exception {
         List<String> names = List.of("a", "b", "c", "d");
         List<Bytes> keys = names.stream().map(CacheStoreContract::bytes).toList();
         AtomicBoolean done = new AtomicBoolean();
@@ -643,7 +643,7 @@ public abstract class CacheStoreContract {
     }
 
     @Test
-    void aReaderKnowsWhenWhatWasReadIsNotSoAnyMore() {
+    void aReaderDetectsAChangedEntry() {
         try (EntryReader reader = store.reader(cache, null)) {
             List<Command> changes = List.of(
                     put("k", "w"),

@@ -59,7 +59,7 @@ class DefinitionsTest {
     }
 
     @Test
-    void whatNodesSayAnewCountsForAll() {
+    void aNewlyRequestedValueAppliesToAllNodes() {
         assertThat(say(100, 30)).isEmpty();
         assertThat(Amendment.isIn(now().definition())).isFalse();
         assertThat(say(500, 20)).isEqualTo("max-entries 100 -> 500, time-to-live 30m -> 20m");
@@ -72,7 +72,7 @@ class DefinitionsTest {
     }
 
     @Test
-    void whatWasSetByHandCountsUntilNodesSayAnythingNew() {
+    void aManualChangeLastsUntilANewValueIsRequested() {
         assertThat(change(now -> definition(7, 30))).isEqualTo("max-entries 100 -> 7");
         assertThat(say(100, 30)).isEmpty();
         assertThat(now().definition().maxEntries()).isEqualTo(7);
@@ -85,7 +85,7 @@ class DefinitionsTest {
     }
 
     @Test
-    void earlierDefinitionsLeaveTheLogWithTheCache() {
+    void amendmentsAreDestroyedWithTheirCache() {
         say(500, 20);
         say(600, 20);
         change(now -> definition(700, 20));
@@ -102,7 +102,7 @@ class DefinitionsTest {
 
     /** All replicas must agree, and older releases know only the original definition. */
     @Test
-    void replicasEvaluateTheFirstRuleAndWritersSayTheNewOne() {
+    void replicasUseTheOriginalRuleAndWritersSendTheNewTtl() {
         say(100, 20);
         Command.Write byRule = new Command.Write(id, KEY, Condition.ANY, new Mutation.Put(KEY, Expiry.BY_RULE));
         store.execute(byRule);
@@ -113,7 +113,7 @@ class DefinitionsTest {
 
     /** Pins the format in logs and snapshots, which future releases must read. */
     @Test
-    void aChangeStandsInTheLogAsACacheOfItsOwn() {
+    void anAmendmentIsStoredAsASeparateCache() {
         CacheDefinition change =
                 Amendment.next(new CacheInfo(7, definition(100, 30)), definition(9, 20), definition(100, 30), "me");
         assertThat(change.name()).isEqualTo("orders (amendment 1 of 7)");

@@ -34,7 +34,7 @@ class HealthTest {
 
     /** Its metrics report the name while the log has a new id, and the previous incarnation may still be a member. */
     @Test
-    void aMemberThatCameBackIsKnownByItsName() {
+    void aRejoinedMemberIsFoundByName() {
         ClusterStatus status = status(
                 "a+00000001",
                 member("a+00000001", Role.LEADER, 100, 100, null),
@@ -45,7 +45,7 @@ class HealthTest {
     }
 
     @Test
-    void oneThatIsAwayIsNamedAndChangesNothingElse() {
+    void anUnreachableMemberIsReportedWhileHealthy() {
         ClusterStatus status = status(
                 "a",
                 member("a", Role.LEADER, 100, 100, null),
@@ -84,7 +84,7 @@ class HealthTest {
     }
 
     @Test
-    void oneThatJoinsDoesNotCountAndIsNotReady() {
+    void aJoiningMemberIsNotAVoterAndNotHealthy() {
         ClusterStatus status =
                 status("a", member("a", Role.LEADER, 100, 100, null), member("d", Role.JOINING, 5, 5, null));
         assertThat(Health.of(status, "a", UPTIME).healthy()).isTrue();

@@ -17,7 +17,7 @@ class MemberTest {
         "[::1]:65535, [::1]:65535, ::1, 65535",
         "x=[fe80::1]:5, x, fe80::1, 5"
     })
-    void readsWhatItWrites(String text, String id, String host, int port) {
+    void parseAndToStringRoundTrip(String text, String id, String host, int port) {
         assertThat(Member.parse(text)).isEqualTo(new Member(id, host, port)).hasToString(text);
     }
 
@@ -25,12 +25,12 @@ class MemberTest {
     @ValueSource(
             strings = {"", "a", ":1", "a:", "a:0", "a:65536", "a:x", "a b:1", "=a:1", "x=", "a:1/x", "::1:5", "x y=a:1"
             })
-    void refusesWhatIsNone(String text) {
+    void rejectsInvalidAddresses(String text) {
         assertThatThrownBy(() -> Member.parse(text)).isInstanceOf(IllegalArgumentException.class);
     }
 
     @Test
-    void itsNameStaysInAnotherLife() {
+    void aNewIncarnationKeepsTheName() {
         for (Member member : List.of(Member.parse("m1=a:1"), Member.parse("[::1]:7800"))) {
             Member next = member.nextLife(0x12AB).nextLife(-1);
             assertThat(next.id()).isEqualTo(member.id() + "+ffffffff");

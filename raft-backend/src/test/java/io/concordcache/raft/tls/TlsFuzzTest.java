@@ -16,14 +16,14 @@ class TlsFuzzTest {
     private static final int SHARE_OF_STORES = 200;
 
     private interface Test {
-        void run(Path directory, TlsSettings settings, Authority.Issued own) throws Exception;
+        void run(Path directory, TlsSettings settings, TestCa.Issued own) throws Exception;
     }
 
     private static void within(Test test) throws Exception {
         Path directory = Files.createTempDirectory("concord-fuzz-");
         try {
-            Authority authority = new Authority("authority");
-            Authority.Issued own = authority.issue("a", "a.example", "127.0.0.1");
+            TestCa authority = new TestCa("authority");
+            TestCa.Issued own = authority.issue("a", "a.example", "127.0.0.1");
             test.run(directory, authority.write(directory, own), own);
         } finally {
             try (var files = Files.list(directory)) {
@@ -73,7 +73,7 @@ class TlsFuzzTest {
     void stores() throws Exception {
         within((directory, settings, own) -> {
             Path store = directory.resolve("store.p12");
-            Authority.writeStore(store, own, "secret");
+            TestCa.writeStore(store, own, "secret");
             Path password = Files.writeString(directory.resolve("password"), "secret\n");
             TlsSettings stored = new TlsSettings(null, null, store, password, null, settings.trust(), true);
             // A store is authenticated as a whole, so a corrupt one is hardly ever decoded.

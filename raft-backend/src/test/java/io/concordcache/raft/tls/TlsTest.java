@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(60)
 class TlsTest {
-    private final Authority authority = new Authority("authority");
+    private final TestCa authority = new TestCa("authority");
 
     @TempDir
     private Path directory;
@@ -63,7 +63,7 @@ class TlsTest {
     }
 
     @Test
-    void whatIsNoPemIsRefused() throws Exception {
+    void rejectsInvalidPem() throws Exception {
         TlsSettings settings = authority.write(directory, authority.issue("a", "a.example"));
         Files.writeString(directory.resolve("trust.pem"), "rubbish");
         refused(() -> load(settings), "trust.pem is not valid PEM");
@@ -76,7 +76,7 @@ class TlsTest {
     void aKeyStoreNeedsItsPassword() throws Exception {
         TlsSettings pem = authority.write(directory, authority.issue("a", "a.example"));
         Path store = directory.resolve("store.p12");
-        Authority.writeStore(store, authority.issue("a", "a.example"), "right");
+        TestCa.writeStore(store, authority.issue("a", "a.example"), "right");
         Path password = Files.writeString(directory.resolve("password"), "right\n");
         load(new TlsSettings(null, null, store, password, null, pem.trust(), true));
         load(new TlsSettings(null, null, store, null, new Secret("right"), pem.trust(), true));
@@ -98,15 +98,15 @@ class TlsTest {
     }
 
     @Test
-    void newFilesAreTakenAndBrokenOnesAreNot() throws Exception {
+    void reloadsValidFilesAndIgnoresInvalidOnes() throws Exception {
         try (Tls tls = Tls.open(authority.write(directory, authority.issue("a", "a.example")))) {
             SSLContext first = tls.context();
             authority.write(directory, authority.issue("a", "a.example"));
             SSLContext second = awaitOther(tls, first);
 
             Files.writeString(directory.resolve("certificate.pem"), "rubbish");
-            tls.look();
-            tls.look();
+            tls.reloadIfChanged();
+            tls.reloadIfChanged();
             assertThat(tls.context()).isSameAs(second);
 
             authority.write(directory, authority.issue("a", "a.example"));
@@ -122,26 +122,26 @@ class TlsTest {
 
     @Test
     void aPeerIsTheMemberWhoseHostOrIdItsCertificateNames() {
-        assertThat(peer("a.example").is(Member.parse("m1=a.example:7800"))).isTrue();
-        assertThat(peer("A.Example").is(Member.parse("m1=a.example:7800"))).isTrue();
-        assertThat(peer("m1").is(Member.parse("m1=a.example:7800"))).isTrue();
-        assertThat(peer("10.0.0.1").is(Member.parse("m1=10.0.0.1:7800"))).isTrue();
-        assertThat(peer("0:0:0:0:0:0:0:1").is(Member.parse("m1=[::1]:7800"))).isTrue();
-        assertThat(peer("*.example.com").is(Member.parse("m1=a.example.com:7800")))
+        assertThat(peer("a.example").identifies(Member.parse("m1=a.example:7800"))).isTrue();
+        assertThat(peer("A.Example").identifies(Member.parse("m1=a.example:7800"))).isTrue();
+        assertThat(peer("m1").identifies(Member.parse("m1=a.example:7800"))).isTrue();
+        assertThat(peer("10.0.0.1").identifies(Member.parse("m1=10.0.0.1:7800"))).isTrue();
+        assertThat(peer("0:0:0:0:0:0:0:1").identifies(Member.parse("m1=[::1]:7800"))).isTrue();
+        assertThat(peer("*.example.com").identifies(Member.parse("m1=a.example.com:7800")))
                 .isTrue();
 
-        assertThat(peer("b.example").is(Member.parse("m1=a.example:7800"))).isFalse();
-        assertThat(peer("10.0.0.1").is(Member.parse("m1=10.0.0.11:7800"))).isFalse();
-        assertThat(peer("*.example.com").is(Member.parse("m1=a.b.example.com:7800")))
+        assertThat(peer("b.example").identifies(Member.parse("m1=a.example:7800"))).isFalse();
+        assertThat(peer("10.0.0.1").identifies(Member.parse("m1=10.0.0.11:7800"))).isFalse();
+        assertThat(peer("*.example.com").identifies(Member.parse("m1=a.b.example.com:7800")))
                 .isFalse();
-        assertThat(peer("*.example.com").is(Member.parse("m1=example.com:7800")))
+        assertThat(peer("*.example.com").identifies(Member.parse("m1=example.com:7800")))
                 .isFalse();
-        assertThat(peer("*.com").is(Member.parse("m1=example.com:7800"))).isFalse();
-        assertThat(peer("*").is(Member.parse("m1=example:7800"))).isFalse();
-        assertThat(Peer.NOBODY.is(Member.parse("m1=a.example:7800"))).isFalse();
+        assertThat(peer("*.com").identifies(Member.parse("m1=example.com:7800"))).isFalse();
+        assertThat(peer("*").identifies(Member.parse("m1=example:7800"))).isFalse();
+        assertThat(PeerCertificate.NOBODY.identifies(Member.parse("m1=a.example:7800"))).isFalse();
     }
 
-    private static Peer peer(String name) {
-        return new Peer("CN=x", List.of(name));
+    private static PeerCertificate peer(String name) {
+        return new PeerCertificate("CN=x", List.of(name));
     }
 }

@@ -24,21 +24,21 @@ import org.junit.jupiter.api.Test;
 class CommandCodecTest {
     @Provide
     Arbitrary<LogEntry> entries() {
-        return Shapes.entries();
+        return WireArbitraries.entries();
     }
 
     @Provide
     Arbitrary<Command> commands() {
-        return Shapes.command();
+        return WireArbitraries.command();
     }
 
     @Provide
     Arbitrary<CacheDefinition> definitions() {
-        return Shapes.definitions();
+        return WireArbitraries.definitions();
     }
 
     @Property(tries = 1_000)
-    void anEntryComesBackAsItWas(@ForAll("entries") LogEntry entry) {
+    void anEntryRoundTrips(@ForAll("entries") LogEntry entry) {
         ByteBuffer bytes = CommandCodec.encode(entry);
         assertThat(CommandCodec.decode(bytes.duplicate())).isEqualTo(entry);
         assertThat(CommandCodec.decode(bytes.asReadOnlyBuffer())).isEqualTo(entry);
@@ -56,7 +56,7 @@ class CommandCodecTest {
     }
 
     @Property(tries = 500)
-    void aDefinitionComesBackAsItWas(@ForAll("definitions") CacheDefinition definition) {
+    void aDefinitionRoundTrips(@ForAll("definitions") CacheDefinition definition) {
         ByteWriter out = new ByteWriter(1);
         CommandCodec.writeDefinition(out, definition);
         ByteReader in = new ByteReader(ByteBuffer.wrap(out.array(), 0, out.length()));
@@ -80,10 +80,10 @@ class CommandCodecTest {
 
     /** Ensures that the round-trip properties above cover every new command. */
     @Test
-    void everyShapeHasAnArbitraryThatMakesIt() {
-        covers(Command.class, Shapes.commands());
-        covers(Condition.class, Shapes.conditions());
-        covers(Mutation.class, Shapes.mutations());
+    void everyTypeHasAGenerator() {
+        covers(Command.class, WireArbitraries.commands());
+        covers(Condition.class, WireArbitraries.conditions());
+        covers(Mutation.class, WireArbitraries.mutations());
     }
 
     private static <T> void covers(Class<T> sealed, Map<Class<?>, Arbitrary<? extends T>> byType) {
@@ -94,14 +94,14 @@ class CommandCodecTest {
     /** The codec must also be able to encode every new command. */
     @Test
     void everyCommandHasACodec() {
-        for (Arbitrary<? extends Command> ofType : Shapes.commands().values()) {
+        for (Arbitrary<? extends Command> ofType : WireArbitraries.commands().values()) {
             LogEntry entry = entryOf(ofType.sample());
             assertThat(CommandCodec.decode(CommandCodec.encode(entry))).isEqualTo(entry);
         }
     }
 
     @Test
-    void theLongestTimesToLiveComeBack() {
+    void theLongestTtlsRoundTrip() {
         for (long millis = Expiry.NEVER - 5; millis > 0; millis++) {
             LogEntry entry =
                     entryOf(new Command.Write(1, Bytes.EMPTY, Condition.ANY, new Mutation.Touch(Expiry.after(millis))));
@@ -140,7 +140,7 @@ class CommandCodecTest {
     }
 
     @Property(tries = 150)
-    void everyFlippedBitAndEveryCutIsReadOrRefused(@ForAll("entries") LogEntry entry) {
+    void everyBitFlipAndTruncationIsDecodedOrRejected(@ForAll("entries") LogEntry entry) {
         byte[] good = array(CommandCodec.encode(entry));
         for (int bit = 0; bit < good.length * 8; bit++) {
             good[bit / 8] ^= (byte) (1 << bit % 8);

@@ -68,7 +68,7 @@ class GoldenBytesTest {
     }
 
     @Test
-    void oldLogEntriesAreReadAndWrittenAsEver() throws IOException {
+    void oldLogEntriesRoundTrip() throws IOException {
         Set<Class<?>> met = new HashSet<>();
         for (LogEntry entry : goldenEntries()) {
             for (Command command : entry.commands()) {
@@ -89,7 +89,7 @@ class GoldenBytesTest {
 
     /** A member stops at an entry that it cannot read, so what the previous release lacks must need a higher feature level. */
     @Test
-    void whatIsNewToThePreviousReleaseNeedsAHigherLevel() throws IOException {
+    void newCommandsNeedAHigherFeatureLevel() throws IOException {
         List<String> lines = resource("log-entries.txt").lines().toList();
         int end = lines.indexOf("# So far " + PREVIOUS + " reads, too.");
 
@@ -104,7 +104,7 @@ class GoldenBytesTest {
 
     /** Also checks that encoding gives the same bytes, so that older members and clients can read them. */
     @Test
-    void oldMessagesAreReadAndWrittenAsEver() throws IOException {
+    void oldMessagesRoundTrip() throws IOException {
         Set<Object> samples =
                 Stream.concat(RpcCodecTest.requests(), RpcCodecTest.responses()).collect(Collectors.toSet());
         Set<Object> met = new HashSet<>();
@@ -114,7 +114,7 @@ class GoldenBytesTest {
             }
             byte[] bytes = HexFormat.of().parseHex(line.substring(line.indexOf(": ") + 2));
             if (line.startsWith("request ")) {
-                RequestCodec.Addressed read = RequestCodec.decode(ByteBuffer.wrap(bytes));
+                RequestCodec.DecodedRequest read = RequestCodec.decode(ByteBuffer.wrap(bytes));
                 assertThat(CommandCodecTest.array(RequestCodec.encode(read.cluster(), read.request())))
                         .as(line)
                         .isEqualTo(bytes);
@@ -154,8 +154,8 @@ class GoldenBytesTest {
     @Test
     void requestsOfThePreviousReleaseRoundTrip() throws IOException {
         assertThat(messagesOfAllReleases("request")).isNotEmpty().allSatisfy(bytes -> {
-            RequestCodec.Addressed read = RequestCodec.decode(ByteBuffer.wrap(bytes));
-            assertThat(read).isEqualTo(new RequestCodec.Addressed(CLUSTER, read.request(), null, null));
+            RequestCodec.DecodedRequest read = RequestCodec.decode(ByteBuffer.wrap(bytes));
+            assertThat(read).isEqualTo(new RequestCodec.DecodedRequest(CLUSTER, read.request(), null, null));
             assertThat(RpcCodecTest.requests()).contains(read.request());
             assertThat(CommandCodecTest.array(RequestCodec.encode(CLUSTER, read.request())))
                     .isEqualTo(bytes);
@@ -167,7 +167,7 @@ class GoldenBytesTest {
         assertThat(messages("traced")).zipSatisfy(messages("request"), (traced, plain) -> {
             Request request = RequestCodec.decode(ByteBuffer.wrap(plain)).request();
             assertThat(RequestCodec.decode(ByteBuffer.wrap(traced)))
-                    .isEqualTo(new RequestCodec.Addressed(CLUSTER, request, TRACE, null));
+                    .isEqualTo(new RequestCodec.DecodedRequest(CLUSTER, request, TRACE, null));
             assertThat(CommandCodecTest.array(RequestCodec.traced(RequestCodec.encode(CLUSTER, request), TRACE)))
                     .isEqualTo(traced);
         });
@@ -188,7 +188,7 @@ class GoldenBytesTest {
         Request request = new Request.Position("m2");
         assertThat(messagesOfAllReleases("envelope")).singleElement().satisfies(bytes -> {
             assertThat(RequestCodec.decode(ByteBuffer.wrap(bytes)))
-                    .isEqualTo(new RequestCodec.Addressed(CLUSTER, request, null, envelope));
+                    .isEqualTo(new RequestCodec.DecodedRequest(CLUSTER, request, null, envelope));
             assertThat(CommandCodecTest.array(RequestCodec.encode(CLUSTER, envelope, request)))
                     .isEqualTo(bytes);
         });
@@ -211,13 +211,13 @@ class GoldenBytesTest {
 
     /** Compares the first lines with their expected decoded values. */
     @Test
-    void oldLogEntriesMeanWhatTheyMeant() throws IOException {
+    void oldLogEntriesDecodeToTheExpectedValues() throws IOException {
         assertThat(goldenEntries()).startsWith(GoldenSamples.ENTRIES.toArray(new LogEntry[0]));
     }
 
     /** It pins the hash of keys, too. */
     @Test
-    void aSnapshotOfLevel2IsReadAndWrittenAsEver(@TempDir Path directory) throws IOException {
+    void aLevel2SnapshotRoundTrips(@TempDir Path directory) throws IOException {
         byte[] bytes = HexFormat.of().parseHex(resource("snapshot-2.hex").strip());
         CacheMachine read = SnapshotCodec.read(Files.write(directory.resolve("snapshot-2.bin"), bytes), "cluster");
         assertThat(SnapshotCodecTest.write(read)).isEqualTo(bytes);
@@ -225,7 +225,7 @@ class GoldenBytesTest {
     }
 
     @Test
-    void anOldSnapshotIsReadAndWrittenAsEver(@TempDir Path directory) throws IOException {
+    void anOldSnapshotRoundTrips(@TempDir Path directory) throws IOException {
         byte[] bytes = HexFormat.of().parseHex(resource("snapshot-1.hex").strip());
         CacheMachine read = SnapshotCodec.read(Files.write(directory.resolve("snapshot-1.bin"), bytes), "cluster");
         assertThat(SnapshotCodecTest.write(read)).isEqualTo(bytes);

@@ -45,12 +45,12 @@ class RpcCodecTest {
 
     private static final MemberStatus WITH_CLIENTS = STATUS.withClients(new LeasedClients(1, 2, 1L << 40, 0));
 
-    private static final Response.Drop DROP = new Response.Drop(-3, 9, List.of(new Slot(7, KEY)), List.of(-8L), true);
+    private static final Response.Invalidate DROP = new Response.Invalidate(-3, 9, List.of(new Slot(7, KEY)), List.of(-8L), true);
 
     static Stream<Request> requests() {
         return Stream.of(
                 new Request.Probe(null),
-                new Request.Probe(new Request.Starting(M, -5, List.of(M, N))),
+                new Request.Probe(new Request.PeerIdentity(M, -5, List.of(M, N))),
                 new Request.Probe(null, true),
                 new Request.Position("m"),
                 new Request.Append(
@@ -89,10 +89,10 @@ class RpcCodecTest {
                 new Response.NotLeader(null),
                 new Response.NotLeader(N),
                 new Response.Failed(Response.Failed.Kind.REJECTED, "NO_SUCH_CACHE", "none"),
-                new Response.Here(STATUS, 1, 2, true, -1, List.of(M), "m", List.of(N)),
-                new Response.Here(WITH_CLIENTS, 1, 2, true, -1, List.of(M), "m", List.of(N)),
-                new Response.Here(WITH_CLIENTS, 1, 2, true, 5, List.of(M), "m", List.of(N), List.of(N)),
-                new Response.Here(
+                new Response.ProbeResult(STATUS, 1, 2, true, -1, List.of(M), "m", List.of(N)),
+                new Response.ProbeResult(WITH_CLIENTS, 1, 2, true, -1, List.of(M), "m", List.of(N)),
+                new Response.ProbeResult(WITH_CLIENTS, 1, 2, true, 5, List.of(M), "m", List.of(N), List.of(N)),
+                new Response.ProbeResult(
                         WITH_CLIENTS,
                         1,
                         2,
@@ -119,9 +119,9 @@ class RpcCodecTest {
                 new Response.Appended(new Applied(Applied.Result.APPLIED, List.of(), List.of()), 40, 3),
                 new Response.Entries(Arrays.asList(ENTRY, null), 3, 4, 5),
                 new Response.Entries(List.of(), 3, 4, 5, 6),
-                new Response.Kept(new Response.Entries(List.of(), 3, 4, 5, 6), List.of()),
+                new Response.LeasedEntries(new Response.Entries(List.of(), 3, 4, 5, 6), List.of()),
                 new Response.Status(new ClusterStatus("x", null, 2, List.of(), "ab", 2)),
-                new Response.Here(
+                new Response.ProbeResult(
                         STATUS,
                         1,
                         2,
@@ -132,18 +132,18 @@ class RpcCodecTest {
                         List.of(),
                         List.of(),
                         new Response.Details(new ClusterId(7, 1), 3, 2, 6)),
-                new Response.Kept(new Response.Entries(Arrays.asList(ENTRY, null), 3, 4, 5), List.of(true, false)),
-                new Response.Granted(-3, 1_000_000, null),
-                new Response.Granted(0, 5, DROP),
+                new Response.LeasedEntries(new Response.Entries(Arrays.asList(ENTRY, null), 3, 4, 5), List.of(true, false)),
+                new Response.LeaseGrant(-3, 1_000_000, null),
+                new Response.LeaseGrant(0, 5, DROP),
                 DROP,
                 new Response.CacheList(
                         List.of(new Response.SizedCache(new CacheInfo(4, CacheDefinition.named("c")), 5)), 6, 7),
                 new Response.Keys(List.of(KEY)),
                 new Response.Changes(true, List.of(new Change(Change.Kind.UPDATED, 1, KEY, ENTRY, null, 5)), 6, 7),
-                new Response.Piece(2, 7, 1 << 30, KEY, Bytes.EMPTY),
+                new Response.SnapshotChunk(2, 7, 1 << 30, KEY, Bytes.EMPTY),
                 new Response.Status(new ClusterStatus("x", null, 2, List.of(STATUS))),
                 new Response.Status(new ClusterStatus("x", null, 2, List.of(STATUS, WITH_CLIENTS))),
-                new Response.Chunk(Bytes.wrap(new byte[] {1, 2})));
+                new Response.BackupChunk(Bytes.wrap(new byte[] {1, 2})));
     }
 
     private static final String CONTEXT = "00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01";
@@ -158,28 +158,28 @@ class RpcCodecTest {
     void anOlderCallerGetsAStatusWithoutMemoryUse() {
         ClusterStatus status = new ClusterStatus("x", null, 2, List.of(STATUS.withMemory(MEMORY)));
 
-        assertThat(new Response.Status(status).older().status().members()).containsExactly(STATUS);
+        assertThat(new Response.Status(status).legacyForm().status().members()).containsExactly(STATUS);
     }
 
     @ParameterizedTest
     @MethodSource("requests")
-    void requestsSurvive(Request request) {
+    void requestsRoundTrip(Request request) {
         assertThat(RequestCodec.decode(RequestCodec.encode("cluster", request)))
-                .isEqualTo(new RequestCodec.Addressed("cluster", request, null, null));
+                .isEqualTo(new RequestCodec.DecodedRequest("cluster", request, null, null));
     }
 
     @ParameterizedTest
     @MethodSource("requests")
-    void requestsSayWhereInATraceTheyAre(Request request) {
+    void requestsCarryTheTraceContext(Request request) {
         ByteBuffer plain = RequestCodec.encode("cluster", request);
         assertThat(RequestCodec.decode(RequestCodec.traced(plain, CONTEXT)))
-                .isEqualTo(new RequestCodec.Addressed("cluster", request, CONTEXT, null));
-        assertThat(RequestCodec.decode(plain)).isEqualTo(new RequestCodec.Addressed("cluster", request, null, null));
+                .isEqualTo(new RequestCodec.DecodedRequest("cluster", request, CONTEXT, null));
+        assertThat(RequestCodec.decode(plain)).isEqualTo(new RequestCodec.DecodedRequest("cluster", request, null, null));
     }
 
     /** Members without tracing support read the first byte as an unknown version, and reject the request. */
     @Test
-    void whereInATraceIsSaidBeforeTheVersion() {
+    void theTraceContextPrecedesTheVersion() {
         ByteBuffer plain = RequestCodec.encode("c", new Request.Status());
         byte[] traced = bytes(RequestCodec.traced(plain, "00-ab"));
         assertThat(traced).isEqualTo(new byte[] {
@@ -189,13 +189,13 @@ class RpcCodecTest {
 
     @ParameterizedTest
     @MethodSource("responses")
-    void responsesSurvive(Response response) {
+    void responsesRoundTrip(Response response) {
         assertThat(ResponseCodec.decode(ResponseCodec.encode(response))).isEqualTo(response);
     }
 
     @ParameterizedTest
     @MethodSource("requests")
-    void whatIsCutOffIsRefused(Request request) {
+    void rejectsTruncatedMessages(Request request) {
         byte[] whole = bytes(RequestCodec.encode("cluster", request));
         for (int length = 0; length < whole.length; length++) {
             ByteBuffer cut = ByteBuffer.wrap(Arrays.copyOf(whole, length));

@@ -113,7 +113,7 @@ class SnapshotCodecTest {
     }
 
     @Test
-    void aMachineComesBackAsItWas() throws IOException {
+    void aStateRoundTrips() throws IOException {
         byte[] bytes = write(sample());
         CacheMachine read = SnapshotCodec.read(file(bytes), "cluster");
         assertThat(write(read)).isEqualTo(bytes);
@@ -124,7 +124,7 @@ class SnapshotCodecTest {
     }
 
     @Test
-    void anEmptyMachineComesBackToo() throws IOException {
+    void anEmptyStateRoundTrips() throws IOException {
         byte[] bytes = write(new CacheMachine(CommandCodec::decodeCommand));
         assertThat(write(SnapshotCodec.read(file(bytes), "cluster"))).isEqualTo(bytes);
     }
@@ -140,7 +140,7 @@ class SnapshotCodecTest {
     }
 
     @Test
-    void everyCutIsRefused() throws IOException {
+    void everyTruncationIsRefused() throws IOException {
         byte[] bytes = write(sample());
         for (int length = 0; length < bytes.length; length++) {
             refuses(Arrays.copyOf(bytes, length), "corrupt snapshot");
@@ -150,7 +150,7 @@ class SnapshotCodecTest {
 
     /** With a valid digest, every bit flip either decodes or is reported as corrupt. */
     @Test
-    void behindARightDigestNothingElseEscapes() throws Exception {
+    void bitFlipsWithAValidDigestAreDecodedOrRejected() throws Exception {
         byte[] good = write(sample());
         for (int bit = 0; bit < (good.length - DIGEST) * 8; bit++) {
             byte[] bytes = good.clone();
@@ -174,7 +174,7 @@ class SnapshotCodecTest {
     }
 
     @Test
-    void theNameOfAnotherClusterIsNotToldAsItIs() throws IOException {
+    void aForeignClusterNameIsSanitized() throws IOException {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         try (StateView view = sample().view()) {
             assertThat(SnapshotCodec.write(view, "a\n\u0085\u009bb", out)).isPositive();
@@ -206,7 +206,7 @@ class SnapshotCodecTest {
     }
 
     @Test
-    void somethingElseIsRefused() throws Exception {
+    void aNonSnapshotFileIsRefused() throws Exception {
         byte[] bytes = write(sample());
         bytes[0] = 'X';
         refuses(withDigest(bytes), "not a snapshot");

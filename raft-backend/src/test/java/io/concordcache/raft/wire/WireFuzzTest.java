@@ -35,7 +35,7 @@ class WireFuzzTest {
     }
 
     private static List<LogEntry> entries() {
-        return Shapes.entries().sampleStream().limit(SAMPLES).toList();
+        return WireArbitraries.entries().sampleStream().limit(SAMPLES).toList();
     }
 
     @Property(tries = 1, seed = SEED)
@@ -52,8 +52,8 @@ class WireFuzzTest {
     }
 
     @Property(tries = 1, seed = SEED)
-    void commandsInParts() throws Exception {
-        List<byte[]> valid = Shapes.command()
+    void chunkedCommands() throws Exception {
+        List<byte[]> valid = WireArbitraries.command()
                 .filter(command -> !(command instanceof Command.Part) && !(command instanceof Command.Register))
                 .sampleStream()
                 .limit(SAMPLES)
@@ -80,7 +80,7 @@ class WireFuzzTest {
                 .run();
     }
 
-    private static ByteBuffer encode(RequestCodec.Addressed read) {
+    private static ByteBuffer encode(RequestCodec.DecodedRequest read) {
         ByteBuffer request = RequestCodec.encode(read.cluster(), read.request());
         return read.trace() == null ? request : RequestCodec.traced(request, read.trace());
     }

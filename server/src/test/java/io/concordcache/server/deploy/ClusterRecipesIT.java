@@ -2,7 +2,7 @@ package io.concordcache.server.deploy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.concordcache.raft.tls.Authority;
+import io.concordcache.raft.tls.TestCa;
 import io.concordcache.raft.tls.TlsSettings;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.PodSpecBuilder;
@@ -36,15 +36,15 @@ class ClusterRecipesIT {
     private static final PodSpec HOST =
             new PodSpecBuilder().addNewContainer().endContainer().build();
 
-    private final Authority authority = new Authority("ca");
-    private Platform platform;
+    private final TestCa authority = new TestCa("ca");
+    private KubernetesSimulator platform;
 
     @TempDir
     Path directory;
 
     @BeforeEach
     void createHosts() throws IOException {
-        platform = new Platform(directory, 5);
+        platform = new KubernetesSimulator(directory, 5);
     }
 
     @AfterEach

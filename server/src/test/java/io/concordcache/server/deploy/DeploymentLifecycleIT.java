@@ -22,13 +22,13 @@ import org.junit.jupiter.api.io.TempDir;
 class DeploymentLifecycleIT {
     private Deployment application;
     private Service service;
-    private Platform platform;
+    private KubernetesSimulator platform;
 
     @BeforeEach
     void readManifest(@TempDir Path directory) throws IOException {
         application = Recipes.only(Deployment.class, "deployment.yaml");
         service = Recipes.only(Service.class, "deployment.yaml");
-        platform = new Platform(directory, 8);
+        platform = new KubernetesSimulator(directory, 8);
     }
 
     @AfterEach
@@ -78,15 +78,15 @@ class DeploymentLifecycleIT {
             if (pods.size() == 1) {
                 write(pods.get(0));
             }
-            platform.end(replaced);
+            platform.terminate(replaced);
         }
         assertHasData(pods.get(2));
         assertThat(platform.debug(pods.get(2), "concord members list").lines()).hasSize(1 + 3);
 
-        platform.end(pods.get(0));
-        platform.end(pods.get(1));
+        platform.terminate(pods.get(0));
+        platform.terminate(pods.get(1));
         String restarted = startReadyPod(); // kubectl rollout restart
-        platform.end(pods.get(2));
+        platform.terminate(pods.get(2));
         assertHasData(restarted);
 
         platform.kill(restarted);
@@ -117,7 +117,7 @@ class DeploymentLifecycleIT {
         for (String pod : replacements) {
             platform.kill(pod);
         }
-        platform.end(survivor);
+        platform.terminate(survivor);
         List<String> empty = startPods(3);
         empty.forEach(platform::awaitReady);
         assertThat(platform.debug(empty.get(0), "concord cache list")).contains("no caches");

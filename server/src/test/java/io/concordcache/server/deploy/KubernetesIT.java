@@ -2,7 +2,7 @@ package io.concordcache.server.deploy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.concordcache.raft.tls.Authority;
+import io.concordcache.raft.tls.TestCa;
 import io.concordcache.raft.tls.TlsSettings;
 import io.fabric8.certmanager.api.model.v1.Certificate;
 import io.fabric8.kubernetes.api.model.ConfigMap;
@@ -36,7 +36,7 @@ class KubernetesIT {
     @TempDir
     Path directory;
 
-    private static void replaceUnderLoad(Platform platform, StatefulSet set, List<String> command, PodSpec client)
+    private static void replaceUnderLoad(KubernetesSimulator platform, StatefulSet set, List<String> command, PodSpec client)
             throws IOException {
         platform.start(set, command);
         Process shop = platform.start("client", "", client, Shop.COMMAND);
@@ -64,7 +64,7 @@ class KubernetesIT {
     @Tag("long")
     void serversWithoutVolumesLoseNothing() throws Exception {
         StatefulSet servers = Recipes.only(StatefulSet.class, "servers-memory.yaml");
-        try (Platform platform = new Platform(directory, HOSTS)) {
+        try (KubernetesSimulator platform = new KubernetesSimulator(directory, HOSTS)) {
             replaceUnderLoad(
                     platform,
                     servers,
@@ -82,8 +82,8 @@ class KubernetesIT {
         client.getContainers().get(0).getEnv().addAll(tls.getContainers().get(0).getEnv());
         client.getContainers().get(0).setVolumeMounts(tls.getContainers().get(0).getVolumeMounts());
         client.setVolumes(tls.getVolumes());
-        Authority authority = new Authority("concord-authority");
-        try (Platform platform = new Platform(directory, HOSTS)) {
+        TestCa authority = new TestCa("concord-authority");
+        try (KubernetesSimulator platform = new KubernetesSimulator(directory, HOSTS)) {
             for (String name : List.of("concord-servers", "concord-shop")) {
                 platform.put(name, secret(authority, name));
             }
@@ -101,7 +101,7 @@ class KubernetesIT {
     }
 
     /** Files as cert-manager writes them. */
-    private Path secret(Authority authority, String name) throws IOException {
+    private Path secret(TestCa authority, String name) throws IOException {
         Certificate certificate = Recipes.certificate(name);
         List<String> hosts = certificate.getSpec().getDnsNames();
         TlsSettings made =
@@ -131,7 +131,7 @@ class KubernetesIT {
         client.getContainers().get(0).getEnv().stream()
                 .filter(variable -> variable.getName().equals("CONCORD_SERVERS"))
                 .forEach(variable -> variable.setValue(members));
-        try (Platform platform = new Platform(directory, HOSTS)) {
+        try (KubernetesSimulator platform = new KubernetesSimulator(directory, HOSTS)) {
             replaceUnderLoad(platform, application, Shop.COMMAND, client);
         }
     }
@@ -139,14 +139,14 @@ class KubernetesIT {
     /** From three instances to five, all replaced by others, and down to one. */
     @Test
     @Tag("long")
-    void instancesOfADeploymentComeAndGoAndLoseNothing() throws Exception {
+    void scalingADeploymentLosesNothing() throws Exception {
         Deployment application = Recipes.only(Deployment.class, "deployment.yaml");
         Service service = Recipes.only(Service.class, "deployment.yaml");
         PodSpec client = client();
         client.getContainers().get(0).getEnv().stream()
                 .filter(variable -> variable.getName().equals("CONCORD_SERVERS"))
                 .forEach(variable -> variable.setValue(service.getMetadata().getName() + ":7800"));
-        try (Platform platform = new Platform(directory, 11)) {
+        try (KubernetesSimulator platform = new KubernetesSimulator(directory, 11)) {
             Deque<String> running = new ArrayDeque<>();
             for (int i = 0; i < application.getSpec().getReplicas(); i++) {
                 running.add(platform.startOne(application, service, Shop.COMMAND));
@@ -162,10 +162,10 @@ class KubernetesIT {
             for (int i = 0; i < 5; i++) {
                 running.add(platform.startOne(application, service, Shop.COMMAND));
                 platform.awaitReady(running.getLast());
-                platform.end(running.remove());
+                platform.terminate(running.remove());
             }
             while (running.size() > 1) {
-                platform.end(running.remove());
+                platform.terminate(running.remove());
             }
             shop.getOutputStream().close();
             String result = said.readLine();

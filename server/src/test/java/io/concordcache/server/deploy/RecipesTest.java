@@ -59,7 +59,7 @@ class RecipesTest {
     }
 
     @Test
-    void aFieldThatTheSchemaHasNotIsRefused() throws IOException {
+    void anUnknownFieldIsRejected() throws IOException {
         String manifest = Files.readString(Recipes.KUBERNETES.resolve("servers.yaml"));
         assertThatThrownBy(() -> Recipes.objects(manifest.replace("readinessProbe", "readynessProbe")))
                 .hasMessageContaining("readynessProbe");
@@ -131,7 +131,7 @@ class RecipesTest {
         "service.yaml, servers-tls.yaml",
         "embedded.yaml, embedded.yaml"
     })
-    void allObjectsMeanTheSamePods(String around, String manifest) throws IOException {
+    void allSelectorsMatchTheSamePods(String around, String manifest) throws IOException {
         StatefulSet set = set(manifest);
         Map<String, String> labels = set.getSpec().getTemplate().getMetadata().getLabels();
         Service service = Recipes.only(Service.class, around);
@@ -207,7 +207,7 @@ class RecipesTest {
     /** The variants are copies of one file, so that each can be used as it is. */
     @ParameterizedTest
     @ValueSource(strings = {"servers-memory.yaml", "servers-tls.yaml"})
-    void theVariantsDifferInDisksAndTlsAlone(String manifest) throws IOException {
+    void theVariantsDifferOnlyInDisksAndTls(String manifest) throws IOException {
         assertThat(common(manifest)).isEqualTo(common("servers.yaml"));
     }
 

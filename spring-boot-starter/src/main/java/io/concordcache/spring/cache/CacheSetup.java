@@ -86,7 +86,7 @@ public final class CacheSetup {
     }
 
     /** Registers a manager that Spring Boot has created. The application's own managers create no caches. */
-    public void madeByBoot(JCacheCacheManager spring) {
+    public void registerBootManager(JCacheCacheManager spring) {
         ofBoot.add(spring);
     }
 

@@ -1,7 +1,7 @@
 package io.concordcache.spring.cache;
 
 import io.concordcache.jcache.ConcordCacheManager;
-import io.concordcache.raft.node.Detached;
+import io.concordcache.raft.node.DetachedContext;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -44,7 +44,7 @@ public final class CachingPostProcessor implements BeanPostProcessor, PriorityOr
         this.beans = beans;
         this.errors = ErrorPolicy.of(environment);
         this.pool = new OffloadExecutor(MAX_THREADS, KEEP_ALIVE, task -> {
-            Thread thread = Detached.thread("concord-spring", task);
+            Thread thread = DetachedContext.thread("concord-spring", task);
             thread.setContextClassLoader(beans.getBeanClassLoader()); // methods run on it after a miss
             return thread;
         });
@@ -70,7 +70,7 @@ public final class CachingPostProcessor implements BeanPostProcessor, PriorityOr
                     original,
                     concord,
                     beans.getBeanProvider(CacheSetup.class).getIfAvailable(),
-                    Transactions.of(concord, () -> springHandler.get()),
+                    TransactionTracker.of(concord, () -> springHandler.get()),
                     pool);
             managers.put(name, manager);
             return manager;
@@ -89,7 +89,7 @@ public final class CachingPostProcessor implements BeanPostProcessor, PriorityOr
         if (bean instanceof JCacheInterceptor interceptor) {
             jcacheHandler = interceptor::getErrorHandler;
         }
-        if (Transactions.ARE_PRESENT) {
+        if (TransactionTracker.ARE_PRESENT) {
             SpringTransactions.onBegin(bean, this::joinTransaction);
         }
         return bean;

@@ -18,7 +18,7 @@ import org.springframework.cache.interceptor.CacheableOperation;
 @SuppressWarnings("serial") // as its superclass, whose collaborators are not serializable either
 final class GuardedCacheInterceptor extends CacheInterceptor {
     /** Spring resolves all caches of a call on its thread, before any method runs. */
-    private static final ThreadLocal<@Nullable Invocation> RESOLVING = new ThreadLocal<>();
+    private static final ThreadLocal<@Nullable InvocationWrites> RESOLVING = new ThreadLocal<>();
 
     private final ErrorPolicy errors;
 
@@ -32,8 +32,8 @@ final class GuardedCacheInterceptor extends CacheInterceptor {
 
     @Override
     protected @Nullable Object execute(CacheOperationInvoker invoker, Object target, Method method, Object[] args) {
-        Invocation invocation = new Invocation(method.getReturnType());
-        Invocation outer = RESOLVING.get();
+        InvocationWrites invocation = new InvocationWrites(method.getReturnType());
+        InvocationWrites outer = RESOLVING.get();
         RESOLVING.set(invocation);
         try {
             return invocation.complete(() -> super.execute(() -> invocation.invoke(invoker), target, method, args));

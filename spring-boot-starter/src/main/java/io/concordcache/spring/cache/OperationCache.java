@@ -36,12 +36,12 @@ final class OperationCache implements Cache {
     private final ErrorPolicy errors;
 
     /** Null for an annotation of JSR-107, which has one cache and no asynchronous results. */
-    private final @Nullable Invocation invocation;
+    private final @Nullable InvocationWrites invocation;
 
     /** Stores the result of the method; null if it must not be stored. */
     private volatile @Nullable Function<Object, GuardedLoad> load;
 
-    private OperationCache(SpringCache cache, Kind kind, ErrorPolicy errors, @Nullable Invocation invocation) {
+    private OperationCache(SpringCache cache, Kind kind, ErrorPolicy errors, @Nullable InvocationWrites invocation) {
         this.cache = cache;
         this.kind = kind;
         this.errors = errors;
@@ -60,7 +60,7 @@ final class OperationCache implements Cache {
 
     /** Views of the caches that are Concord's, and the others as they are. */
     static Collection<? extends Cache> viewsOf(
-            Collection<? extends Cache> caches, Kind kind, ErrorPolicy errors, @Nullable Invocation invocation) {
+            Collection<? extends Cache> caches, Kind kind, ErrorPolicy errors, @Nullable InvocationWrites invocation) {
         List<Cache> views = new ArrayList<>(caches.size());
         for (Cache each : caches) {
             // Spring's decorator would hide the load, and a SpringCache follows transactions by itself.
@@ -164,7 +164,7 @@ final class OperationCache implements Cache {
             }
         }
         CompletableFuture<Void> idle = invocation == null ? CompletableFuture.completedFuture(null) : invocation.idle();
-        return AsyncLoads.<@Nullable Object>compose(
+        return AsyncLoadCoordinator.<@Nullable Object>compose(
                 Runnable::run,
                 () -> idle.<@Nullable Object>thenApplyAsync(
                         written -> cache.retrieved(find(key, transaction)), cache.pool()));
@@ -178,14 +178,14 @@ final class OperationCache implements Cache {
             hasRun.set(true);
             return valueLoader.get();
         };
-        CompletableFuture<T> retrieved = (CompletableFuture<T>) cache.retrieve(new AsyncLoads.Call(
+        CompletableFuture<T> retrieved = (CompletableFuture<T>) cache.retrieve(new AsyncLoadCoordinator.Call(
                 key,
                 loader,
                 cache.transaction(),
                 EventLoops.offloadingTo(cache.pool()),
                 (value, failure) -> storeFailed(key, value, failure)));
         var unused = retrieved.thenRun(() -> errors.lookupSucceeded(cache));
-        return AsyncLoads.compose(
+        return AsyncLoadCoordinator.compose(
                 Runnable::run,
                 () -> retrieved.exceptionallyCompose(failure -> !hasRun.get() && errors.tolerates(failure, cache)
                         ? valueLoader.get()

@@ -33,22 +33,22 @@ import org.springframework.cache.jcache.JCacheCache;
 final class SpringCache extends JCacheCache {
     private final ReopeningCache cache;
     private final ConcordCacheManager manager;
-    private final Transactions transactions;
+    private final TransactionTracker transactions;
     private final Executor pool;
-    private final AsyncLoads asyncLoads;
+    private final AsyncLoadCoordinator asyncLoads;
     private final LongAdder fallbacks = new LongAdder();
 
     /** The annotated methods whose value types were declared, each with the class of its last target. */
     private final Map<Method, Class<?>> declaredFor = new ConcurrentHashMap<>();
 
     /** @param pool for steps that block, on behalf of callers that must not */
-    SpringCache(ReopeningCache cache, boolean allowNullValues, Transactions transactions, Executor pool) {
+    SpringCache(ReopeningCache cache, boolean allowNullValues, TransactionTracker transactions, Executor pool) {
         super(cache, allowNullValues);
         this.cache = cache;
         this.manager = cache.getCacheManager().unwrap(ConcordCacheManager.class);
         this.transactions = transactions;
         this.pool = pool;
-        this.asyncLoads = new AsyncLoads(this, pool);
+        this.asyncLoads = new AsyncLoadCoordinator(this, pool);
     }
 
     /** Counts the calls that bypassed this cache: during an outage, or because the store was too full to create it. */
@@ -161,7 +161,7 @@ final class SpringCache extends JCacheCache {
     @Override
     public CompletableFuture<?> retrieve(Object key) {
         TransactionScope transaction = transaction();
-        return AsyncLoads.<@Nullable Object>compose(
+        return AsyncLoadCoordinator.<@Nullable Object>compose(
                 pool, () -> CompletableFuture.<@Nullable Object>completedFuture(retrieved(find(key, transaction))));
     }
 
@@ -175,12 +175,12 @@ final class SpringCache extends JCacheCache {
     @SuppressWarnings("unchecked") // the caller says which type
     public <T> CompletableFuture<T> retrieve(Object key, Supplier<CompletableFuture<T>> valueLoader) {
         return (CompletableFuture<T>)
-                retrieve(new AsyncLoads.Call(key, valueLoader, transaction(), pool, (value, failure) -> {
+                retrieve(new AsyncLoadCoordinator.Call(key, valueLoader, transaction(), pool, (value, failure) -> {
                     throw failure;
                 }));
     }
 
-    CompletableFuture<@Nullable Object> retrieve(AsyncLoads.Call call) {
+    CompletableFuture<@Nullable Object> retrieve(AsyncLoadCoordinator.Call call) {
         return asyncLoads.retrieve(call);
     }
 

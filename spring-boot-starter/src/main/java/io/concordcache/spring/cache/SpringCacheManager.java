@@ -24,7 +24,7 @@ import org.springframework.cache.jcache.JCacheCacheManager;
  */
 final class SpringCacheManager extends JCacheCacheManager {
     private final ConcordCacheManager manager;
-    private final Transactions transactions;
+    private final TransactionTracker transactions;
     private final Executor pool;
 
     /** Null if the application created the JCache manager itself. */
@@ -39,7 +39,7 @@ final class SpringCacheManager extends JCacheCacheManager {
             JCacheCacheManager original,
             ConcordCacheManager manager,
             @Nullable CacheSetup setup,
-            Transactions transactions,
+            TransactionTracker transactions,
             Executor pool) {
         super(manager);
         setAllowNullValues(original.isAllowNullValues());
@@ -51,7 +51,7 @@ final class SpringCacheManager extends JCacheCacheManager {
         this.createsAnyCache = setup != null && setup.createsAnyCache(original);
     }
 
-    Transactions transactions() {
+    TransactionTracker transactions() {
         return transactions;
     }
 

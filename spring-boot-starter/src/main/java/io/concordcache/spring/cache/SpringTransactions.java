@@ -13,8 +13,8 @@ import org.springframework.transaction.support.AbstractPlatformTransactionManage
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
-/** Binds a {@link TransactionScope} to each thread-bound transaction; loaded only if {@link Transactions#ARE_PRESENT}. Thread-safe. */
-final class SpringTransactions implements Transactions {
+/** Binds a {@link TransactionScope} to each thread-bound transaction; loaded only if {@link TransactionTracker#ARE_PRESENT}. Thread-safe. */
+final class SpringTransactions implements TransactionTracker {
     private final ConcordCacheManager manager;
     private final Supplier<CacheErrorHandler> errorHandler;
 
@@ -23,7 +23,7 @@ final class SpringTransactions implements Transactions {
         this.errorHandler = errorHandler;
     }
 
-    static Transactions create(ConcordCacheManager manager, Supplier<CacheErrorHandler> errorHandler) {
+    static TransactionTracker create(ConcordCacheManager manager, Supplier<CacheErrorHandler> errorHandler) {
         return new SpringTransactions(manager, errorHandler);
     }
 

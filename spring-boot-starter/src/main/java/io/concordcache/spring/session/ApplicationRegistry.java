@@ -10,7 +10,7 @@ import org.slf4j.Logger;
 /**
  * Records in the session cache which applications use it, and warns once about each other application. Not thread-safe.
  *
- * <p>The entry is a {@link Stored.Ids}, which 0.2.0 can read and ignores. Each element is an hour since the epoch, a
+ * <p>The entry is a {@link SessionValue.Ids}, which 0.2.0 can read and ignores. Each element is an hour since the epoch, a
  * space, and the name of an application that ran in that hour. A name is dropped after a day, so that a renamed
  * application is not reported forever.
  */

@@ -23,8 +23,8 @@ import org.springframework.session.SessionIdGenerator;
  */
 public final class ConcordSession implements Session {
     /** The collaborators that a repository gives its sessions. */
-    record Making(
-            AttributeBytes bytes,
+    record Context(
+            AttributeCodec bytes,
             SessionIdGenerator ids,
             IndexResolver<Session> indexes,
             SaveMode mode,
@@ -33,10 +33,10 @@ public final class ConcordSession implements Session {
     /** Receives the events that cannot wait until a session is saved. Must not block. */
     interface Listener {
         /** A request has begun to use a stored session. */
-        void accessed(ConcordSession session, Found found);
+        void accessed(ConcordSession session, StoredSession found);
 
         /** A stored session has a new id, which the store does not know yet. */
-        void idChanged(String newId, Found found);
+        void idChanged(String newId, StoredSession found);
     }
 
     /** How the last access time has changed since the session was read or saved. */
@@ -53,16 +53,16 @@ public final class ConcordSession implements Session {
      *
      * @param version the entry's version
      */
-    record Found(String id, long version, long usedMillis, Stored.State state) {
-        static Found of(String id, Entry entry, Stored.State state) {
-            return new Found(id, entry.version(), entry.expiresAtMillis() - state.lifeMillis(), state);
+    record StoredSession(String id, long version, long usedMillis, SessionValue.State state) {
+        static StoredSession of(String id, Entry entry, SessionValue.State state) {
+            return new StoredSession(id, entry.version(), entry.expiresAtMillis() - state.ttlMillis(), state);
         }
     }
 
-    private final Making context;
+    private final Context context;
     private String id;
-    private @Nullable Found found;
-    private Stored.State state;
+    private @Nullable StoredSession found;
+    private SessionValue.State state;
     private Duration interval;
     private Instant used;
     private Access access = Access.NONE;
@@ -71,15 +71,15 @@ public final class ConcordSession implements Session {
     private final Set<String> changed = new HashSet<>();
 
     /** Creates a new session. */
-    ConcordSession(Making context, String id, Duration interval) {
+    ConcordSession(Context context, String id, Duration interval) {
         this.context = context;
         this.id = id;
         this.interval = interval;
         this.used = Instant.now();
-        this.state = new Stored.State(used.toEpochMilli(), millis(interval), false, Map.of(), Map.of());
+        this.state = new SessionValue.State(used.toEpochMilli(), millis(interval), false, Map.of(), Map.of());
     }
 
-    ConcordSession(Making context, Found found) {
+    ConcordSession(Context context, StoredSession found) {
         this.context = context;
         this.id = found.id();
         this.found = found;
@@ -92,14 +92,14 @@ public final class ConcordSession implements Session {
         if (interval.isNegative()) {
             return -1_000;
         }
-        return interval.compareTo(Duration.ofMillis(Stored.FOR_EVER_MILLIS)) > 0
-                ? Stored.FOR_EVER_MILLIS
+        return interval.compareTo(Duration.ofMillis(SessionValue.NO_TIMEOUT_MILLIS)) > 0
+                ? SessionValue.NO_TIMEOUT_MILLIS
                 : interval.toMillis();
     }
 
     /** Null if it was never saved. */
     @Nullable
-    Found found() {
+    StoredSession found() {
         return found;
     }
 
@@ -113,7 +113,7 @@ public final class ConcordSession implements Session {
     }
 
     /** Returns the base state, without the pending {@link #change}. */
-    Stored.State state() {
+    SessionValue.State state() {
         return state;
     }
 
@@ -141,7 +141,7 @@ public final class ConcordSession implements Session {
     }
 
     /** Rebases this view on the stored state, which includes the changes of other requests. */
-    void saved(Found now) {
+    void saved(StoredSession now) {
         objects.keySet()
                 .removeIf(name -> !changed.contains(name)
                         && !Objects.equals(
@@ -161,12 +161,12 @@ public final class ConcordSession implements Session {
         changed.clear();
         changed.addAll(objects.keySet());
         found = null;
-        state = new Stored.State(System.currentTimeMillis(), millis(interval), false, Map.of(), Map.of());
+        state = new SessionValue.State(System.currentTimeMillis(), millis(interval), false, Map.of(), Map.of());
     }
 
     /** Records a renewal, and keeps the unsaved changes. */
-    void renewed(Found before, long nowMillis) {
-        found = new Found(before.id(), before.version(), nowMillis, before.state());
+    void renewed(StoredSession before, long nowMillis) {
+        found = new StoredSession(before.id(), before.version(), nowMillis, before.state());
     }
 
     @Override

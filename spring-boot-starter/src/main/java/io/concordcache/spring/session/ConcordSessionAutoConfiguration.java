@@ -72,7 +72,7 @@ public class ConcordSessionAutoConfiguration {
         int maxDepth = known == null ? StandardMarshaller.DEFAULT_MAX_DEPTH : known.maxDepth();
         ConcordSessionRepository repository = new ConcordSessionRepository(
                 manager::store,
-                new AttributeBytes(mode, allowed, manager.getClassLoader(), maxDepth),
+                new AttributeCodec(mode, allowed, manager.getClassLoader(), maxDepth),
                 SessionSettings.of(environment, known),
                 manager.getClassLoader(),
                 publisher);

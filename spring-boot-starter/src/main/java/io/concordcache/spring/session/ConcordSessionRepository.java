@@ -35,15 +35,15 @@ import org.springframework.session.events.SessionExpiredEvent;
  */
 public final class ConcordSessionRepository implements FindByIndexNameSessionRepository<ConcordSession>, AutoCloseable {
     private final ApplicationEventPublisher publisher;
-    private final AttributeBytes bytes;
-    private final SessionEvents events;
+    private final AttributeCodec bytes;
+    private final SessionEventDispatcher events;
     private final SessionEntries entries;
     private final SessionIndexes indexes;
     private final SessionWriter writer;
     private final SessionCacheMonitor monitor;
 
     private volatile Duration defaultMaxInactiveInterval = MapSession.DEFAULT_MAX_INACTIVE_INTERVAL;
-    private volatile ConcordSession.Making context;
+    private volatile ConcordSession.Context context;
 
     /**
      * The store is first needed by the first call, or by {@link #open}.
@@ -53,14 +53,14 @@ public final class ConcordSessionRepository implements FindByIndexNameSessionRep
      */
     ConcordSessionRepository(
             Supplier<CacheStore> store,
-            AttributeBytes bytes,
+            AttributeCodec bytes,
             SessionSettings settings,
             ClassLoader loader,
             ApplicationEventPublisher publisher) {
         this.publisher = publisher;
         this.bytes = bytes;
         Semaphore checks = new Semaphore(0);
-        this.events = new SessionEvents(this::publish, checks::release, loader);
+        this.events = new SessionEventDispatcher(this::publish, checks::release, loader);
         this.entries = new SessionEntries(
                 () -> {
                     CacheStore serving = store.get();
@@ -72,7 +72,7 @@ public final class ConcordSessionRepository implements FindByIndexNameSessionRep
         this.indexes = new SessionIndexes(entries);
         this.writer = new SessionWriter(entries, indexes);
         this.monitor = new SessionCacheMonitor(entries, new ApplicationRegistry(entries, settings), checks);
-        this.context = new ConcordSession.Making(
+        this.context = new ConcordSession.Context(
                 bytes,
                 UuidSessionIdGenerator.getInstance(),
                 new PrincipalNameIndexResolver<>(),
@@ -97,15 +97,15 @@ public final class ConcordSessionRepository implements FindByIndexNameSessionRep
      * name.
      */
     public void setIndexResolver(IndexResolver<Session> resolver) {
-        ConcordSession.Making now = context;
-        context = new ConcordSession.Making(
+        ConcordSession.Context now = context;
+        context = new ConcordSession.Context(
                 bytes, now.ids(), Objects.requireNonNull(resolver, "the resolver is null"), now.mode(), writer);
     }
 
     /** Sets the generator of session ids; not null. The default generates random UUIDs. */
     public void setSessionIdGenerator(SessionIdGenerator generator) {
-        ConcordSession.Making now = context;
-        context = new ConcordSession.Making(
+        ConcordSession.Context now = context;
+        context = new ConcordSession.Context(
                 bytes, Objects.requireNonNull(generator, "the generator is null"), now.indexes(), now.mode(), writer);
     }
 
@@ -115,15 +115,15 @@ public final class ConcordSessionRepository implements FindByIndexNameSessionRep
      * attributes are written.
      */
     public void setSaveMode(SaveMode mode) {
-        ConcordSession.Making now = context;
-        context = new ConcordSession.Making(bytes, now.ids(), now.indexes(), mode, writer);
+        ConcordSession.Context now = context;
+        context = new ConcordSession.Context(bytes, now.ids(), now.indexes(), mode, writer);
     }
 
     // Reading
 
     @Override
     public ConcordSession createSession() {
-        ConcordSession.Making now = context;
+        ConcordSession.Context now = context;
         return new ConcordSession(now, now.ids().generate(), defaultMaxInactiveInterval);
     }
 
@@ -131,8 +131,8 @@ public final class ConcordSessionRepository implements FindByIndexNameSessionRep
     @Override
     public @Nullable ConcordSession findById(String id) {
         Entry entry = entries.get(id);
-        return entry != null && Stored.of(entry.value()) instanceof Stored.State state
-                ? new ConcordSession(context, ConcordSession.Found.of(id, entry, state))
+        return entry != null && SessionValue.of(entry.value()) instanceof SessionValue.State state
+                ? new ConcordSession(context, ConcordSession.StoredSession.of(id, entry, state))
                 : null;
     }
 
@@ -171,11 +171,11 @@ public final class ConcordSessionRepository implements FindByIndexNameSessionRep
     private void publish(Change change) {
         boolean isNew = change.kind() == Change.Kind.CREATED;
         Entry entry = isNew ? change.after() : change.before();
-        if (entry == null || !(Stored.of(entry.value()) instanceof Stored.State state)) {
+        if (entry == null || !(SessionValue.of(entry.value()) instanceof SessionValue.State state)) {
             return;
         }
         String id = SessionEntries.text(change.key());
-        ConcordSession session = new ConcordSession(context, ConcordSession.Found.of(id, entry, state));
+        ConcordSession session = new ConcordSession(context, ConcordSession.StoredSession.of(id, entry, state));
         if (isNew) {
             if (!state.isRenamed()) {
                 publisher.publishEvent(new SessionCreatedEvent(this, session));

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The changes that one request has made to a session. They can be applied on top of concurrent changes.
  *
- * @param intervalMillis as in {@link Stored.State}; null if unchanged
+ * @param intervalMillis as in {@link SessionValue.State}; null if unchanged
  * @param attributes new values by name; null for a removed attribute
  * @param indexes the same for the indexes
  */
@@ -23,8 +23,8 @@ record SessionChange(
         return intervalMillis == null && attributes.isEmpty() && indexes.isEmpty();
     }
 
-    Stored.State applyTo(Stored.State state) {
-        return new Stored.State(
+    SessionValue.State applyTo(SessionValue.State state) {
+        return new SessionValue.State(
                 state.createdMillis(),
                 intervalMillis == null ? state.intervalMillis() : intervalMillis,
                 state.isRenamed(),

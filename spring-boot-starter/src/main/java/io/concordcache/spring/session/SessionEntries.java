@@ -223,9 +223,9 @@ final class SessionEntries implements AutoCloseable {
                 Collections.<@Nullable Entry>nCopies(keys.size(), null));
     }
 
-    /** The strings of a {@link Stored.Ids}; empty if the entry is null or of another kind. */
+    /** The strings of a {@link SessionValue.Ids}; empty if the entry is null or of another kind. */
     static Set<String> set(@Nullable Entry entry) {
-        return entry != null && Stored.of(entry.value()) instanceof Stored.Ids ids ? ids.all() : Set.of();
+        return entry != null && SessionValue.of(entry.value()) instanceof SessionValue.Ids ids ? ids.all() : Set.of();
     }
 
     // Writing
@@ -269,7 +269,7 @@ final class SessionEntries implements AutoCloseable {
         return outcome;
     }
 
-    /** Changes a {@link Stored.Ids} atomically, and returns the result. The change may run more than once. */
+    /** Changes a {@link SessionValue.Ids} atomically, and returns the result. The change may run more than once. */
     Set<String> updateSet(String key, Consumer<Set<String>> change) {
         long deadline = deadlineNanos();
         while (true) {
@@ -283,7 +283,7 @@ final class SessionEntries implements AutoCloseable {
             Condition when = entry == null ? Condition.ABSENT : new Condition.VersionIs(entry.version());
             Mutation then = after.isEmpty()
                     ? Mutation.REMOVE
-                    : new Mutation.Put(new Stored.Ids(after).toBytes(), Expiry.ETERNAL);
+                    : new Mutation.Put(new SessionValue.Ids(after).toBytes(), Expiry.ETERNAL);
             Outcome outcome = write(new Write(key, when, then));
             if (outcome.held() || outcome.status() == Outcome.Status.NO_CACHE) {
                 return after;

@@ -1,7 +1,7 @@
 package io.concordcache.spring.session;
 
 import io.concordcache.raft.core.Entry;
-import io.concordcache.spring.session.ConcordSession.Found;
+import io.concordcache.spring.session.ConcordSession.StoredSession;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -22,17 +22,17 @@ final class SessionIndexes {
     }
 
     /** Also removes the ids of expired and deleted sessions. */
-    List<Found> find(String name, String value) {
+    List<StoredSession> find(String name, String value) {
         List<String> ids = List.copyOf(SessionEntries.set(entries.get(key(name, value))));
         List<@Nullable Entry> sessions = ids.isEmpty() ? List.of() : entries.getAll(ids);
-        List<Found> found = new ArrayList<>();
+        List<StoredSession> found = new ArrayList<>();
         Set<String> ended = new HashSet<>();
         for (int i = 0; i < ids.size(); i++) {
             Entry entry = sessions.get(i);
             if (entry != null
-                    && Stored.of(entry.value()) instanceof Stored.State state
+                    && SessionValue.of(entry.value()) instanceof SessionValue.State state
                     && value.equals(state.indexes().get(name))) {
-                found.add(Found.of(ids.get(i), entry, state));
+                found.add(StoredSession.of(ids.get(i), entry, state));
             } else {
                 ended.add(ids.get(i));
             }
@@ -51,7 +51,7 @@ final class SessionIndexes {
      * @param unconfirmed names of indexes to write even if their values are unchanged, since an earlier save may have
      *     failed halfway
      */
-    void update(@Nullable Found before, Found now, Set<String> unconfirmed) {
+    void update(@Nullable StoredSession before, StoredSession now, Set<String> unconfirmed) {
         Map<String, String> old = before == null ? Map.of() : before.state().indexes();
         String oldId = before == null ? now.id() : before.id();
         now.state().indexes().forEach((name, value) -> {

@@ -9,7 +9,7 @@ import io.concordcache.raft.core.Mutation;
 import io.concordcache.raft.core.Outcome;
 import io.concordcache.raft.store.RequestRejectedException;
 import io.concordcache.spring.session.ConcordSession.Access;
-import io.concordcache.spring.session.ConcordSession.Found;
+import io.concordcache.spring.session.ConcordSession.StoredSession;
 import io.concordcache.spring.session.SessionEntries.Write;
 import java.time.Duration;
 import java.time.Instant;
@@ -45,7 +45,7 @@ final class SessionWriter implements ConcordSession.Listener {
 
     void save(ConcordSession session) {
         SessionChange change = session.change();
-        Found read = session.found();
+        StoredSession read = session.found();
         if (read == null) {
             insert(session, change.applyTo(session.state()));
         } else if (session.isIdChanged()) {
@@ -57,19 +57,19 @@ final class SessionWriter implements ConcordSession.Listener {
         }
     }
 
-    private void insert(ConcordSession session, Stored.State state) {
+    private void insert(ConcordSession session, SessionValue.State state) {
         long idle = idleMillis(session, null);
         Outcome outcome = entries.insert(new Write(session.getId(), Condition.ANY, put(state, idle)));
-        Found now = written(session.getId(), outcome, state, idle);
+        StoredSession now = written(session.getId(), outcome, state, idle);
         indexes.update(null, now, Set.of());
         session.saved(now);
     }
 
     /** Applies a change to the current state, and retries on a conflict. */
-    private void merge(ConcordSession session, Found read, SessionChange change) {
+    private void merge(ConcordSession session, StoredSession read, SessionChange change) {
         long deadline = entries.deadlineNanos();
-        for (Found at = read; at != null; at = current(at.id())) {
-            Found now = replace(session, at, change.applyTo(at.state()));
+        for (StoredSession at = read; at != null; at = current(at.id())) {
+            StoredSession now = replace(session, at, change.applyTo(at.state()));
             if (now != null) {
                 try {
                     indexes.update(at, now, change.indexes().keySet());
@@ -80,7 +80,7 @@ final class SessionWriter implements ConcordSession.Listener {
                 session.saved(
                         now.id().equals(read.id())
                                 ? now
-                                : new Found(read.id(), read.version(), now.usedMillis(), change.applyTo(read.state())));
+                                : new StoredSession(read.id(), read.version(), now.usedMillis(), change.applyTo(read.state())));
                 return;
             }
             entries.checkDeadline(deadline);
@@ -90,7 +90,7 @@ final class SessionWriter implements ConcordSession.Listener {
     /**
      * A browser must not keep a session that its index lacks. If the write cannot be undone, the session is deleted.
      */
-    private void undo(Found before, Found written) {
+    private void undo(StoredSession before, StoredSession written) {
         Mutation put = put(before.state(), Math.max(0, entries.store().nowMillis() - written.usedMillis()));
         boolean undone = false;
         try {
@@ -107,11 +107,11 @@ final class SessionWriter implements ConcordSession.Listener {
     }
 
     /** Null if another request has changed the session. */
-    private @Nullable Found replace(ConcordSession session, Found at, Stored.State state) {
+    private @Nullable StoredSession replace(ConcordSession session, StoredSession at, SessionValue.State state) {
         long idle = idleMillis(session, at);
         // Renewals keep the version, so only the store knows the latest deadline.
         Mutation put = session.access() == Access.NONE
-                        && state.lifeMillis() == at.state().lifeMillis()
+                        && state.ttlMillis() == at.state().ttlMillis()
                 ? new Mutation.Put(state.toBytes(), Expiry.UNCHANGED)
                 : put(state, idle);
         Outcome outcome = entries.write(new Write(at.id(), new Condition.VersionIs(at.version()), put));
@@ -119,16 +119,16 @@ final class SessionWriter implements ConcordSession.Listener {
     }
 
     /** Follows id changes to the session's current state; null if it has expired or been deleted. */
-    private @Nullable Found current(String id) {
+    private @Nullable StoredSession current(String id) {
         long deadline = entries.deadlineNanos();
         String at = id;
         while (true) {
             Entry entry = entries.get(at);
-            Stored stored = entry == null ? null : Stored.of(entry.value());
-            if (entry != null && stored instanceof Stored.State state) {
-                return Found.of(at, entry, state);
+            SessionValue stored = entry == null ? null : SessionValue.of(entry.value());
+            if (entry != null && stored instanceof SessionValue.State state) {
+                return StoredSession.of(at, entry, state);
             }
-            if (!(stored instanceof Stored.Moved moved)) {
+            if (!(stored instanceof SessionValue.Moved moved)) {
                 return null;
             }
             at = moved.to();
@@ -139,7 +139,7 @@ final class SessionWriter implements ConcordSession.Listener {
     // Changing the id
 
     @Override
-    public void idChanged(String newId, Found found) {
+    public void idChanged(String newId, StoredSession found) {
         storedIds.put(newId, found.id());
     }
 
@@ -147,14 +147,14 @@ final class SessionWriter implements ConcordSession.Listener {
      * Moves the session to its new id. If another request has changed the id first, this one gets a new session with only its own
      * changes, unless both have logged in the same user, as a double click does.
      */
-    private void rename(ConcordSession session, Found read, SessionChange change) {
+    private void rename(ConcordSession session, StoredSession read, SessionChange change) {
         String id = session.getId();
         long deadline = entries.deadlineNanos();
-        Found at = current(read.id());
+        StoredSession at = current(read.id());
         // It has the new id already if an earlier save has failed after the move.
         while (at != null && (at.id().equals(read.id()) || at.id().equals(id) || logsInSameUser(change, at))) {
-            Stored.State state = change.applyTo(at.state()).renamed();
-            Found now = at.id().equals(id) ? replace(session, at, state) : move(session, at, state);
+            SessionValue.State state = change.applyTo(at.state()).renamed();
+            StoredSession now = at.id().equals(id) ? replace(session, at, state) : move(session, at, state);
             if (now != null) {
                 indexes.update(at, now, state.indexes().keySet());
                 session.saved(now);
@@ -172,13 +172,13 @@ final class SessionWriter implements ConcordSession.Listener {
         }
     }
 
-    private static boolean logsInSameUser(SessionChange change, Found at) {
+    private static boolean logsInSameUser(SessionChange change, StoredSession at) {
         String user = change.indexes().get(PRINCIPAL_NAME_INDEX_NAME);
         return user != null && user.equals(at.state().indexes().get(PRINCIPAL_NAME_INDEX_NAME));
     }
 
     /** Null if another request has changed the session. That leaves a copy under the new id, which no browser knows yet. */
-    private @Nullable Found move(ConcordSession session, Found at, Stored.State state) {
+    private @Nullable StoredSession move(ConcordSession session, StoredSession at, SessionValue.State state) {
         String to = session.getId();
         long idle = idleMillis(session, at);
         List<Outcome> outcomes = entries.writeAll(
@@ -186,14 +186,14 @@ final class SessionWriter implements ConcordSession.Listener {
                 new Write(
                         at.id(),
                         new Condition.VersionIs(at.version()),
-                        new Mutation.Put(new Stored.Moved(to).toBytes(), Stored.Moved.LIFE)));
+                        new Mutation.Put(new SessionValue.Moved(to).toBytes(), SessionValue.Moved.TTL)));
         return outcomes.get(1).held() ? written(to, outcomes.get(0), state, idle) : null;
     }
 
     /** Removes what a failed {@link #move} has left. Overwrites it first, because the removal of a session would publish an event. */
     private void discardCopy(String id) {
         if (entries.get(id) != null) {
-            Mutation blank = new Mutation.Put(new Stored.Ids(Set.of()).toBytes(), Expiry.after(0));
+            Mutation blank = new Mutation.Put(new SessionValue.Ids(Set.of()).toBytes(), Expiry.after(0));
             var unused = entries.write(new Write(id, Condition.ANY, blank));
         }
     }
@@ -201,13 +201,13 @@ final class SessionWriter implements ConcordSession.Listener {
     // Time
 
     /** How long ago the session was last accessed, as it is to be stored; negative for a time in the future. */
-    private long idleMillis(ConcordSession session, @Nullable Found at) {
+    private long idleMillis(ConcordSession session, @Nullable StoredSession at) {
         return switch (session.access()) {
             case CURRENT -> 0;
             case NONE -> at == null ? 0 : Math.max(0, entries.store().nowMillis() - at.usedMillis());
             case EXPLICIT -> {
                 Duration idle = Duration.between(session.getLastAccessedTime(), Instant.now());
-                long limit = Stored.FOR_EVER_MILLIS / 2;
+                long limit = SessionValue.NO_TIMEOUT_MILLIS / 2;
                 yield idle.abs().compareTo(Duration.ofMillis(limit)) < 0
                         ? idle.toMillis()
                         : idle.isNegative() ? -limit : limit;
@@ -215,26 +215,26 @@ final class SessionWriter implements ConcordSession.Listener {
         };
     }
 
-    private static Mutation put(Stored.State state, long idleMillis) {
-        return new Mutation.Put(state.toBytes(), Expiry.after(Math.max(0, state.lifeMillis() - idleMillis)));
+    private static Mutation put(SessionValue.State state, long idleMillis) {
+        return new Mutation.Put(state.toBytes(), Expiry.after(Math.max(0, state.ttlMillis() - idleMillis)));
     }
 
-    private Found written(String id, Outcome outcome, Stored.State state, long idleMillis) {
-        return new Found(id, outcome.afterVersion(), entries.store().nowMillis() - idleMillis, state);
+    private StoredSession written(String id, Outcome outcome, SessionValue.State state, long idleMillis) {
+        return new StoredSession(id, outcome.afterVersion(), entries.store().nowMillis() - idleMillis, state);
     }
 
     /** Leaves the request at least 99 % of the timeout, so that the session does not expire while it is in use. */
     @Override
-    public void accessed(ConcordSession session, Found found) {
-        renew(session, found, found.state().lifeMillis() / 100);
+    public void accessed(ConcordSession session, StoredSession found) {
+        renew(session, found, found.state().ttlMillis() / 100);
     }
 
     /** Conditional, because another request may have changed the timeout. Does not block. */
-    private void renew(ConcordSession session, Found at, long minIdleMillis) {
+    private void renew(ConcordSession session, StoredSession at, long minIdleMillis) {
         // After a failover the store's clock may lag.
         long now = Math.max(entries.store().nowMillis(), System.currentTimeMillis());
         if (Math.abs(now - at.usedMillis()) >= minIdleMillis) {
-            Mutation touch = new Mutation.Touch(Expiry.after(at.state().lifeMillis()));
+            Mutation touch = new Mutation.Touch(Expiry.after(at.state().ttlMillis()));
             entries.send(new Write(at.id(), new Condition.VersionIs(at.version()), touch));
             session.renewed(at, now);
         }
@@ -245,7 +245,7 @@ final class SessionWriter implements ConcordSession.Listener {
     /** Keeps the forwarding entries of old ids: a concurrent or repeated logout must not return while the session exists. */
     void delete(String id) {
         long deadline = entries.deadlineNanos();
-        Found at = current(storedIds.getOrDefault(id, id));
+        StoredSession at = current(storedIds.getOrDefault(id, id));
         while (at != null
                 && !entries.write(new Write(at.id(), new Condition.VersionIs(at.version()), Mutation.REMOVE))
                         .held()) {

@@ -33,7 +33,7 @@ class OlderSessionsTest {
     private final ClassLoader loader = getClass().getClassLoader();
     private final ConcordSessionRepository repository = new ConcordSessionRepository(
             () -> store,
-            new AttributeBytes(FilterMode.DEFAULT, List.of(), loader),
+            new AttributeCodec(FilterMode.DEFAULT, List.of(), loader),
             Repositories.DEFAULTS,
             loader,
             event -> {});

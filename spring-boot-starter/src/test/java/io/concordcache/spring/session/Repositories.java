@@ -15,7 +15,7 @@ final class Repositories {
     static ConcordSessionRepository open(CacheStore store, ApplicationEventPublisher publisher) {
         ClassLoader loader = Repositories.class.getClassLoader();
         ConcordSessionRepository repository = new ConcordSessionRepository(
-                () -> store, new AttributeBytes(FilterMode.DEFAULT, List.of(), loader), DEFAULTS, loader, publisher);
+                () -> store, new AttributeCodec(FilterMode.DEFAULT, List.of(), loader), DEFAULTS, loader, publisher);
         repository.open();
         return repository;
     }

@@ -70,7 +70,7 @@ abstract class SessionRepositoryContract {
         ApplicationEventPublisher publisher = events::add;
         ConcordSessionRepository made = new ConcordSessionRepository(
                 this::store,
-                new AttributeBytes(mode, List.of(allowed), loader),
+                new AttributeCodec(mode, List.of(allowed), loader),
                 Repositories.DEFAULTS,
                 loader,
                 publisher);
@@ -134,7 +134,7 @@ abstract class SessionRepositoryContract {
     // Create, save, find, delete
 
     @Test
-    void aSessionIsThereFromItsFirstSaveToItsDeletion() {
+    void aSessionExistsFromItsFirstSaveUntilItsDeletion() {
         ConcordSession session = repository.createSession();
         session.setAttribute("name", "value");
         assertThat(repository.findById(session.getId())).isNull();
@@ -182,7 +182,7 @@ abstract class SessionRepositoryContract {
     // Concurrent requests
 
     @Test
-    void requestsAtTheSameTimeLoseNothing() {
+    void concurrentRequestsLoseNoUpdate() {
         ConcordSession session = saved("gone", "1", "kept", "1");
         ConcordSession one = found(session);
         ConcordSession two = found(session);
@@ -196,7 +196,7 @@ abstract class SessionRepositoryContract {
     }
 
     @Test
-    void whatWasOnlyReadAndSetAgainDoesNotUndoAChange() {
+    void settingAnUnchangedAttributeDoesNotUndoAChange() {
         ConcordSession session = saved("cart", "empty");
         ConcordSession reader = found(session);
         reader.setAttribute("cart", reader.getAttribute("cart")); // Spring does so with beans of the scope session
@@ -245,7 +245,7 @@ abstract class SessionRepositoryContract {
     }
 
     @Test
-    void whatABrowserSendsAsAnIdFindsNothingButSessions() {
+    void anArbitraryIdFindsOnlySessions() {
         ConcordSession session = repository.createSession();
         session.setAttribute(PRINCIPAL, "ann");
         repository.save(session);
@@ -336,7 +336,7 @@ abstract class SessionRepositoryContract {
     // Principals
 
     @Test
-    void sessionsAreFoundByWhoHasLoggedIn() {
+    void sessionsAreFoundByPrincipal() {
         ConcordSession anonymous = saved("a", "1");
         ConcordSession other = found(anonymous);
         ConcordSession login = found(anonymous);
@@ -376,7 +376,7 @@ abstract class SessionRepositoryContract {
     }
 
     @Test
-    void whatSpringSecurityStoresNeedsNoSettingInAnyMode() {
+    void springSecurityAttributesPassEveryFilterMode() {
         for (FilterMode mode : List.of(FilterMode.DEFAULT, FilterMode.STRICT)) {
             try (ConcordSessionRepository filtered = repository(mode)) {
                 ConcordSession session = filtered.createSession();
@@ -488,7 +488,7 @@ abstract class SessionRepositoryContract {
     }
 
     @Test
-    void aChangeInsideOfAnObjectCountsIfReadAttributesAreLookedAt() {
+    void aMutationIsSavedIfTheSaveModeChecksReadAttributes() {
         ConcordSession session = repository.createSession();
         session.setAttribute("list", new ArrayList<>(List.of("a")));
         repository.save(session);
@@ -505,7 +505,7 @@ abstract class SessionRepositoryContract {
     // The store
 
     @Test
-    void aDestroyedCacheIsMadeAnew() {
+    void aDestroyedCacheIsRecreated() {
         ConcordSession session = saved();
         long id = Objects.requireNonNull(store().cache(SessionSettings.DEFAULT_CACHE))
                 .id();

@@ -72,7 +72,7 @@ class SessionRepositoryTest extends SessionRepositoryContract {
     }
 
     @Test
-    void aSessionEndsWhenItWasNotUsedAndTellsSo() throws Exception {
+    void anIdleSessionExpiresWithAnEvent() throws Exception {
         repository.setDefaultMaxInactiveInterval(Duration.ofMinutes(10));
         ConcordSession session = saved("a", "1");
         assertThat(event(SessionCreatedEvent.class).<ConcordSession>getSession().<String>getAttribute("a"))
@@ -107,7 +107,7 @@ class SessionRepositoryTest extends SessionRepositoryContract {
     }
 
     @Test
-    void aNegativeIntervalIsForEver() {
+    void aNegativeIntervalMeansNoTimeout() {
         ConcordSession session = repository.createSession();
         session.setMaxInactiveInterval(Duration.ofSeconds(-1));
         repository.save(session);

@@ -78,7 +78,7 @@ class ThreeMembersTest {
             StoreHolder holder = start.orTimeout(60, TimeUnit.SECONDS).join().unwrap(StoreHolder.class);
             ConcordSessionRepository instance = new ConcordSessionRepository(
                     holder::store,
-                    new AttributeBytes(FilterMode.DEFAULT, List.of(), loader),
+                    new AttributeCodec(FilterMode.DEFAULT, List.of(), loader),
                     Repositories.DEFAULTS,
                     loader,
                     event -> heard.add((AbstractSessionEvent) event));
@@ -138,7 +138,7 @@ class ThreeMembersTest {
     }
 
     /** Waits for the next event of this session. */
-    private static void hears(
+    private static void awaitEvent(
             BlockingQueue<AbstractSessionEvent> events, Class<? extends AbstractSessionEvent> type, String id)
             throws InterruptedException {
         AbstractSessionEvent event;
@@ -149,26 +149,26 @@ class ThreeMembersTest {
     }
 
     @Test
-    void everyInstanceHearsOfEachSession() throws Exception {
+    void everyInstanceReceivesAllSessionEvents() throws Exception {
         ConcordSession forgotten = INSTANCES.get(1).createSession();
         forgotten.setMaxInactiveInterval(Duration.ofMillis(200));
         INSTANCES.get(1).save(forgotten);
         for (BlockingQueue<AbstractSessionEvent> heard : EVENTS) {
-            hears(heard, SessionCreatedEvent.class, forgotten.getId());
-            hears(heard, SessionExpiredEvent.class, forgotten.getId()); // though nobody asks for it
+            awaitEvent(heard, SessionCreatedEvent.class, forgotten.getId());
+            awaitEvent(heard, SessionExpiredEvent.class, forgotten.getId()); // though nobody asks for it
         }
         ConcordSession session = INSTANCES.get(0).createSession();
         INSTANCES.get(0).save(session);
         INSTANCES.get(1).deleteById(session.getId());
         assertThat(INSTANCES.get(2).findById(session.getId())).isNull();
         for (BlockingQueue<AbstractSessionEvent> heard : EVENTS) {
-            hears(heard, SessionCreatedEvent.class, session.getId());
-            hears(heard, SessionDeletedEvent.class, session.getId());
+            awaitEvent(heard, SessionCreatedEvent.class, session.getId());
+            awaitEvent(heard, SessionDeletedEvent.class, session.getId());
         }
     }
 
     @Test
-    void everyInstanceHearsOfSessionsAfterTheCacheWasDestroyed() {
+    void everyInstanceReceivesEventsAfterTheCacheWasDestroyed() {
         CacheStore store = MEMBERS.get(0).store();
         long id = Objects.requireNonNull(store.cache(SessionSettings.DEFAULT_CACHE))
                 .id();

@@ -59,12 +59,12 @@ public final class CompressingMarshaller implements Marshaller, ValueTemplate.Fa
                 return all;
             }
         }
-        return bytes.length == 0 || isOurs(bytes[0])
+        return bytes.length == 0 || isReservedTag(bytes[0])
                 ? new EncodingWriter(PLAIN, bytes.length).writeBytes(bytes).toBytes()
                 : bytes;
     }
 
-    private static boolean isOurs(byte tag) {
+    private static boolean isReservedTag(byte tag) {
         return tag == COMPRESSED_LZ4 || tag == COMPRESSED_ZSTD || tag == PLAIN;
     }
 

@@ -75,11 +75,11 @@ public enum Compression {
                 cause);
     }
 
-    private static MarshalException damaged(Throwable cause) {
+    private static MarshalException corrupt(Throwable cause) {
         return new MarshalException("the bytes are corrupt: they cannot be decompressed", cause);
     }
 
-    private static MarshalException damaged(long found, int length) {
+    private static MarshalException corrupt(long found, int length) {
         return new MarshalException(
                 "the bytes are corrupt: decompressed to " + found + " bytes, but " + length + " were stored");
     }
@@ -98,10 +98,10 @@ public enum Compression {
             try {
                 found = FACTORY.safeDecompressor().decompress(bytes, from, bytes.length - from, result, 0);
             } catch (RuntimeException e) {
-                throw damaged(e);
+                throw corrupt(e);
             }
             if (found != length) {
-                throw damaged(found, length);
+                throw corrupt(found, length);
             }
             return result;
         }
@@ -124,10 +124,10 @@ public enum Compression {
             try {
                 found = Zstd.decompressByteArray(result, 0, length, bytes, from, bytes.length - from);
             } catch (RuntimeException e) {
-                throw damaged(e);
+                throw corrupt(e);
             }
             if (Zstd.isError(found) || found != length) {
-                throw damaged(Zstd.isError(found) ? -1 : found, length);
+                throw corrupt(Zstd.isError(found) ? -1 : found, length);
             }
             return result;
         }

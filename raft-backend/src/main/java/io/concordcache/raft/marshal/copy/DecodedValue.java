@@ -43,7 +43,7 @@ public abstract class DecodedValue<V> {
     }
 
     /** Returns whether this value was decoded from the entry. */
-    public final boolean isOf(Entry entry) {
+    public final boolean isDecodedFrom(Entry entry) {
         return version == entry.version();
     }
 

@@ -124,7 +124,7 @@ public final class TemplateCompiler {
             define(step, (none, parts) -> cloner.apply(prototype), new Object[0]);
             return false;
         }
-        if (content.kind() == Kind.UNMODIFIABLE_VIEW && showsImmutables(requireNonNull(content.parts()[0]))) {
+        if (content.kind() == Kind.UNMODIFIABLE_VIEW && holdsOnlyImmutables(requireNonNull(content.parts()[0]))) {
             return true;
         }
         if (visitContent(content) && (content.kind() == Kind.IMMUTABLE || content.kind() == Kind.UNMODIFIABLE_VIEW)) {
@@ -141,7 +141,7 @@ public final class TemplateCompiler {
         return visitAll(content.parts());
     }
 
-    private boolean showsImmutables(Object backing) {
+    private boolean holdsOnlyImmutables(Object backing) {
         Content content = JdkContainers.contentOf(backing);
         if (content == null || content.kind() == Kind.CHANGED_BY_READS || !visitContent(content)) {
             return false;

@@ -1,6 +1,6 @@
 package io.concordcache.raft.marshal.copy;
 
-import io.concordcache.raft.marshal.BuiltIn;
+import io.concordcache.raft.marshal.BuiltInCodec;
 import io.concordcache.raft.marshal.MarshalException;
 import io.concordcache.raft.marshal.Marshaller;
 import io.concordcache.raft.marshal.StandardMarshaller;
@@ -104,7 +104,7 @@ public final class ValueTemplate {
             return sharing(decoded);
         } else if (marshaller instanceof StandardMarshaller) {
             // Decoding a compact encoding is as fast as copying it.
-            return BuiltIn.of(decoded.getClass()) == null ? TemplateCompiler.compile(decoded) : null;
+            return BuiltInCodec.of(decoded.getClass()) == null ? TemplateCompiler.compile(decoded) : null;
         }
         return marshaller instanceof Factory factory ? factory.template(decoded) : null;
     }

@@ -110,7 +110,7 @@ public final class DeserializationAnalyzer {
     private static final ClassValue<Boolean> CAN_RUN_ARBITRARY_CODE = new ClassValue<>() {
         @Override
         protected Boolean computeValue(Class<?> type) {
-            return new DeserializationAnalyzer(type).callsWhatGivesControlAway();
+            return new DeserializationAnalyzer(type).hasUnsafeCall();
         }
     };
 
@@ -133,7 +133,7 @@ public final class DeserializationAnalyzer {
 
     private DeserializationAnalyzer(Class<?> type) {
         this.type = type;
-        this.family = family(type);
+        this.family = hierarchyOf(type);
     }
 
     /**
@@ -152,14 +152,14 @@ public final class DeserializationAnalyzer {
      *
      * @param type a non-JDK, non-array class
      */
-    public static boolean givesControlAway(Class<?> type) {
+    public static boolean canRunArbitraryCode(Class<?> type) {
         return CAN_RUN_ARBITRARY_CODE.get(type);
     }
 
     /**
      * Returns the serializable non-JDK classes whose constructors or static methods the named no-argument method calls.
      */
-    static Class<?>[] madeBy(Class<?> type, String method) {
+    static Class<?>[] classesCreatedBy(Class<?> type, String method) {
         Set<Class<?>> made = new LinkedHashSet<>();
         ClassFile file = ClassFile.of(type);
         if (file != null) {
@@ -178,7 +178,7 @@ public final class DeserializationAnalyzer {
     }
 
     /** Returns the class with all its superclasses and interfaces. */
-    private static Set<Class<?>> family(Class<?> type) {
+    private static Set<Class<?>> hierarchyOf(Class<?> type) {
         Set<Class<?>> all = new LinkedHashSet<>();
         addFamily(type, all);
         return all;
@@ -198,13 +198,13 @@ public final class DeserializationAnalyzer {
             return true; // there are no instances
         }
         try {
-            if (type.isEnum() && !isGivenForeignData()) {
+            if (type.isEnum() && !hasInterfaceMethodWithArguments()) {
                 return true; // the only instances are the enum's own constants
             }
             if (type.isEnum() && !Modifier.isFinal(type.getModifiers())) {
                 return false; // the constants have bodies, whose classes are not analyzed
             }
-            if (isFunction() || !isParentHarmless() || !openEntries()) {
+            if (isFunction() || !isParentHarmless() || !queueEntryPoints()) {
                 return false;
             }
             while (!open.isEmpty()) {
@@ -237,21 +237,21 @@ public final class DeserializationAnalyzer {
     }
 
     /** Returns whether the class implements an interface method that takes arguments. */
-    private boolean isGivenForeignData() {
+    private boolean hasInterfaceMethodWithArguments() {
         return family.stream()
                 .filter(each -> each.isInterface() && !each.isAssignableFrom(Enum.class))
                 .flatMap(each -> signatures(each).stream())
                 .anyMatch(signature -> !signature.endsWith("/0"));
     }
 
-    private boolean callsWhatGivesControlAway() {
+    private boolean hasUnsafeCall() {
         try {
-            if (!openEntries()) {
+            if (!queueEntryPoints()) {
                 return true;
             }
             for (Step step : open) {
                 ClassFile.Body body = body(step);
-                if (body == null || body.calls().stream().anyMatch(JdkCalls::givesControlAway)) {
+                if (body == null || body.calls().stream().anyMatch(JdkCalls::canRunArbitraryCode)) {
                     return true;
                 }
             }
@@ -270,7 +270,7 @@ public final class DeserializationAnalyzer {
     }
 
     /** Queues the entry points of deserialization. Returns false if a class file is unavailable. */
-    private boolean openEntries() {
+    private boolean queueEntryPoints() {
         for (Class<?> each : family) {
             if (JdkClasses.isJdk(each)) {
                 continue;
@@ -280,8 +280,8 @@ public final class DeserializationAnalyzer {
                 return false;
             }
             for (ClassFile.Method method : file.methods()) {
-                if (method.code() != null && (isRunByReader(each, method) || isDeclaredByOthers(each, method))) {
-                    open(each, method, trustsLibraries(method) ? organization(each.getName()) : null);
+                if (method.code() != null && (isRunByReader(each, method) || isDeclaredBySupertype(each, method))) {
+                    enqueue(each, method, trustsLibraries(method) ? organization(each.getName()) : null);
                 }
             }
         }
@@ -326,7 +326,7 @@ public final class DeserializationAnalyzer {
      * Returns whether a superclass or interface also declares the method, so that it can be called without knowing the
      * class.
      */
-    private boolean isDeclaredByOthers(Class<?> owner, ClassFile.Method method) {
+    private boolean isDeclaredBySupertype(Class<?> owner, ClassFile.Method method) {
         if (method.is(ClassFile.STATIC_FLAG)
                 || method.is(ClassFile.PRIVATE_FLAG)
                 || method.name().startsWith("<")
@@ -361,7 +361,7 @@ public final class DeserializationAnalyzer {
                 .orElse(null);
     }
 
-    private void open(Class<?> owner, ClassFile.Method method, @Nullable String organization) {
+    private void enqueue(Class<?> owner, ClassFile.Method method, @Nullable String organization) {
         if (seen.add(owner.getName() + '.' + method.name() + method.descriptor() + organization)) {
             open.add(new Step(owner, method, organization));
         }
@@ -374,7 +374,7 @@ public final class DeserializationAnalyzer {
 
     private boolean isComputing(Step step) {
         ClassFile.Body body = body(step);
-        if (body == null || changesWhatOthersSee(step, body)) {
+        if (body == null || modifiesStaticState(step, body)) {
             return false;
         }
         for (ClassFile.Call call : body.calls()) {
@@ -388,7 +388,7 @@ public final class DeserializationAnalyzer {
     /**
      * Returns whether the method modifies static state. Only a class initializer may, and only its own class's fields.
      */
-    private static boolean changesWhatOthersSee(Step step, ClassFile.Body body) {
+    private static boolean modifiesStaticState(Step step, ClassFile.Body body) {
         if (step.method().name().equals(INITIALIZER)) {
             String itself = step.owner().getName().replace('.', '/');
             return !body.writesStatics().stream().allMatch(itself::equals);
@@ -411,7 +411,7 @@ public final class DeserializationAnalyzer {
             return true;
         }
         Class<?> owner = load(name, from.owner());
-        if (!call.exact() && isOfEveryObject(owner, call)) {
+        if (!call.exact() && isUniversalMethod(owner, call)) {
             return true; // this method is analyzed for the receiver's own class
         }
         if (JdkClasses.isJdk(owner)) {
@@ -425,7 +425,7 @@ public final class DeserializationAnalyzer {
         return follow(itself ? type : owner, call, from.organization());
     }
 
-    private static boolean isOfEveryObject(Class<?> owner, ClassFile.Call call) {
+    private static boolean isUniversalMethod(Class<?> owner, ClassFile.Call call) {
         String signature = call.signature();
         return OBJECT_METHODS.contains(signature)
                 || (signature.equals("compareTo/1") && Comparable.class.isAssignableFrom(owner));
@@ -437,12 +437,12 @@ public final class DeserializationAnalyzer {
      * callback, so the call must have no arguments.
      */
     private boolean follow(Class<?> start, ClassFile.Call call, @Nullable String organization) {
-        Set<Class<?>> all = family(start);
+        Set<Class<?>> all = hierarchyOf(start);
         for (Class<?> each : all) {
             ClassFile file = JdkClasses.isJdk(each) ? null : file(each);
             ClassFile.Method method = file == null ? null : file.method(call.name(), call.descriptor());
             if (method != null) {
-                open(each, method, organization);
+                enqueue(each, method, organization);
                 return true;
             }
         }

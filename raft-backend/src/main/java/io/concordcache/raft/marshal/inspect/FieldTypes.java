@@ -100,7 +100,7 @@ public final class FieldTypes {
             // The replacement is conventionally a nested class; otherwise writeReplace calls its constructor or static
             // factory.
             addAll(type.getDeclaredClasses());
-            addAll(DeserializationAnalyzer.madeBy(type, "writeReplace"));
+            addAll(DeserializationAnalyzer.classesCreatedBy(type, "writeReplace"));
         }
     }
 

@@ -141,7 +141,7 @@ final class JdkCalls {
     }
 
     /** Returns whether the method can run code that the data selects. */
-    static boolean givesControlAway(ClassFile.Call call) {
+    static boolean canRunArbitraryCode(ClassFile.Call call) {
         String owner = call.owner();
         if (DATA.contains(owner)) {
             return false;

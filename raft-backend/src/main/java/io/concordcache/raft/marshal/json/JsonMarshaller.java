@@ -1,6 +1,6 @@
 package io.concordcache.raft.marshal.json;
 
-import io.concordcache.raft.marshal.BuiltIn;
+import io.concordcache.raft.marshal.BuiltInCodec;
 import io.concordcache.raft.marshal.EncodingReader;
 import io.concordcache.raft.marshal.EncodingWriter;
 import io.concordcache.raft.marshal.MarshalException;
@@ -99,7 +99,7 @@ public final class JsonMarshaller implements Marshaller, ValueTemplate.Factory {
         return value instanceof String
                 || value instanceof Boolean
                 || value instanceof Throwable
-                || BuiltIn.of(value.getClass()) != null
+                || BuiltInCodec.of(value.getClass()) != null
                 || value.getClass().getName().equals(SPRING_NULL);
     }
 

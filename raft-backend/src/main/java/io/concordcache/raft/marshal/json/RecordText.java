@@ -1,6 +1,6 @@
 package io.concordcache.raft.marshal.json;
 
-import io.concordcache.raft.marshal.BuiltIn;
+import io.concordcache.raft.marshal.BuiltInCodec;
 import io.concordcache.raft.marshal.EncodingReader;
 import io.concordcache.raft.marshal.StringCodec;
 import io.concordcache.raft.marshal.Tag;
@@ -47,7 +47,7 @@ public final class RecordText {
                 yield new String(body.readRest(), StandardCharsets.UTF_8);
             }
             default -> {
-                BuiltIn<?> builtIn = BuiltIn.of(tag);
+                BuiltInCodec<?> builtIn = BuiltInCodec.of(tag);
                 yield builtIn == null || builtIn.isArray()
                         ? (end - from) + " bytes"
                         : builtIn.decode(body).toString();

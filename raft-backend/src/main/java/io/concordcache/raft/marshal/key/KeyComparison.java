@@ -120,7 +120,7 @@ public final class KeyComparison {
         if (result == Result.SAME_CONTENT) {
             matched.put(part, copy);
         }
-        if (result == Result.DIFFERENT && culprit == null && !isOfJdk(part)) {
+        if (result == Result.DIFFERENT && culprit == null && !isJdkOrArray(part)) {
             culprit = part;
         }
         return result;
@@ -155,7 +155,7 @@ public final class KeyComparison {
                 : compareInOrder(elements, copies);
     }
 
-    private static boolean isOfJdk(Object part) {
+    private static boolean isJdkOrArray(Object part) {
         return part.getClass().isArray() || JdkClasses.isJdk(part.getClass());
     }
 
@@ -164,13 +164,13 @@ public final class KeyComparison {
         List<@Nullable Object> copies = elements(copy);
         if (elements != null && copies != null) {
             Result ofElements = compareElements(part, elements, copies);
-            return isOfJdk(part) || part.getClass() != copy.getClass()
+            return isJdkOrArray(part) || part.getClass() != copy.getClass()
                     ? ofElements
                     : ofElements.and(compareFields(
                             part, copy, FieldLayout.of(part.getClass()).serialized()));
         } else if (part.getClass() != copy.getClass()) {
             return Result.DIFFERENT;
-        } else if (isOfJdk(part)) {
+        } else if (isJdkOrArray(part)) {
             return Result.EQUAL; // JDK values serialize all their state
         }
         FieldLayout layout = FieldLayout.of(part.getClass());
@@ -266,7 +266,7 @@ public final class KeyComparison {
     /** Hashes the strings and numbers that an object holds directly. Runs no application code. */
     private static int shallowHash(@Nullable Object part) {
         Object loaded = part != null && HibernateObjects.isLazy(part) ? HibernateObjects.loadedEntity(part) : part;
-        if (loaded == null || isOfJdk(loaded)) {
+        if (loaded == null || isJdkOrArray(loaded)) {
             return loaded instanceof Map.Entry<?, ?> entry ? shallowHash(entry.getKey()) : leafHash(loaded);
         }
         int hash = 0;

@@ -36,7 +36,7 @@ final class KeyEqualityCheck {
     private KeyEqualityCheck() {}
 
     /** Warns if equal keys of this class may have different bytes, or if it uses identity equality. */
-    static void once(StandardMarshaller marshaller, Object key) {
+    static void checkOnce(StandardMarshaller marshaller, Object key) {
         AtomicBoolean done = DONE.get(key.getClass());
         if (done.get() || done.getAndSet(true)) {
             return;
@@ -100,7 +100,7 @@ final class KeyEqualityCheck {
             try {
                 field.setAccessible(true);
                 Object before = field.get(copy);
-                Object other = other(before, field.getType());
+                Object other = differentValue(before, field.getType());
                 if (other == null && before == null) {
                     continue;
                 }
@@ -126,7 +126,7 @@ final class KeyEqualityCheck {
             }
             Object before = components[i];
             components[i] =
-                    other(before, copy.getClass().getRecordComponents()[i].getType());
+                    differentValue(before, copy.getClass().getRecordComponents()[i].getType());
             if (before == null && components[i] == null) {
                 continue;
             }
@@ -149,7 +149,7 @@ final class KeyEqualityCheck {
     }
 
     /** Returns a value that is unequal to the given one: null for reference types other than String. */
-    private static @Nullable Object other(@Nullable Object value, Class<?> type) {
+    private static @Nullable Object differentValue(@Nullable Object value, Class<?> type) {
         if (type == String.class) {
             return value + "'";
         } else if (!type.isPrimitive()) {

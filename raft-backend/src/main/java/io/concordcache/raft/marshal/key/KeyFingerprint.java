@@ -157,7 +157,7 @@ public final class KeyFingerprint {
             if (KeyTypes.equalsAsStored(type)
                     || part instanceof Locale
                     || part instanceof Currency
-                    || ImmutableTypes.isOfJavaTime(type)) {
+                    || ImmutableTypes.isJavaTime(type)) {
                 return add(part);
             } else if (!add(type, 0)) {
                 return false;

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Delegates to {@link StandardMarshaller}, then normalizes Java serialization streams so that they do not depend on
  * which parts of a key are the same instance, on the class of a JDK list, set, map or entry (unless a field requires
  * it), or on the iteration order of sets and maps. Entries stored by release 0.1 may have other bytes; see
- * {@link #names}.
+ * {@link #encodings}.
  *
  * <p>Rejects a key that could have the same bytes as an unequal one ({@link KeyVerifier}), and warns once for each
  * class whose equal keys may have different bytes. Thread-safe.
@@ -41,7 +41,7 @@ public final class KeyMarshaller implements Marshaller {
      * Returns a marshaller that stores new entries under the {@link StandardMarshaller} encoding, as release 0.1 does,
      * but also finds the other encodings. For use while applications on 0.1 share the cache.
      */
-    public static KeyMarshaller asBefore(StandardMarshaller standard, Class<?> declared) {
+    public static KeyMarshaller withLegacyEncoding(StandardMarshaller standard, Class<?> declared) {
         return new KeyMarshaller(standard, declared, true);
     }
 
@@ -53,12 +53,12 @@ public final class KeyMarshaller implements Marshaller {
     }
 
     /** The encodings under which one key may be stored. The arrays must not be modified. */
-    public static final class Names {
+    public static final class Encodings {
         private final byte[] stored;
         private final List<byte[]> all;
         private final boolean areMore;
 
-        private Names(byte[] stored, List<byte[]> all, boolean areMore) {
+        private Encodings(byte[] stored, List<byte[]> all, boolean areMore) {
             this.stored = stored;
             this.all = all;
             this.areMore = areMore;
@@ -78,12 +78,12 @@ public final class KeyMarshaller implements Marshaller {
          * Returns whether release 0.1 may also have stored an equal key under a {@linkplain #isRare rare} encoding,
          * which cannot be derived from this key.
          */
-        public boolean areMore() {
+        public boolean mayHaveMore() {
             return areMore;
         }
 
         /** Returns whether there is only one encoding to look up. */
-        public boolean isOne() {
+        public boolean isUnique() {
             return all.size() == 1;
         }
     }
@@ -93,27 +93,27 @@ public final class KeyMarshaller implements Marshaller {
      *
      * <p>The legacy encodings are those that release 0.1 produced for this instance, for an equal key without shared
      * instances, and for an equal key whose lists came from {@code List.of}. It produced others for sets, maps, less
-     * common lists, and keys with three or more equal parts; see {@link Names#areMore}.
+     * common lists, and keys with three or more equal parts; see {@link Encodings#areMore}.
      *
      * @throws io.concordcache.raft.marshal.MarshalException if the key cannot be written or is rejected
      */
-    public Names names(Object key) {
+    public Encodings encodings(Object key) {
         if (KeyTypes.equalsAsStored(key.getClass())) {
             byte[] only = standard.marshal(key);
-            return new Names(only, List.of(only), false);
+            return new Encodings(only, List.of(only), false);
         }
         KeyVerifier verifier = new KeyVerifier(standard);
-        Names names = names(key, MarshalInternals.marshal(standard, key, verifier));
+        Encodings names = encodings(key, MarshalInternals.marshal(standard, key, verifier));
         verifier.verify(key, names.all().get(0));
         return names;
     }
 
-    private Names names(Object key, byte[] before) {
-        KeyStream.Forms forms = before[0] != Tag.SERIALIZED || KeyTypes.hasOneForm(key.getClass())
+    private Encodings encodings(Object key, byte[] before) {
+        KeyStream.Forms forms = before[0] != Tag.SERIALIZED || KeyTypes.hasUniqueSerializedForm(key.getClass())
                 ? null
                 : KeyStream.read(before, declared);
         if (forms == null) {
-            return new Names(before, List.of(before), false);
+            return new Encodings(before, List.of(before), false);
         }
         List<byte[]> all = new ArrayList<>(4);
         all.add(forms.canonical());
@@ -121,9 +121,9 @@ public final class KeyMarshaller implements Marshaller {
         boolean isOfOneForm = KeyTypes.equalKeysGiveEqualBytes(key.getClass());
         if (!isOfOneForm) {
             addNew(all, forms.unshared());
-            addNew(all, forms.ofImmutableLists());
+            addNew(all, forms.withImmutableLists());
         }
-        return new Names(asBefore ? before : all.get(0), all, !isOfOneForm && forms.areMore());
+        return new Encodings(asBefore ? before : all.get(0), all, !isOfOneForm && forms.mayHaveMore());
     }
 
     private static void addNew(List<byte[]> names, byte @Nullable [] name) {
@@ -132,14 +132,14 @@ public final class KeyMarshaller implements Marshaller {
         }
     }
 
-    /** Returns whether this encoding may be missing from the {@link #names} of an equal key. */
+    /** Returns whether this encoding may be missing from the {@link #encodings} of an equal key. */
     public boolean isRare(byte[] name) {
         KeyStream.Forms forms = KeyStream.read(name, declared);
         return forms != null
-                && forms.areMore()
+                && forms.mayHaveMore()
                 && !Arrays.equals(name, forms.canonical())
                 && !Arrays.equals(name, forms.unshared())
-                && !Arrays.equals(name, forms.ofImmutableLists());
+                && !Arrays.equals(name, forms.withImmutableLists());
     }
 
     /** Converts any encoding of a key to the canonical one. Returns the same array if it is already canonical. */
@@ -154,7 +154,7 @@ public final class KeyMarshaller implements Marshaller {
     public byte[] marshal(Object key) {
         return key instanceof String || key instanceof Long
                 ? standard.marshal(key)
-                : names(key).stored();
+                : encodings(key).stored();
     }
 
     /** {@inheritDoc} */

@@ -2,7 +2,7 @@ package io.concordcache.raft.marshal.key;
 
 import static java.util.Objects.requireNonNull;
 
-import io.concordcache.raft.marshal.BuiltIn;
+import io.concordcache.raft.marshal.BuiltInCodec;
 import io.concordcache.raft.marshal.DepthLimit;
 import io.concordcache.raft.marshal.EncodingReader;
 import io.concordcache.raft.marshal.MarshalException;
@@ -10,7 +10,7 @@ import io.concordcache.raft.marshal.Tag;
 import io.concordcache.raft.marshal.key.StreamCollections.Content;
 import io.concordcache.raft.marshal.key.StreamCollections.Kind;
 import io.concordcache.raft.marshal.key.StreamElements.Block;
-import io.concordcache.raft.marshal.key.StreamElements.Description;
+import io.concordcache.raft.marshal.key.StreamElements.ClassDescriptor;
 import io.concordcache.raft.marshal.key.StreamElements.Field;
 import io.concordcache.raft.marshal.key.StreamElements.Mark;
 import io.concordcache.raft.marshal.key.StreamElements.Node;
@@ -41,9 +41,9 @@ final class KeyStream {
     private static final int WRITES_ITSELF = 1;
     private static final int EXTERNALIZABLE = 4;
 
-    private static final int DEPTH = 2 * DepthLimit.CLASSIC.read();
+    private static final int DEPTH = 2 * DepthLimit.CLASSIC.readLimit();
 
-    private static final BuiltIn<?> DATES = requireNonNull(BuiltIn.of(Date.class));
+    private static final BuiltInCodec<?> DATES = requireNonNull(BuiltInCodec.of(Date.class));
 
     private static final Set<String> TYPES_OF_DATES = Set.of(
             StreamCollections.OBJECT_TYPE,
@@ -53,10 +53,10 @@ final class KeyStream {
             "Ljava/util/Date;");
 
     /** The lookup key for interning equal nodes. */
-    private record Shape(int code, @Nullable Description type, List<Object> parts) {}
+    private record Shape(int code, @Nullable ClassDescriptor type, List<Object> parts) {}
 
     private final EncodingReader in;
-    private final Map<String, Description> usual;
+    private final Map<String, ClassDescriptor> usual;
     private final List<@Nullable Object> handles = new ArrayList<>();
     private final Map<Shape, Node> nodes = new HashMap<>();
     private int depth;
@@ -69,13 +69,13 @@ final class KeyStream {
     /** Whether the key contains a list, set, map or map entry. */
     private boolean collections;
 
-    private KeyStream(byte[] bytes, Map<String, Description> usual) {
+    private KeyStream(byte[] bytes, Map<String, ClassDescriptor> usual) {
         this.in = new EncodingReader(bytes, 1, bytes.length);
         this.usual = usual;
     }
 
     /** Returns the class descriptor with which an object is serialized. */
-    static Description describe(Object of) {
+    static ClassDescriptor describe(Object of) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         bytes.write(Tag.SERIALIZED);
         try (ObjectOutputStream out = new ObjectOutputStream(bytes)) {
@@ -85,7 +85,7 @@ final class KeyStream {
         }
         KeyStream stream = new KeyStream(bytes.toByteArray(), Map.of());
         stream.in.skip(5);
-        Description type = stream.readDescription();
+        ClassDescriptor type = stream.readDescription();
         if (type == null) {
             throw new IllegalStateException("no class descriptor in the serialized form of " + of);
         }
@@ -132,12 +132,12 @@ final class KeyStream {
         }
 
         /** Returns whether an equal key may have an encoding other than these and the input. */
-        boolean areMore() {
+        boolean mayHaveMore() {
             return stream.collections || stream.repetitions > 1;
         }
 
         /** Returns the encoding as if all lists came from {@code List.of}, or null if the key has no lists. */
-        byte @Nullable [] ofImmutableLists() {
+        byte @Nullable [] withImmutableLists() {
             return stream.lists ? new StreamOutput(false, true).write(root) : null;
         }
     }
@@ -158,7 +158,7 @@ final class KeyStream {
             if (stream.in.readInt() != 0xACED0005) {
                 return null;
             }
-            Object root = stream.fit(stream.readValue(), type);
+            Object root = stream.canonicalize(stream.readValue(), type);
             return root instanceof Node node && stream.in.remaining() == 0 ? new Forms(bytes, stream, node) : null;
         } catch (UnknownFormException | MarshalException | IndexOutOfBoundsException | ClassCastException e) {
             return null; // written by another marshaller, or an unsupported class
@@ -181,7 +181,7 @@ final class KeyStream {
             case StreamElements.ARRAY -> array();
             case StreamElements.ENUM -> constant();
             case StreamElements.CLASS -> {
-                Description type = readDescription();
+                ClassDescriptor type = readDescription();
                 yield known(handle(), node(StreamElements.CLASS, type, List.of()));
             }
             default -> throw new UnknownFormException();
@@ -213,7 +213,7 @@ final class KeyStream {
         return known;
     }
 
-    private Node node(int code, @Nullable Description type, List<Object> parts) {
+    private Node node(int code, @Nullable ClassDescriptor type, List<Object> parts) {
         Node node = new Node(code, type, parts);
         Node known = nodes.putIfAbsent(new Shape(code, type, parts), node);
         if (known == null) {
@@ -242,19 +242,19 @@ final class KeyStream {
         return known(handle(), node(StreamElements.STRING, null, List.of(raw(length))));
     }
 
-    private @Nullable Description readDescription() {
+    private @Nullable ClassDescriptor readDescription() {
         int code = in.readByte();
         if (code == StreamElements.NULL) {
             return null;
         } else if (code == StreamElements.REFERENCE) {
-            return (Description) known(in.readInt());
+            return (ClassDescriptor) known(in.readInt());
         } else if (code != StreamElements.DESCRIPTION) {
             throw new UnknownFormException();
         }
         String name = raw(in.readShort() & 0xFFFF);
         long version = in.readLong();
         int handle = handle();
-        Description type = new Description(name, version, in.readByte());
+        ClassDescriptor type = new ClassDescriptor(name, version, in.readByte());
         handles.set(handle, usual.getOrDefault(name, type));
         for (int count = in.readShort(); count > 0; count--) {
             int field = in.readByte();
@@ -273,13 +273,13 @@ final class KeyStream {
     }
 
     private Node constant() {
-        Description type = readDescription();
+        ClassDescriptor type = readDescription();
         int handle = handle();
         return known(handle, node(StreamElements.ENUM, type, List.of(readName())));
     }
 
     private Node array() {
-        Description type = readDescription();
+        ClassDescriptor type = readDescription();
         int handle = handle();
         int length = in.readInt();
         if (type == null || length < 0 || length > in.remaining()) {
@@ -290,7 +290,7 @@ final class KeyStream {
         if (component.startsWith("L") || component.startsWith("[")) {
             String fieldType = component.replace('.', '/');
             for (int i = 0; i < length; i++) {
-                parts.add(fit(readValue(), fieldType));
+                parts.add(canonicalize(readValue(), fieldType));
             }
         } else {
             parts.add(raw(Math.multiplyExact(length, StreamElements.width(component.charAt(0)))));
@@ -299,18 +299,18 @@ final class KeyStream {
     }
 
     private Node object() {
-        Description type = readDescription();
+        ClassDescriptor type = readDescription();
         int handle = handle();
         List<Object> parts = new ArrayList<>();
         if (type != null && (type.flags & EXTERNALIZABLE) != 0) {
             readBlocks(type, parts);
         } else {
-            List<Description> hierarchy = new ArrayList<>();
-            for (Description each = type; each != null; each = each.parent) {
+            List<ClassDescriptor> hierarchy = new ArrayList<>();
+            for (ClassDescriptor each = type; each != null; each = each.parent) {
                 hierarchy.add(each);
             }
             Collections.reverse(hierarchy);
-            for (Description each : hierarchy) {
+            for (ClassDescriptor each : hierarchy) {
                 readFields(each, parts);
                 if ((each.flags & WRITES_ITSELF) != 0) {
                     readBlocks(each, parts);
@@ -321,7 +321,7 @@ final class KeyStream {
     }
 
     /** Primitive fields come first. */
-    private void readFields(Description type, List<Object> parts) {
+    private void readFields(ClassDescriptor type, List<Object> parts) {
         int length = 0;
         for (Field field : type.fields) {
             length += field.type() == null ? StreamElements.width(field.code()) : 0;
@@ -330,14 +330,14 @@ final class KeyStream {
             parts.add(raw(length));
         }
         for (Field field : type.fields) {
-            if (StreamCollections.isOwnLock(type, field) && in.peek() == StreamElements.REFERENCE) {
+            if (StreamCollections.isMutexField(type, field) && in.peek() == StreamElements.REFERENCE) {
                 in.skip(5); // refers to the still incomplete collection itself; written as null
                 parts.add(Mark.NULL);
             } else if (field.type() != null) {
                 // Some wrappers hold the same collection in two fields.
                 boolean kept = type.name.startsWith("java.util.Collections$")
                         && !field.type().equals(StreamCollections.OBJECT_TYPE);
-                parts.add(fit(readValue(), kept ? "" : field.type()));
+                parts.add(canonicalize(readValue(), kept ? "" : field.type()));
             }
         }
     }
@@ -346,7 +346,7 @@ final class KeyStream {
      * Reads custom writeObject data. Its objects keep their classes, since readObject may cast them; java.util classes
      * do not.
      */
-    private void readBlocks(Description type, List<Object> parts) {
+    private void readBlocks(ClassDescriptor type, List<Object> parts) {
         String fieldType = type.name.startsWith("java.util.") ? StreamCollections.OBJECT_TYPE : "";
         while (true) {
             int code = in.peek();
@@ -361,7 +361,7 @@ final class KeyStream {
                 in.skip(1);
                 parts.add(new Block(raw(in.readInt())));
             } else {
-                parts.add(fit(readValue(), fieldType));
+                parts.add(canonicalize(readValue(), fieldType));
             }
         }
     }
@@ -369,12 +369,12 @@ final class KeyStream {
     // Canonicalization
 
     /** Returns the canonical form of a value in a field of this type. */
-    private Object fit(Object value, String fieldType) {
+    private Object canonicalize(Object value, String fieldType) {
         if (value instanceof Node array
                 && array.code == StreamElements.ARRAY
                 && fieldType.equals("[Ljava/lang/Object;")) {
             // The array may have a narrower component type, which equals ignores.
-            return made(array, StreamCollections.OBJECTS, array.parts);
+            return rewritten(array, StreamCollections.OBJECTS, array.parts);
         }
         Content content = value instanceof Node node && node.code == StreamElements.OBJECT
                 ? StreamCollections.content(node)
@@ -385,7 +385,7 @@ final class KeyStream {
         }
         if (content == null) {
             return value instanceof Node other && other.code == StreamElements.OBJECT
-                    ? fitValue(other, fieldType)
+                    ? canonicalizeValue(other, fieldType)
                     : value;
         }
         collections = true;
@@ -393,16 +393,16 @@ final class KeyStream {
         Kind kind = content.kind();
         if (kind.fields.contains(fieldType)) {
             lists |= kind == Kind.LIST;
-            return made(node, kind.type, StreamCollections.parts(ofAny(node, content)));
+            return rewritten(node, kind.type, StreamCollections.parts(widenElements(node, content)));
         }
         // The field requires this class, so keep it and normalize only the order.
         return switch (node.typeName()) {
             case "java.util.HashSet", "java.util.LinkedHashSet", "java.util.HashMap" ->
-                made(node, node.type, StreamCollections.parts(content));
+                rewritten(node, node.type, StreamCollections.parts(content));
             case "java.util.LinkedHashMap" -> {
                 List<Object> parts = StreamCollections.parts(content);
                 parts.add(node.parts.get(node.parts.size() - 1));
-                yield made(node, node.type, parts);
+                yield rewritten(node, node.type, parts);
             }
             default -> node;
         };
@@ -411,73 +411,73 @@ final class KeyStream {
     /**
      * Canonicalizes the elements of {@code Arrays.asList} again, since its backing array may have had a narrower type.
      */
-    private Content ofAny(Node node, Content content) {
+    private Content widenElements(Node node, Content content) {
         if (!node.typeName().equals("java.util.Arrays$ArrayList")) {
             return content;
         }
         List<Object> elements = new ArrayList<>();
-        content.elements().forEach(element -> elements.add(fit(element, StreamCollections.OBJECT_TYPE)));
+        content.elements().forEach(element -> elements.add(canonicalize(element, StreamCollections.OBJECT_TYPE)));
         return new Content(content.kind(), elements);
     }
 
     /** Normalizes values that can be equal but serialize differently. */
-    private Node fitValue(Node value, String fieldType) {
+    private Node canonicalizeValue(Node value, String fieldType) {
         return switch (value.typeName()) {
-            case "java.net.URI" -> fitUri(value);
-            case "java.util.BitSet" -> fitBits(value);
-            case "java.util.GregorianCalendar" -> fitCalendar(value);
+            case "java.net.URI" -> canonicalizeUri(value);
+            case "java.util.BitSet" -> canonicalizeBitSet(value);
+            case "java.util.GregorianCalendar" -> canonicalizeCalendar(value);
             // SimpleKey compares nested arrays by content, regardless of their classes.
             case "org.springframework.cache.interceptor.SimpleKey" ->
-                made(
+                rewritten(
                         value,
                         value.type,
-                        value.parts.stream().map(this::ofObjects).toList());
+                        value.parts.stream().map(this::widenArrays).toList());
             // These java.sql dates equal a java.util.Date with the same time, and vice versa.
             case "java.sql.Date", "java.sql.Time" ->
-                TYPES_OF_DATES.contains(fieldType) ? made(value, StreamCollections.DATE, value.parts) : value;
+                TYPES_OF_DATES.contains(fieldType) ? rewritten(value, StreamCollections.DATE, value.parts) : value;
             // The host name is ignored by equals.
             case "java.net.InetAddress", "java.net.Inet6Address" -> {
                 List<Object> parts = new ArrayList<>(value.parts);
                 parts.set(1, Mark.NULL);
-                yield made(value, value.type, parts);
+                yield rewritten(value, value.type, parts);
             }
             default -> value;
         };
     }
 
-    private Object ofObjects(Object part) {
+    private Object widenArrays(Object part) {
         if (part instanceof Node array && array.code == StreamElements.ARRAY) {
             return array.typeName().startsWith("[L") || array.typeName().startsWith("[[")
-                    ? made(
+                    ? rewritten(
                             array,
                             StreamCollections.OBJECTS,
-                            array.parts.stream().map(this::ofObjects).toList())
+                            array.parts.stream().map(this::widenArrays).toList())
                     : array;
         }
-        return part instanceof Mark ? part : fit(part, StreamCollections.OBJECT_TYPE);
+        return part instanceof Mark ? part : canonicalize(part, StreamCollections.OBJECT_TYPE);
     }
 
-    private Node fitUri(Node uri) {
+    private Node canonicalizeUri(Node uri) {
         String text = (String) ((Node) uri.parts.get(0)).parts.get(0);
         String canonical = text.chars().allMatch(c -> c < 0x80) ? UriText.canonical(text) : text;
         return canonical.equals(text)
                 ? uri
-                : made(uri, uri.type, List.of(node(StreamElements.STRING, null, List.of(canonical)), Mark.END));
+                : rewritten(uri, uri.type, List.of(node(StreamElements.STRING, null, List.of(canonical)), Mark.END));
     }
 
     /** Trims the capacity, which equals ignores. */
-    private Node fitBits(Node set) {
+    private Node canonicalizeBitSet(Node set) {
         Node words = (Node) set.parts.get(0);
         String bytes = (String) words.parts.get(0);
         int end = bytes.length();
         while (end > 0 && bytes.startsWith("\0\0\0\0\0\0\0\0", end - Long.BYTES)) {
             end -= Long.BYTES;
         }
-        return made(set, set.type, List.of(made(words, words.type, List.of(bytes.substring(0, end))), Mark.END));
+        return rewritten(set, set.type, List.of(rewritten(words, words.type, List.of(bytes.substring(0, end))), Mark.END));
     }
 
     /** Normalizes the calendar fields, which are computed lazily from the time and ignored by equals. */
-    private Node fitCalendar(Node calendar) {
+    private Node canonicalizeCalendar(Node calendar) {
         List<Object> parts = new ArrayList<>(calendar.parts);
         // areFieldsSet, firstDayOfWeek, isTimeSet, lenient, minimalDaysInFirstWeek, nextStamp, serialVersionOnStream,
         // time
@@ -488,14 +488,14 @@ final class KeyStream {
         parts.set(0, '\1' + state.substring(1, 5) + '\1' + state.substring(6, 11) + "\0\0\0\2" + state.substring(15));
         parts.set(1, filled((Node) parts.get(1), "\0"));
         parts.set(2, filled((Node) parts.get(2), "\1"));
-        return made(calendar, calendar.type, parts);
+        return rewritten(calendar, calendar.type, parts);
     }
 
     private Node filled(Node array, String with) {
-        return made(array, array.type, List.of(with.repeat(((String) array.parts.get(0)).length())));
+        return rewritten(array, array.type, List.of(with.repeat(((String) array.parts.get(0)).length())));
     }
 
-    private Node made(Node from, @Nullable Description type, List<Object> parts) {
+    private Node rewritten(Node from, @Nullable ClassDescriptor type, List<Object> parts) {
         if (from.type == type && from.parts.equals(parts)) {
             return from;
         }

@@ -87,10 +87,10 @@ final class KeyVerifier implements Consumer<Object> {
                 verifyByRoundTrip(key, canonical);
             }
         }
-        KeyEqualityCheck.once(marshaller, key);
+        KeyEqualityCheck.checkOnce(marshaller, key);
         for (Object part : parts) {
             if (IS_APPLICATION_DATA.get(part.getClass())) {
-                KeyEqualityCheck.once(marshaller, part);
+                KeyEqualityCheck.checkOnce(marshaller, part);
             }
         }
     }

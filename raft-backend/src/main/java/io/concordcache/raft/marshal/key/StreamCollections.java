@@ -2,7 +2,7 @@ package io.concordcache.raft.marshal.key;
 
 import io.concordcache.raft.marshal.EncodingReader;
 import io.concordcache.raft.marshal.key.StreamElements.Block;
-import io.concordcache.raft.marshal.key.StreamElements.Description;
+import io.concordcache.raft.marshal.key.StreamElements.ClassDescriptor;
 import io.concordcache.raft.marshal.key.StreamElements.Field;
 import io.concordcache.raft.marshal.key.StreamElements.Mark;
 import io.concordcache.raft.marshal.key.StreamElements.Node;
@@ -51,7 +51,7 @@ final class StreamCollections {
         MAP(new HashMap<>(), "java/util/Map", "java/util/AbstractMap", "java/util/HashMap"),
         ENTRY(new AbstractMap.SimpleImmutableEntry<>(1, 1), "java/util/Map$Entry");
 
-        final Description type;
+        final ClassDescriptor type;
         /** The field types that can hold the canonical class. */
         final Set<String> fields = new HashSet<>(List.of(OBJECT_TYPE, "Ljava/io/Serializable;"));
 
@@ -66,18 +66,18 @@ final class StreamCollections {
     record Content(Kind kind, List<Object> elements) {}
 
     /** The descriptor of the serialization proxy of {@code List.of}. */
-    static final Description IMMUTABLE = KeyStream.describe(List.of());
+    static final ClassDescriptor IMMUTABLE = KeyStream.describe(List.of());
 
-    static final Description OBJECTS = KeyStream.describe(new Object[0]);
+    static final ClassDescriptor OBJECTS = KeyStream.describe(new Object[0]);
 
     @SuppressWarnings("JavaUtilDate") // applications use Date
-    static final Description DATE = KeyStream.describe(new Date(0));
+    static final ClassDescriptor DATE = KeyStream.describe(new Date(0));
 
     /** These descriptors by class name, so that parsed ones can be compared by identity. */
-    static final Map<String, Description> USUAL = usual();
+    static final Map<String, ClassDescriptor> USUAL = usual();
 
-    private static Map<String, Description> usual() {
-        Map<String, Description> all = new HashMap<>();
+    private static Map<String, ClassDescriptor> usual() {
+        Map<String, ClassDescriptor> all = new HashMap<>();
         for (Kind kind : Kind.values()) {
             all.put(kind.type.name, kind.type);
         }
@@ -140,13 +140,13 @@ final class StreamCollections {
         for (int i = 0; i < elements.size(); i += step) {
             groups.add(elements.subList(i, i + step));
         }
-        groups.sort((one, other) -> Arrays.compareUnsigned(alone(one.get(0)), alone(other.get(0))));
+        groups.sort((one, other) -> Arrays.compareUnsigned(standaloneBytes(one.get(0)), standaloneBytes(other.get(0))));
         List<Object> all = new ArrayList<>(elements.size());
         groups.forEach(all::addAll);
         return all;
     }
 
-    private static byte[] alone(Object element) {
+    private static byte[] standaloneBytes(Object element) {
         if (!(element instanceof Node node)) {
             return new byte[0];
         }
@@ -174,15 +174,15 @@ final class StreamCollections {
             case "java.util.Collections$EmptyList", "java.util.Collections$SingletonList" ->
                 new Content(Kind.LIST, parts);
             case "java.util.Collections$UnmodifiableList", "java.util.Collections$UnmodifiableRandomAccessList" ->
-                within(parts.get(1), Kind.LIST);
+                backingContent(parts.get(1), Kind.LIST);
             case "java.util.HashSet", "java.util.LinkedHashSet" -> new Content(Kind.SET, written(parts, 1));
             case "java.util.TreeSet" -> new Content(Kind.SET, written(parts, 2));
             case "java.util.EnumSet$SerializationProxy" -> new Content(Kind.SET, ((Node) parts.get(1)).parts);
             case "java.util.Collections$EmptySet", "java.util.Collections$SingletonSet" -> new Content(Kind.SET, parts);
             case "java.util.Collections$UnmodifiableSet",
                     "java.util.Collections$UnmodifiableSortedSet",
-                    "java.util.Collections$UnmodifiableNavigableSet" -> within(parts.get(0), Kind.SET);
-            case "java.util.concurrent.CopyOnWriteArraySet" -> within(parts.get(0), Kind.LIST, Kind.SET);
+                    "java.util.Collections$UnmodifiableNavigableSet" -> backingContent(parts.get(0), Kind.SET);
+            case "java.util.concurrent.CopyOnWriteArraySet" -> backingContent(parts.get(0), Kind.LIST, Kind.SET);
             case "java.util.concurrent.ConcurrentSkipListSet",
                     "java.util.concurrent.ConcurrentHashMap$KeySetView",
                     "java.util.Collections$SetFromMap" -> keys(parts.get(0));
@@ -197,23 +197,23 @@ final class StreamCollections {
             case "java.util.Properties" -> new Content(Kind.MAP, written(parts, 2));
             case "java.util.Collections$SynchronizedList",
                     "java.util.Collections$CheckedList",
-                    "java.util.Collections$CheckedRandomAccessList" -> within(parts.get(0), Kind.LIST);
+                    "java.util.Collections$CheckedRandomAccessList" -> backingContent(parts.get(0), Kind.LIST);
             case "java.util.Collections$SynchronizedSet",
                     "java.util.Collections$SynchronizedSortedSet",
                     "java.util.Collections$SynchronizedNavigableSet",
                     "java.util.Collections$CheckedSet",
                     "java.util.Collections$CheckedSortedSet",
-                    "java.util.Collections$CheckedNavigableSet" -> within(parts.get(0), Kind.SET);
+                    "java.util.Collections$CheckedNavigableSet" -> backingContent(parts.get(0), Kind.SET);
             case "java.util.Collections$SynchronizedMap",
                     "java.util.Collections$SynchronizedSortedMap",
-                    "java.util.Collections$SynchronizedNavigableMap" -> within(parts.get(0), Kind.MAP);
+                    "java.util.Collections$SynchronizedNavigableMap" -> backingContent(parts.get(0), Kind.MAP);
             case "java.util.Collections$CheckedMap",
                     "java.util.Collections$CheckedSortedMap",
-                    "java.util.Collections$CheckedNavigableMap" -> within(parts.get(1), Kind.MAP); // preceded by the key type
+                    "java.util.Collections$CheckedNavigableMap" -> backingContent(parts.get(1), Kind.MAP); // preceded by the key type
             case "java.util.Collections$EmptyMap", "java.util.Collections$SingletonMap" -> new Content(Kind.MAP, parts);
             case "java.util.Collections$UnmodifiableMap",
                     "java.util.Collections$UnmodifiableSortedMap",
-                    "java.util.Collections$UnmodifiableNavigableMap" -> within(parts.get(0), Kind.MAP);
+                    "java.util.Collections$UnmodifiableNavigableMap" -> backingContent(parts.get(0), Kind.MAP);
             case "java.util.AbstractMap$SimpleEntry", "java.util.AbstractMap$SimpleImmutableEntry" ->
                 new Content(Kind.ENTRY, parts);
             case "java.util.CollSer" -> {
@@ -239,7 +239,7 @@ final class StreamCollections {
 
     /** Returns the keys of a map as a set. */
     private static @Nullable Content keys(Object map) {
-        Content content = within(map, Kind.MAP);
+        Content content = backingContent(map, Kind.MAP);
         if (content == null) {
             return null;
         }
@@ -251,11 +251,11 @@ final class StreamCollections {
     }
 
     /** Returns the content of a view's backing collection, or null if that is not a known JDK collection. */
-    private static @Nullable Content within(Object shown, Kind kind) {
-        return within(shown, kind, kind);
+    private static @Nullable Content backingContent(Object shown, Kind kind) {
+        return backingContent(shown, kind, kind);
     }
 
-    private static @Nullable Content within(Object shown, Kind kind, Kind as) {
+    private static @Nullable Content backingContent(Object shown, Kind kind, Kind as) {
         Content content = shown instanceof Node node ? content(node) : null;
         return content == null || content.kind != kind ? null : new Content(as, content.elements);
     }
@@ -267,7 +267,7 @@ final class StreamCollections {
     }
 
     /** Returns whether the field is the mutex of a synchronized collection, which is usually the collection itself. */
-    static boolean isOwnLock(Description owner, Field field) {
+    static boolean isMutexField(ClassDescriptor owner, Field field) {
         return owner.name.startsWith(SYNCHRONIZED) && field.name().equals("mutex");
     }
 

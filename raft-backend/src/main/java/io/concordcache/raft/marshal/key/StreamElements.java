@@ -25,16 +25,16 @@ final class StreamElements {
     static final int FIRST_HANDLE = 0x7E0000;
 
     /** A class descriptor. */
-    static final class Description {
+    static final class ClassDescriptor {
         final String name;
         final long version;
         final int flags;
         final List<Field> fields = new ArrayList<>();
 
         @Nullable
-        Description parent;
+        ClassDescriptor parent;
 
-        Description(String name, long version, int flags) {
+        ClassDescriptor(String name, long version, int flags) {
             this.name = name;
             this.version = version;
             this.flags = flags;
@@ -56,7 +56,7 @@ final class StreamElements {
     /** An object without its identity. Nodes are interned, so they can be compared by reference. */
     static final class Node {
         final int code;
-        final @Nullable Description type;
+        final @Nullable ClassDescriptor type;
         final List<Object> parts;
         /** The node's encoding as a stream of its own, computed lazily. */
         byte @Nullable [] alone;
@@ -64,7 +64,7 @@ final class StreamElements {
         /** Whether the node names an enum constant or a field type, rather than being a string in the key. */
         boolean name;
 
-        Node(int code, @Nullable Description type, List<Object> parts) {
+        Node(int code, @Nullable ClassDescriptor type, List<Object> parts) {
             this.code = code;
             this.type = type;
             this.parts = parts;

@@ -4,7 +4,7 @@ import io.concordcache.raft.marshal.EncodingWriter;
 import io.concordcache.raft.marshal.Tag;
 import io.concordcache.raft.marshal.key.StreamCollections.Kind;
 import io.concordcache.raft.marshal.key.StreamElements.Block;
-import io.concordcache.raft.marshal.key.StreamElements.Description;
+import io.concordcache.raft.marshal.key.StreamElements.ClassDescriptor;
 import io.concordcache.raft.marshal.key.StreamElements.Field;
 import io.concordcache.raft.marshal.key.StreamElements.Mark;
 import io.concordcache.raft.marshal.key.StreamElements.Node;
@@ -127,7 +127,7 @@ final class StreamOutput {
         out.writeBytes(bytes.getBytes(StandardCharsets.ISO_8859_1));
     }
 
-    private void describe(@Nullable Description type) {
+    private void describe(@Nullable ClassDescriptor type) {
         if (type == null) {
             out.writeByte(StreamElements.NULL);
             return;

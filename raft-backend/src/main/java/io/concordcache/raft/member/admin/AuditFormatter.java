@@ -18,17 +18,17 @@ public final class AuditFormatter {
     private AuditFormatter() {}
 
     /** An administrative action and the index of its command in a log entry. */
-    public record Action(int command, String what) {}
+    public record Action(int command, String description) {}
 
     /** Runs the action and writes its result to the audit log. */
-    public static void telling(String who, String from, String what, Runnable action) {
+    public static void runAudited(String who, String from, String what, Runnable action) {
         try {
             action.run();
         } catch (StoreException e) {
-            AuditLog.tell(who, from, what, failed(e));
+            AuditLog.log(who, from, what, failed(e));
             throw e;
         }
-        AuditLog.tell(who, from, what, "done");
+        AuditLog.log(who, from, what, "done");
     }
 
     public static String failed(StoreException e) {
@@ -36,7 +36,7 @@ public final class AuditFormatter {
     }
 
     /** Describes a request; returns null if it is not administrative. */
-    public static @Nullable String what(Request request) {
+    public static @Nullable String describe(Request request) {
         if (request instanceof Request.AddMember add) {
             return "add member " + add.member();
         } else if (request instanceof Request.RemoveMember remove) {

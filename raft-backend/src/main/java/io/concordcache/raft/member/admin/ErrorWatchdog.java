@@ -1,7 +1,7 @@
 package io.concordcache.raft.member.admin;
 
 import io.concordcache.raft.commit.FatalErrors;
-import io.concordcache.raft.commit.Threads;
+import io.concordcache.raft.commit.StoreThreads;
 import io.concordcache.raft.log.Log;
 import io.concordcache.raft.member.replica.ReplicaSupervisor;
 import io.concordcache.raft.ratis.RatisMember;
@@ -29,7 +29,7 @@ public final class ErrorWatchdog implements AutoCloseable {
     private final FatalErrors errors;
     private final ReplicaSupervisor supervisor;
     private final @Nullable MemberAdmin admin;
-    private final Thread thread = Threads.daemon("concord-watchdog").newThread(this::run);
+    private final Thread thread = StoreThreads.daemon("concord-watchdog").newThread(this::run);
     private volatile boolean closed;
 
     // Confined to the watchdog's thread.
@@ -81,7 +81,7 @@ public final class ErrorWatchdog implements AutoCloseable {
         } else if (checks % CHECKS_PER_TRANSFER == 0 && (transfer == null || !transfer.isAlive())) {
             // On another thread: a broken Raft server may never return from the call.
             MemberAdmin cluster = admin;
-            transfer = Threads.daemon("concord-hand-over").newThread(() -> transferLeadership(member, cluster));
+            transfer = StoreThreads.daemon("concord-hand-over").newThread(() -> transferLeadership(member, cluster));
             transfer.start();
         }
     }

@@ -1,6 +1,6 @@
 package io.concordcache.raft.member.admin;
 
-import io.concordcache.raft.commit.Threads;
+import io.concordcache.raft.commit.StoreThreads;
 import io.concordcache.raft.core.FeatureLevel;
 import io.concordcache.raft.log.Log;
 import io.concordcache.raft.settings.MemberSettings;
@@ -65,7 +65,7 @@ public final class FeatureLevelReconciler {
     /** Does not block. */
     public void reconcile() {
         if (isBelowWanted() && isRequesting.compareAndSet(false, true)) {
-            Threads.daemon("concord-feature-level")
+            StoreThreads.daemon("concord-feature-level")
                     .newThread(() -> {
                         try {
                             var unused = request();

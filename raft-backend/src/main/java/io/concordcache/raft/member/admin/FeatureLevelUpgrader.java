@@ -101,7 +101,7 @@ public final class FeatureLevelUpgrader {
     }
 
     /** Starts admitting a member, if it supports the level. */
-    CompletableFuture<?> admit(Response.Here joining, Supplier<CompletableFuture<?>> admission) {
+    CompletableFuture<?> admit(Response.ProbeResult joining, Supplier<CompletableFuture<?>> admission) {
         acquire();
         try {
             if (!replica.isLeading()

@@ -1,6 +1,6 @@
 package io.concordcache.raft.member.admin;
 
-import io.concordcache.raft.commit.Threads;
+import io.concordcache.raft.commit.StoreThreads;
 import io.concordcache.raft.log.Log;
 import io.concordcache.raft.member.identity.PeerProber;
 import io.concordcache.raft.membership.Membership;
@@ -47,8 +47,8 @@ public final class GracefulShutdown {
 
     /** Gives up after the timeout. */
     public void run(RatisMember ending, Duration timeout) {
-        handOver(ending);
-        if (!cluster.takesIn() || timeout.isZero()) {
+        transferLeadership(ending);
+        if (!cluster.hasDynamicMembership() || timeout.isZero()) {
             return;
         }
         long began = System.nanoTime();
@@ -56,7 +56,7 @@ public final class GracefulShutdown {
         String why = "";
         while (System.nanoTime() - began < timeout.toNanos()) {
             Membership now = ending.membership();
-            Set<String> answering = prober.answering(hasDisk ? now : new Membership(now.voters(), List.of()));
+            Set<String> answering = prober.reachableIds(hasDisk ? now : new Membership(now.voters(), List.of()));
             ShutdownPolicy.Change change = ShutdownPolicy.next(cluster.self(), hasDisk, now, answering);
             if (change == null) {
                 return;
@@ -68,7 +68,7 @@ public final class GracefulShutdown {
                 return;
             }
             try {
-                admin.atLeader(
+                admin.executeOnLeader(
                         change instanceof ShutdownPolicy.Replace replace
                                 ? new Request.ReplaceVoter(replace.voter().id())
                                 : new Request.RemoveMember(cluster.self().id()),
@@ -88,15 +88,15 @@ public final class GracefulShutdown {
         LOG.warn("{} shuts down without having left the cluster: {}", cluster.self(), why);
     }
 
-    private void handOver(RatisMember ending) {
-        String successor = admin.heir(ending);
+    private void transferLeadership(RatisMember ending) {
+        String successor = admin.bestSuccessor(ending);
         if (!ending.isLeader() || successor == null) {
             return;
         }
         long millis = (long) (ending.electionTimeoutMillis() * TRANSFER_TIMEOUT_FRACTION);
         CompletableFuture<Void> transferred = new CompletableFuture<>();
         // On another thread: a Raft server that is stopping never returns from the call.
-        Threads.daemon("concord-hand-over")
+        StoreThreads.daemon("concord-hand-over")
                 .newThread(() -> {
                     var unused = ending.transferLeadership(successor, millis)
                             .handle((done, failure) ->

@@ -9,9 +9,9 @@ import io.concordcache.raft.membership.AdmissionPolicy;
 import io.concordcache.raft.membership.Membership;
 import io.concordcache.raft.ratis.RatisMember;
 import io.concordcache.raft.ratis.lease.ClientLeaseManager;
-import io.concordcache.raft.ratis.link.Channels;
+import io.concordcache.raft.ratis.link.MemberChannels;
 import io.concordcache.raft.ratis.link.NotSentException;
-import io.concordcache.raft.ratis.link.Replies;
+import io.concordcache.raft.ratis.link.ResponseMapper;
 import io.concordcache.raft.settings.ClusterSettings;
 import io.concordcache.raft.settings.MemberSettings;
 import io.concordcache.raft.store.ClusterAdmin;
@@ -55,7 +55,7 @@ public final class MemberAdmin implements ClusterAdmin {
     private final Replica replica;
     private final VoterReconciler voterReconciler;
     private final MembershipMonitor monitor;
-    private final Channels channels;
+    private final MemberChannels channels;
     private final ClientLeaseManager clients;
     private final MemberSnapshots snapshots;
     private final QuorumRecovery recovery;
@@ -72,7 +72,7 @@ public final class MemberAdmin implements ClusterAdmin {
             ReplicaSupervisor supervisor,
             VoterReconciler voterReconciler,
             MembershipMonitor monitor,
-            Channels channels,
+            MemberChannels channels,
             MemberSnapshots snapshots,
             ClientLeaseManager clients,
             FeatureLevelUpgrader levels,
@@ -97,7 +97,7 @@ public final class MemberAdmin implements ClusterAdmin {
 
     @Override
     public ClusterStatus status(Duration timeout) {
-        Response.Here own = monitor.here(null);
+        Response.ProbeResult own = monitor.probeResponse(null);
         MemberStatus ownStatus = own.status().withMemory(budgets.own());
         List<Member> all = own.all();
         Map<String, CompletableFuture<MemberStatus>> asked = new LinkedHashMap<>();
@@ -130,34 +130,34 @@ public final class MemberAdmin implements ClusterAdmin {
                 settings.clusterName(), leader, term, answers, own.clusterId().text(), levels.level());
     }
 
-    private CompletableFuture<MemberStatus> statusOf(Member member, Response.Here own, Duration timeout) {
+    private CompletableFuture<MemberStatus> statusOf(Member member, Response.ProbeResult own, Duration timeout) {
         CompletableFuture<Optional<MemoryUse>> memory =
                 budgets.useOf(member).completeOnTimeout(Optional.empty(), timeout.toNanos(), TimeUnit.NANOSECONDS);
         return probe(member, own)
                 .completeOnTimeout(
-                        MemberStatus.unreachable(member, noAnswer(timeout)), timeout.toNanos(), TimeUnit.NANOSECONDS)
+                        MemberStatus.unreachable(member, noResponse(timeout)), timeout.toNanos(), TimeUnit.NANOSECONDS)
                 .thenCompose(status -> status.role() == Role.UNREACHABLE
                         ? CompletableFuture.completedFuture(status)
                         : memory.thenApply(use -> status.withMemory(use.orElse(null))));
     }
 
-    private CompletableFuture<MemberStatus> probe(Member member, Response.Here own) {
+    private CompletableFuture<MemberStatus> probe(Member member, Response.ProbeResult own) {
         return channels.call(member, new Request.Probe(null, true), STATUS_TIMEOUT)
-                .handle((response, failure) -> response instanceof Response.Here here
+                .handle((response, failure) -> response instanceof Response.ProbeResult here
                         ? statusAt(member, here, own)
                         : MemberStatus.unreachable(
                                 member,
                                 failure instanceof NotSentException
                                         ? String.valueOf(failure.getMessage())
-                                        : noAnswer(STATUS_TIMEOUT)));
+                                        : noResponse(STATUS_TIMEOUT)));
     }
 
-    private static String noAnswer(Duration timeout) {
+    private static String noResponse(Duration timeout) {
         return "no response within " + timeout.toMillis() + " ms";
     }
 
     /** An address may have been reused; a new incarnation of the member is shown in its place. */
-    private static MemberStatus statusAt(Member asked, Response.Here here, Response.Here own) {
+    private static MemberStatus statusAt(Member asked, Response.ProbeResult here, Response.ProbeResult own) {
         if (!here.clusterId().matches(own.clusterId())) {
             return MemberStatus.unreachable(
                     asked,
@@ -180,7 +180,7 @@ public final class MemberAdmin implements ClusterAdmin {
         } else if (request instanceof Request.RaiseLevel raise) {
             raiseLevel(raise.target());
         } else if (request instanceof Request.Recover) {
-            requireNoList("members recover");
+            rejectIfStartEmpty("members recover");
             recovery.recover();
         } else if (request instanceof Request.Transfer transfer) {
             transfer(transfer.id());
@@ -192,32 +192,32 @@ public final class MemberAdmin implements ClusterAdmin {
     }
 
     /** Executes and audits a request from this process. */
-    private void ofThisProcess(Request request) {
-        AuditFormatter.telling(
+    private void administerAudited(Request request) {
+        AuditFormatter.runAudited(
                 "this process",
                 cluster.self().toString(),
-                String.valueOf(AuditFormatter.what(request)),
+                String.valueOf(AuditFormatter.describe(request)),
                 () -> administer(request));
     }
 
     @Override
     public void addMember(Member added) {
-        ofThisProcess(new Request.AddMember(added));
+        administerAudited(new Request.AddMember(added));
     }
 
     @Override
     public void removeMember(String id) {
-        ofThisProcess(new Request.RemoveMember(id));
+        administerAudited(new Request.RemoveMember(id));
     }
 
     @Override
     public void recover() {
-        ofThisProcess(new Request.Recover());
+        administerAudited(new Request.Recover());
     }
 
     @Override
     public void finalizeUpgrade() {
-        ofThisProcess(new Request.RaiseLevel(FeatureLevel.LATEST));
+        administerAudited(new Request.RaiseLevel(FeatureLevel.LATEST));
     }
 
     /** Raises the feature level, without an entry in this member's audit log. */
@@ -237,16 +237,16 @@ public final class MemberAdmin implements ClusterAdmin {
 
     @Override
     public void transferLeadership(@Nullable String id) {
-        ofThisProcess(new Request.Transfer(id == null ? "" : id));
+        administerAudited(new Request.Transfer(id == null ? "" : id));
     }
 
     @Override
     public void snapshot(@Nullable String id) {
-        ofThisProcess(new Request.Snapshot(id == null ? "" : id));
+        administerAudited(new Request.Snapshot(id == null ? "" : id));
     }
 
     /** With {@code start-empty}, members compute a quorum from their list, so no other member may vote. */
-    private void requireNoList(String command) {
+    private void rejectIfStartEmpty(String command) {
         if (cluster.startsEmpty()) {
             throw rejected(AdmissionPolicy.fixedList(command));
         }
@@ -260,7 +260,7 @@ public final class MemberAdmin implements ClusterAdmin {
         }
         Addition last = latestAddition;
         if (last != null && last.member.equals(added) && !last.done.isDone()) {
-            change(last.done, "added"); // a joining member repeats its request while it receives the data
+            awaitChange(last.done, "added"); // a joining member repeats its request while it receives the data
             return;
         }
         Membership now = member.membership();
@@ -275,7 +275,7 @@ public final class MemberAdmin implements ClusterAdmin {
         }
         Response answer;
         try {
-            answer = channels.callPatiently(added, new Request.Probe(null), JOIN_TIMEOUT)
+            answer = channels.callWhenConnected(added, new Request.Probe(null), JOIN_TIMEOUT)
                     .get(2 * JOIN_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
         } catch (ExecutionException | TimeoutException e) {
             throw new StoreUnavailableException(
@@ -283,26 +283,26 @@ public final class MemberAdmin implements ClusterAdmin {
         } catch (InterruptedException e) {
             throw interrupted(e);
         }
-        if (!(answer instanceof Response.Here here)
+        if (!(answer instanceof Response.ProbeResult here)
                 || here.status().role() != Role.JOINING
                 || !here.status().member().equals(added)) {
             throw rejected(added + " is not waiting to join; start it with join and an empty directory"
                     + " (its response was " + answer + ")");
         }
         if (member.members().size() == 2) {
-            clients.callBackAll(); // a sole member granted client leases that the others do not know of,
+            clients.revokeAllAndWait(); // a sole member granted client leases that the others do not know of,
             // and they may soon form a quorum without it
         }
-        CompletableFuture<?> done = levels.admit(here, () -> member.change(now, next));
+        CompletableFuture<?> done = levels.admit(here, () -> member.changeMembership(now, next));
         if (last == null || last.done.isDone()) {
             latestAddition = new Addition(added, done);
         }
-        change(done, "added");
+        awaitChange(done, "added");
     }
 
     private boolean isRunning(Member member) {
         return !monitor.prober()
-                .answering(new Membership(List.of(member), List.of()))
+                .reachableIds(new Membership(List.of(member), List.of()))
                 .isEmpty();
     }
 
@@ -313,8 +313,8 @@ public final class MemberAdmin implements ClusterAdmin {
             return;
         }
         Membership now = member.membership();
-        Member removed = withName(id, now.all());
-        requireNoList("members remove");
+        Member removed = findByIdOrName(id, now.all());
+        rejectIfStartEmpty("members remove");
         if (now.all().size() == 1) {
             throw rejected("the last member cannot be removed");
         }
@@ -322,7 +322,7 @@ public final class MemberAdmin implements ClusterAdmin {
                 member,
                 removed,
                 now,
-                cluster.takesIn() ? voterReconciler.without(removed, now, answering(now, removed)) : now.without(removed));
+                cluster.hasDynamicMembership() ? voterReconciler.without(removed, now, reachableIds(now, removed)) : now.without(removed));
     }
 
     private void replace(String id) {
@@ -334,12 +334,12 @@ public final class MemberAdmin implements ClusterAdmin {
         Membership now = member.membership();
         Member voter = now.find(id);
         if (voter != null && now.isVoter(id)) {
-            remove(member, voter, now, voterReconciler.replacing(voter, now, answering(now, voter)));
+            remove(member, voter, now, voterReconciler.replacing(voter, now, reachableIds(now, voter)));
         }
     }
 
-    private Set<String> answering(Membership now, Member except) {
-        return monitor.prober().answering(now.without(except));
+    private Set<String> reachableIds(Membership now, Member except) {
+        return monitor.prober().reachableIds(now.without(except));
     }
 
     private static void remove(RatisMember leader, Member removed, Membership now, Membership next) {
@@ -347,14 +347,14 @@ public final class MemberAdmin implements ClusterAdmin {
             throw new StoreUnavailableException(
                     "not removed: " + removed + " is the only voter, and no learner responds");
         }
-        change(leader.change(now, next), "removed");
+        awaitChange(leader.changeMembership(now, next), "removed");
         if (next.all().contains(removed)) { // a learner had to become a voter first
-            change(leader.change(next, next.without(removed)), "removed");
+            awaitChange(leader.changeMembership(next, next.without(removed)), "removed");
         }
     }
 
     /** Executes a request on the leader, without an entry in this member's audit log. */
-    void atLeader(Request request, Duration timeout) {
+    void executeOnLeader(Request request, Duration timeout) {
         if (replica.member().isLeader()) {
             administer(request);
         } else {
@@ -366,10 +366,10 @@ public final class MemberAdmin implements ClusterAdmin {
      * Returns the id of the best successor as leader; null if no other voter responds or this member is not the leader.
      */
     @Nullable
-    String heir(RatisMember leading) {
-        List<String> successors = leading.heirs();
+    String bestSuccessor(RatisMember leading) {
+        List<String> successors = leading.successors();
         Set<String> answering = monitor.prober()
-                .answering(new Membership(
+                .reachableIds(new Membership(
                         leading.membership().voters().stream()
                                 .filter(voter -> successors.contains(voter.id()))
                                 .toList(),
@@ -383,20 +383,20 @@ public final class MemberAdmin implements ClusterAdmin {
             forward(new Request.Transfer(id), settings.operationTimeout());
             return;
         }
-        String successor = id.isEmpty() ? heir(member) : id;
+        String successor = id.isEmpty() ? bestSuccessor(member) : id;
         List<Member> members = member.members();
         if (successor == null) {
             throw new StoreUnavailableException("not transferred: no other voter responds");
         }
-        change(
+        awaitChange(
                 member.transferLeadership(
-                        withName(successor, members).id(),
+                        findByIdOrName(successor, members).id(),
                         settings.operationTimeout().toMillis()),
                 "transferred");
     }
 
     /** Finds a member by its id or by its name, which is the same for all incarnations. */
-    private static Member withName(String called, List<Member> members) {
+    private static Member findByIdOrName(String called, List<Member> members) {
         return members.stream()
                 .filter(known -> known.id().equals(called) || known.name().equals(called))
                 .findFirst()
@@ -410,12 +410,12 @@ public final class MemberAdmin implements ClusterAdmin {
                 continue;
             }
             if (member.id().equals(cluster.self().id())) {
-                snapshots.want();
+                snapshots.requestSnapshot();
                 if (!all) {
                     return;
                 }
             } else {
-                ask(member, new Request.Snapshot(member.id()), settings.operationTimeout());
+                call(member, new Request.Snapshot(member.id()), settings.operationTimeout());
                 if (!all) {
                     return;
                 }
@@ -431,14 +431,14 @@ public final class MemberAdmin implements ClusterAdmin {
         if (leader == null || leader.equals(cluster.self())) {
             throw new StoreUnavailableException("not done: no leader is known; perhaps one is being elected");
         }
-        ask(leader, request, timeout);
+        call(leader, request, timeout);
     }
 
-    private void ask(Member member, Request request, Duration timeout) {
+    private void call(Member member, Request request, Duration timeout) {
         try {
             Response response = channels.call(member, request, timeout)
                     .get(timeout.toMillis() + STATUS_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
-            StoreException failure = Replies.failure(response);
+            StoreException failure = ResponseMapper.toException(response);
             if (failure != null) {
                 throw failure;
             }
@@ -451,12 +451,12 @@ public final class MemberAdmin implements ClusterAdmin {
         }
     }
 
-    private static void change(CompletableFuture<?> change, String what) {
+    private static void awaitChange(CompletableFuture<?> change, String what) {
         try {
             var unused = change.get(CHANGE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
         } catch (ExecutionException e) {
             Throwable cause = Objects.requireNonNullElse(e.getCause(), e);
-            if (RatisMember.isLostLead(cause)) {
+            if (RatisMember.isLeadershipLost(cause)) {
                 // The change may be in the log, in which case the next leader completes it.
                 throw new OutcomeUnknownException(
                         "unknown whether it was " + what

@@ -56,7 +56,7 @@ public final class MemberStatusReporter {
         this.meters = meters;
     }
 
-    void advise(@Nullable String problem) {
+    void setAdvice(@Nullable String problem) {
         advice = problem;
     }
 
@@ -106,7 +106,7 @@ public final class MemberStatusReporter {
         RatisMember now = replica.memberOrNull();
         if (now == null) {
             return new ClusterStatus.MemberStatus(
-                    self, ClusterStatus.Role.IMPAIRED, 0, -1, -1, -1, 0, 0, ownProblem(), leased());
+                    self, ClusterStatus.Role.IMPAIRED, 0, -1, -1, -1, 0, 0, ownProblem(), leasedClients());
         }
         RatisStateMachine machine = replica.stateMachine();
         List<CacheInfo> caches = machine.state().caches();
@@ -124,10 +124,10 @@ public final class MemberStatusReporter {
                 caches.size(),
                 entries,
                 problem(),
-                leased());
+                leasedClients());
     }
 
-    private StoreMetrics.LeasedClients leased() {
+    private StoreMetrics.LeasedClients leasedClients() {
         SubLeases.Counts held = clients.counts();
         return new StoreMetrics.LeasedClients(held.leases(), held.copies(), held.drops(), held.waiting());
     }
@@ -164,6 +164,6 @@ public final class MemberStatusReporter {
                 barrier.waiting(),
                 sizes.log(),
                 sizes.snapshots(),
-                leased());
+                leasedClients());
     }
 }

@@ -1,6 +1,6 @@
 package io.concordcache.raft.member.admin;
 
-import io.concordcache.raft.commit.Threads;
+import io.concordcache.raft.commit.StoreThreads;
 import io.concordcache.raft.core.FeatureLevel;
 import io.concordcache.raft.log.Log;
 import io.concordcache.raft.member.identity.ClusterIdGuard;
@@ -14,12 +14,12 @@ import io.concordcache.raft.membership.MemberContext;
 import io.concordcache.raft.membership.MemberPolicy;
 import io.concordcache.raft.membership.Membership;
 import io.concordcache.raft.membership.PeerSeedLists;
-import io.concordcache.raft.membership.Peers;
+import io.concordcache.raft.membership.ProbeResults;
 import io.concordcache.raft.membership.Predecessor;
 import io.concordcache.raft.membership.RecoveryPolicy;
 import io.concordcache.raft.ratis.RatisMember;
-import io.concordcache.raft.ratis.link.Channels;
-import io.concordcache.raft.ratis.link.Replies;
+import io.concordcache.raft.ratis.link.MemberChannels;
+import io.concordcache.raft.ratis.link.ResponseMapper;
 import io.concordcache.raft.settings.ClusterSettings;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.RequestRejectedException;
@@ -61,14 +61,14 @@ public final class MembershipMonitor implements AutoCloseable {
     private final Replica replica;
     private final ReplicaSupervisor supervisor;
     private final MemberStatusReporter statusReporter;
-    private final Channels channels;
+    private final MemberChannels channels;
     private final PeerProber prober;
 
     /** Guarded by itself. */
     private final MemberPolicy policy;
 
     private final CompletableFuture<Decision> ended = new CompletableFuture<>();
-    private final Thread thread = Threads.daemon("concord-membership").newThread(this::run);
+    private final Thread thread = StoreThreads.daemon("concord-membership").newThread(this::run);
     private volatile List<Member> discovered = List.of();
     private final AtomicBoolean queued = new AtomicBoolean();
     private volatile boolean closed;
@@ -82,7 +82,7 @@ public final class MembershipMonitor implements AutoCloseable {
             IdentityFile identity,
             ReplicaSupervisor supervisor,
             MemberStatusReporter statusReporter,
-            Channels channels) {
+            MemberChannels channels) {
         PeerSeedLists peerSeeds = new PeerSeedLists(context.cluster().members());
         this.context = context;
         this.identity = identity;
@@ -92,8 +92,8 @@ public final class MembershipMonitor implements AutoCloseable {
         this.statusReporter = statusReporter;
         this.channels = channels;
         this.policy = new MemberPolicy(context, peerSeeds, System.nanoTime());
-        this.prober = new PeerProber(channels, () -> here(null));
-        channels.identify(identity::clusterId);
+        this.prober = new PeerProber(channels, () -> probeResponse(null));
+        channels.setClusterId(identity::clusterId);
     }
 
     public ClusterIdGuard guard() {
@@ -143,7 +143,7 @@ public final class MembershipMonitor implements AutoCloseable {
      *
      * @param caller null if the caller does not identify itself
      */
-    public Response.Here here(@Nullable Member caller) {
+    public Response.ProbeResult probeResponse(@Nullable Member caller) {
         RatisMember member = replica.memberOrNull();
         // The term is read before the cluster id: a leader assigns one only while its term lasts.
         var status = statusReporter.status();
@@ -158,10 +158,10 @@ public final class MembershipMonitor implements AutoCloseable {
         synchronized (policy) {
             list = policy.list();
         }
-        return new Response.Here(
+        return new Response.ProbeResult(
                 status,
                 identity.incarnation(),
-                caller == null ? 0 : identity.known(caller.id()),
+                caller == null ? 0 : identity.directoryNumberOf(caller.id()),
                 // Also true while the group is being opened, which takes a while in a cold JVM.
                 predecessor != null || clusterId.isKnown() || (member != null && member.hasGroup()),
                 member == null ? -1 : member.position().configurationIndex(),
@@ -175,7 +175,7 @@ public final class MembershipMonitor implements AutoCloseable {
 
     /** Probes all known members and those that they name; blocks. */
     PeerProber.Result discover() {
-        Response.Here own = here(null);
+        Response.ProbeResult own = probeResponse(null);
         List<Member> contacts;
         synchronized (policy) {
             contacts = policy.contacts(own, System.nanoTime());
@@ -194,13 +194,13 @@ public final class MembershipMonitor implements AutoCloseable {
         return discovered;
     }
 
-    boolean awaitsSurvivor(Peers peers) {
+    boolean awaitsSurvivor(ProbeResults peers) {
         synchronized (policy) {
             return policy.awaitsSurvivor(peers, System.nanoTime());
         }
     }
 
-    RecoveryPolicy.Outcome decideRecovery(Peers peers) {
+    RecoveryPolicy.Outcome decideRecovery(ProbeResults peers) {
         synchronized (policy) {
             return policy.recover(peers, System.nanoTime());
         }
@@ -209,8 +209,8 @@ public final class MembershipMonitor implements AutoCloseable {
     /** Ends this incarnation because the leader's log conflicts with what it has applied. Does not wait. */
     public void diverged(String why) {
         // Not on the caller's thread, which may hold Ratis locks.
-        Threads.daemon("concord-diverged")
-                .newThread(() -> ended.complete(policy.diverged(here(null), why)))
+        StoreThreads.daemon("concord-diverged")
+                .newThread(() -> ended.complete(policy.diverged(probeResponse(null), why)))
                 .start();
     }
 
@@ -239,12 +239,12 @@ public final class MembershipMonitor implements AutoCloseable {
     }
 
     private void step(RatisMember member) throws IOException {
-        Response.Here own = here(null);
+        Response.ProbeResult own = probeResponse(null);
         boolean needsProbes;
         synchronized (policy) {
             needsProbes = policy.needsProbes(own);
         }
-        PeerProber.Result probed = needsProbes ? discover() : new PeerProber.Result(new Peers(own, Map.of()), Map.of());
+        PeerProber.Result probed = needsProbes ? discover() : new PeerProber.Result(new ProbeResults(own, Map.of()), Map.of());
         if (closed || replica.memberOrNull() != member) {
             return; // the state that was read may be that of a server which is restarting
         }
@@ -272,10 +272,10 @@ public final class MembershipMonitor implements AutoCloseable {
             bootstrap(member, bootstrap);
         } else if (decision instanceof Decision.Join join) {
             identity.update(own -> join.clusterId());
-            if (context.cluster().takesIn()) {
-                member.awaitReplica(self);
+            if (context.cluster().hasDynamicMembership()) {
+                member.prepareToJoinAsLearner(self);
             } else {
-                member.awaitJoin();
+                member.prepareToJoin();
             }
         } else if (decision instanceof Decision.RequestAdmission request) {
             requestAdmission(request.leader());
@@ -294,7 +294,7 @@ public final class MembershipMonitor implements AutoCloseable {
     private void bootstrap(RatisMember member, Decision.Bootstrap bootstrap) throws IOException {
         identity.bootstrapped(bootstrap);
         hasBootstrapped = true;
-        member.form(bootstrap.membership());
+        member.bootstrap(bootstrap.membership());
     }
 
     private void assignId(RatisMember member, Decision.AssignId assign) {
@@ -313,7 +313,7 @@ public final class MembershipMonitor implements AutoCloseable {
             Response answer = channels.call(
                             leader, new Request.AddMember(context.cluster().self()), ADMISSION_TIMEOUT)
                     .get(2 * ADMISSION_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
-            StoreException failure = Replies.failure(answer);
+            StoreException failure = ResponseMapper.toException(answer);
             if (failure instanceof RequestRejectedException) {
                 refusal = failure.getMessage();
             }
@@ -328,7 +328,7 @@ public final class MembershipMonitor implements AutoCloseable {
             Thread.currentThread().interrupt();
         }
         synchronized (policy) {
-            policy.admissionAnswered(refusal, System.nanoTime());
+            policy.onAdmissionResponse(refusal, System.nanoTime());
         }
     }
 
@@ -336,7 +336,7 @@ public final class MembershipMonitor implements AutoCloseable {
     private void stopIfRefused(PeerProber.Result probed) {
         ClusterSettings cluster = context.cluster();
         if (context.predecessor() != null
-                || (cluster.takesIn() && !probed.peers().others().isEmpty())) {
+                || (cluster.hasDynamicMembership() && !probed.peers().others().isEmpty())) {
             return;
         }
         for (Member seed : cluster.others()) {
@@ -348,7 +348,7 @@ public final class MembershipMonitor implements AutoCloseable {
     }
 
     private void report(@Nullable String problem) {
-        statusReporter.advise(problem);
+        statusReporter.setAdvice(problem);
         long now = System.nanoTime();
         if (problem != null && !problem.equals(logged) && now - loggedAt >= LOG_INTERVAL_NANOS) {
             LOG.warn("{} cannot serve: {}", context.cluster().self(), problem);

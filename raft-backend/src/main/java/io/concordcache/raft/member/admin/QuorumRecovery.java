@@ -4,11 +4,11 @@ import io.concordcache.raft.log.Log;
 import io.concordcache.raft.member.replica.Replica;
 import io.concordcache.raft.member.replica.ReplicaSupervisor;
 import io.concordcache.raft.membership.MemberPolicy;
-import io.concordcache.raft.membership.Peers;
+import io.concordcache.raft.membership.ProbeResults;
 import io.concordcache.raft.membership.RecoveryPolicy;
 import io.concordcache.raft.ratis.RatisMember;
-import io.concordcache.raft.ratis.link.Channels;
-import io.concordcache.raft.ratis.link.Replies;
+import io.concordcache.raft.ratis.link.MemberChannels;
+import io.concordcache.raft.ratis.link.ResponseMapper;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.OutcomeUnknownException;
 import io.concordcache.raft.store.RequestRejectedException;
@@ -37,9 +37,9 @@ public final class QuorumRecovery {
     private final Replica replica;
     private final ReplicaSupervisor supervisor;
     private final MembershipMonitor monitor;
-    private final Channels channels;
+    private final MemberChannels channels;
 
-    QuorumRecovery(ReplicaSupervisor supervisor, MembershipMonitor monitor, Channels channels) {
+    QuorumRecovery(ReplicaSupervisor supervisor, MembershipMonitor monitor, MemberChannels channels) {
         this.replica = supervisor.replica();
         this.supervisor = supervisor;
         this.monitor = monitor;
@@ -48,7 +48,7 @@ public final class QuorumRecovery {
 
     /** Blocks until the survivors have a leader. */
     void recover() {
-        Peers peers = settledPeers();
+        ProbeResults peers = settledPeers();
         RecoveryPolicy.Outcome outcome = monitor.decideRecovery(peers);
         if (outcome instanceof RecoveryPolicy.Refused refused) {
             throw new RequestRejectedException(Reason.NO_CLUSTER, refused.why());
@@ -72,9 +72,9 @@ public final class QuorumRecovery {
     }
 
     /** Waits for survivors that have only just stopped responding, up to ten seconds for each. */
-    private Peers settledPeers() {
+    private ProbeResults settledPeers() {
         long began = System.nanoTime();
-        Peers peers = monitor.discover().peers();
+        ProbeResults peers = monitor.discover().peers();
         while (monitor.awaitsSurvivor(peers)) {
             if (System.nanoTime() - began > TIMEOUT.toNanos()
                     || Thread.currentThread().isInterrupted()) {
@@ -94,14 +94,14 @@ public final class QuorumRecovery {
         Response answer = channels.call(newest, new Request.Recover(), TIMEOUT)
                 .handle((response, failure) -> response)
                 .join();
-        StoreException failure = answer == null ? null : Replies.failure(answer);
+        StoreException failure = answer == null ? null : ResponseMapper.toException(answer);
         if (failure instanceof RequestRejectedException) {
             throw failure;
         }
         // Probe the target directly: this member may be dropped and restart meanwhile.
         if (answer == null || failure != null) {
             await(() -> channels.call(newest, new Request.Probe(null), Duration.ofSeconds(1))
-                    .handle((response, none) -> response instanceof Response.Here here && here.leader() != null)
+                    .handle((response, none) -> response instanceof Response.ProbeResult here && here.leader() != null)
                     .join());
         }
     }

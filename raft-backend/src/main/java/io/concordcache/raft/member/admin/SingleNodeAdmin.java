@@ -55,17 +55,17 @@ public final class SingleNodeAdmin implements ClusterAdmin {
 
     @Override
     public void addMember(Member member) {
-        throw alone();
+        throw notACluster();
     }
 
     @Override
     public void removeMember(String id) {
-        throw alone();
+        throw notACluster();
     }
 
     @Override
     public void recover() {
-        throw alone();
+        throw notACluster();
     }
 
     @Override
@@ -75,15 +75,15 @@ public final class SingleNodeAdmin implements ClusterAdmin {
 
     @Override
     public void transferLeadership(@Nullable String id) {
-        throw alone();
+        throw notACluster();
     }
 
     @Override
     public void snapshot(@Nullable String id) {
-        throw alone();
+        throw notACluster();
     }
 
-    private static RequestRejectedException alone() {
+    private static RequestRejectedException notACluster() {
         return new RequestRejectedException(
                 Reason.NO_CLUSTER,
                 "this store is a single node, so there is no cluster to change; use the setting members to form one");

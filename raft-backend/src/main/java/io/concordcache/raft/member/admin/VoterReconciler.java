@@ -1,6 +1,6 @@
 package io.concordcache.raft.member.admin;
 
-import io.concordcache.raft.commit.Threads;
+import io.concordcache.raft.commit.StoreThreads;
 import io.concordcache.raft.log.Log;
 import io.concordcache.raft.member.replica.Replica;
 import io.concordcache.raft.membership.Membership;
@@ -34,9 +34,9 @@ public final class VoterReconciler {
     }
 
     /** Starts the next change, if one is due and none is in flight. Does not wait. */
-    public void look() {
+    public void reconcile() {
         RatisMember member = replica.memberOrNull();
-        if (member == null || !cluster.takesIn() || !replica.isLeading() || !changing.compareAndSet(false, true)) {
+        if (member == null || !cluster.hasDynamicMembership() || !replica.isLeading() || !changing.compareAndSet(false, true)) {
             return;
         }
         Membership now = member.membership();
@@ -46,13 +46,13 @@ public final class VoterReconciler {
             return;
         }
         // On another thread: the holder of the Raft server's lock may be blocked on disk I/O.
-        Threads.daemon("concord-seats")
+        StoreThreads.daemon("concord-seats")
                 .newThread(() -> change(member, now, next))
                 .start();
     }
 
     private void change(RatisMember member, Membership now, Membership next) {
-        var unused = member.change(now, next).whenComplete((done, failure) -> {
+        var unused = member.changeMembership(now, next).whenComplete((done, failure) -> {
             changing.set(false);
             if (failure == null) {
                 LOG.info("The voters are now {}, the learners {}", next.voters(), next.replicas());
@@ -87,13 +87,13 @@ public final class VoterReconciler {
         return next;
     }
 
-    private Function<Member, VoterPolicy.Seen> seen(Set<String> answering) {
+    private Function<Member, VoterPolicy.FollowerStatus> seen(Set<String> answering) {
         return member ->
-                answering.contains(member.id()) ? seen(member) : seen(member).unanswered();
+                answering.contains(member.id()) ? seen(member) : seen(member).asUnresponsive();
     }
 
-    private VoterPolicy.Seen seen(Member member) {
+    private VoterPolicy.FollowerStatus seen(Member member) {
         FollowerTracker followers = replica.stateMachine().followers();
-        return new VoterPolicy.Seen(followers.silentMillis(member.id()), followers.matching(member.id()));
+        return new VoterPolicy.FollowerStatus(followers.silentMillis(member.id()), followers.matching(member.id()));
     }
 }

@@ -63,8 +63,8 @@ public final class ClusterIdGuard implements ClusterGuard {
     }
 
     /** Records a probe from a caller that may be a member. */
-    public void introduced(Request.Starting caller, @Nullable Envelope envelope) {
-        peerSeeds.heard(
+    public void recordProbe(Request.PeerIdentity caller, @Nullable Envelope envelope) {
+        peerSeeds.recordProbe(
                 caller, envelope == null ? ClusterId.NONE : envelope.clusterId(), clusterId(), System.nanoTime());
     }
 

@@ -117,7 +117,7 @@ public final class IdentityFile {
     }
 
     /** Returns the directory number with which the given member took part in the bootstrap, or 0 if unknown. */
-    public long known(String id) {
+    public long directoryNumberOf(String id) {
         return HexFormat.fromHexDigitsToLong(content.getProperty(OF + id, "0"));
     }
 

@@ -1,7 +1,7 @@
 package io.concordcache.raft.member.identity;
 
-import io.concordcache.raft.ratis.link.Channels;
-import io.concordcache.raft.ratis.link.MemberCheck;
+import io.concordcache.raft.ratis.link.MemberChannels;
+import io.concordcache.raft.ratis.link.MemberAuthenticator;
 import io.concordcache.raft.settings.ClusterSettings;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.wire.Request;
@@ -21,20 +21,20 @@ import java.util.function.Supplier;
  * The members known to this node: from its settings, from its log, and as reported by those members. A node that was
  * offline needs the reported ones, because members may have been added meanwhile, and one of them may be the leader.
  */
-public final class KnownMembers implements MemberCheck.Known {
+public final class KnownMembers implements MemberAuthenticator.MemberDirectory {
     private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(1);
     private static final long PROBE_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
     private final ClusterSettings cluster;
     private final Supplier<List<Member>> logged;
-    private final Channels channels;
+    private final MemberChannels channels;
     /** By id of the reporting member, which TLS has authenticated. */
     private final Map<String, List<Member>> reported = new ConcurrentHashMap<>();
 
     private final AtomicLong nextProbeNanos = new AtomicLong(System.nanoTime());
 
     /** @param logged the members of the newest configuration in the log of this node */
-    public KnownMembers(ClusterSettings cluster, Supplier<List<Member>> logged, Channels channels) {
+    public KnownMembers(ClusterSettings cluster, Supplier<List<Member>> logged, MemberChannels channels) {
         this.cluster = cluster;
         this.logged = logged;
         this.channels = channels;
@@ -42,29 +42,29 @@ public final class KnownMembers implements MemberCheck.Known {
 
     @Override
     public Collection<Member> members() {
-        Set<Member> all = own();
+        Set<Member> all = locallyKnown();
         reported.values().forEach(all::addAll);
         return all;
     }
 
-    private Set<Member> own() {
+    private Set<Member> locallyKnown() {
         Set<Member> own = new LinkedHashSet<>(cluster.members());
         own.addAll(logged.get());
         return own;
     }
 
     @Override
-    public void unknown() {
+    public void onUnknownPeer() {
         long next = nextProbeNanos.get();
         long now = System.nanoTime();
         if (now - next < 0 || !nextProbeNanos.compareAndSet(next, now + PROBE_INTERVAL_NANOS)) {
             return;
         }
-        for (Member other : own()) {
+        for (Member other : locallyKnown()) {
             if (!other.equals(cluster.self())) {
                 var unused = channels.call(other, new Request.Probe(null), PROBE_TIMEOUT)
                         .thenAccept(answer -> {
-                            if (answer instanceof Response.Here here) {
+                            if (answer instanceof Response.ProbeResult here) {
                                 reported.put(other.id(), here.all());
                             }
                         });

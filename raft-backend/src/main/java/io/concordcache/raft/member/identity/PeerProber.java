@@ -1,8 +1,8 @@
 package io.concordcache.raft.member.identity;
 
 import io.concordcache.raft.membership.Membership;
-import io.concordcache.raft.membership.Peers;
-import io.concordcache.raft.ratis.link.Channels;
+import io.concordcache.raft.membership.ProbeResults;
+import io.concordcache.raft.ratis.link.MemberChannels;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.wire.Request;
 import io.concordcache.raft.wire.Response;
@@ -29,12 +29,12 @@ public final class PeerProber {
      *
      * @param refusals by address, why a member rejected the probe, such as a different cluster name
      */
-    public record Result(Peers peers, Map<String, String> refusals) {}
+    public record Result(ProbeResults peers, Map<String, String> refusals) {}
 
-    private final Channels channels;
-    private final Supplier<Response.Here> own;
+    private final MemberChannels channels;
+    private final Supplier<Response.ProbeResult> own;
 
-    public PeerProber(Channels channels, Supplier<Response.Here> own) {
+    public PeerProber(MemberChannels channels, Supplier<Response.ProbeResult> own) {
         this.channels = channels;
         this.own = own;
     }
@@ -45,16 +45,16 @@ public final class PeerProber {
     }
 
     /** Returns the ids of the members that respond with the expected identity. This member is not probed. */
-    public Set<String> answering(Membership membership) {
-        return probe(membership.all(), 1).peers().answering(membership);
+    public Set<String> reachableIds(Membership membership) {
+        return probe(membership.all(), 1).peers().reachableIds(membership);
     }
 
     private Result probe(List<Member> contacts, int rounds) {
-        Response.Here before = own.get();
+        Response.ProbeResult before = own.get();
         Request.Probe probe =
-                new Request.Probe(new Request.Starting(before.member(), before.incarnation(), before.list()), true);
+                new Request.Probe(new Request.PeerIdentity(before.member(), before.incarnation(), before.configuredMembers()), true);
         Set<String> asked = new HashSet<>(Set.of(before.member().address()));
-        Map<String, Response.Here> answers = new LinkedHashMap<>();
+        Map<String, Response.ProbeResult> answers = new LinkedHashMap<>();
         Map<String, String> refusals = new HashMap<>();
         List<Member> next = contacts;
         for (int round = 0; round < rounds && !next.isEmpty(); round++) {
@@ -68,16 +68,16 @@ public final class PeerProber {
                 Response response = call.handle((answer, failure) -> answer)
                         .completeOnTimeout(null, 2 * TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                         .join();
-                if (response instanceof Response.Here here) {
+                if (response instanceof Response.ProbeResult here) {
                     answers.put(address, here);
                 } else if (response instanceof Response.Failed failed
                         && failed.kind() == Response.Failed.Kind.REJECTED) {
                     refusals.put(address, failed.message());
                 }
             });
-            next = Peers.referrals(answers.values(), asked);
+            next = ProbeResults.referrals(answers.values(), asked);
         }
         // Read the local state last: a decision must not rest on a log or a leader that this member no longer has.
-        return new Result(new Peers(own.get(), answers), refusals);
+        return new Result(new ProbeResults(own.get(), answers), refusals);
     }
 }

@@ -49,7 +49,7 @@ public record DataLimit(long bytes, long peakBytes, String member) {
     /**
      * Returns the space left after a write; negative if it does not fit, and {@link Long#MAX_VALUE} if it needs none.
      */
-    long room(WriteCost cost, CacheState state) {
+    long spaceLeft(WriteCost cost, CacheState state) {
         long used = used(state);
         long room = Long.MAX_VALUE;
         if (cost.growth() > 0) {
@@ -86,7 +86,7 @@ public record DataLimit(long bytes, long peakBytes, String member) {
         return over <= 0 ? 0 : over + share(EVICTION_STEP);
     }
 
-    boolean isFarAbove(CacheState state) {
+    boolean hasAmpleSpace(CacheState state) {
         return used(state) < share(EVICTION_END);
     }
 
@@ -99,7 +99,7 @@ public record DataLimit(long bytes, long peakBytes, String member) {
     }
 
     String describe(CacheState state) {
-        return "data takes " + print(used(state)) + " of the " + print(bytes) + " that memory.max leaves for it"
+        return "data takes " + format(used(state)) + " of the " + format(bytes) + " that memory.max leaves for it"
                 + (member.isEmpty() ? "" : " on member " + member);
     }
 
@@ -107,7 +107,7 @@ public record DataLimit(long bytes, long peakBytes, String member) {
         return (long) (bytes * share);
     }
 
-    static String print(long bytes) {
+    static String format(long bytes) {
         return bytes < 1 << 20
                 ? String.format(Locale.ROOT, "%.1f KB", bytes / 1024.0)
                 : String.format(Locale.ROOT, "%.1f MB", bytes / (1024.0 * 1024));

@@ -1,8 +1,8 @@
 package io.concordcache.raft.member.memory;
 
-import io.concordcache.raft.access.Escaped;
+import io.concordcache.raft.access.LogEscaper;
 import io.concordcache.raft.core.CacheDefinition;
-import io.concordcache.raft.evict.Bound;
+import io.concordcache.raft.evict.EvictionCause;
 import io.concordcache.raft.log.Log;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -15,11 +15,11 @@ final class EvictionLogger {
     /** Bounds memory use when caches keep being created under new names. */
     private static final int MAX_REMEMBERED = 10_000;
 
-    private record Cause(String cache, Bound bound) {}
+    private record Cause(String cache, EvictionCause bound) {}
 
     private final Set<Cause> logged = ConcurrentHashMap.newKeySet();
 
-    void evicting(CacheDefinition cache, Bound bound) {
+    void evicting(CacheDefinition cache, EvictionCause bound) {
         if (logged.size() >= MAX_REMEMBERED) {
             logged.clear();
         }
@@ -28,9 +28,9 @@ final class EvictionLogger {
         }
         String reason = switch (bound) {
             case MAX_ENTRIES -> "it has reached its max-entries of " + cache.maxEntries();
-            case MAX_BYTES -> "it has reached its max-bytes of " + DataLimit.print(cache.maxBytes());
+            case MAX_BYTES -> "it has reached its max-bytes of " + DataLimit.format(cache.maxBytes());
             case MEMORY -> "the store is near memory.max, and this cache has the coldest entries";
         };
-        LOG.info("Cache '{}' has started to evict entries: {}", Escaped.of(cache.name()), reason);
+        LOG.info("Cache '{}' has started to evict entries: {}", LogEscaper.escape(cache.name()), reason);
     }
 }

@@ -7,10 +7,10 @@ import io.concordcache.raft.core.CacheInfo;
 import io.concordcache.raft.core.CacheState;
 import io.concordcache.raft.core.Change;
 import io.concordcache.raft.core.Command;
-import io.concordcache.raft.evict.Bound;
-import io.concordcache.raft.evict.Evictions;
+import io.concordcache.raft.evict.EvictionCause;
+import io.concordcache.raft.evict.EvictionPlanner;
 import io.concordcache.raft.log.Log;
-import io.concordcache.raft.ratis.link.Channels;
+import io.concordcache.raft.ratis.link.MemberChannels;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.wire.CommandCodec;
 import io.concordcache.raft.wire.Request;
@@ -31,7 +31,7 @@ import org.slf4j.Logger;
 
 /**
  * Keeps bounded caches within their bounds, and the store within its memory budget. The leader appends the evictions
- * that {@link Evictions} chooses, in rounds of all that are due. Other members periodically report their reads to the
+ * that {@link EvictionPlanner} chooses, in rounds of all that are due. Other members periodically report their reads to the
  * leader.
  *
  * <p>While evictions are in flight, a cache exceeds its bounds by whatever other log entries add meanwhile. An eviction
@@ -58,22 +58,22 @@ public final class Evictor {
     private static final long FENCE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     /** The leader as this member knows it. */
-    public interface Lead {
-        boolean isHere();
+    public interface LeaderLocator {
+        boolean isLocal();
 
         @Nullable
-        Member member();
+        Member leader();
     }
 
-    private final Evictions evictions = new Evictions(this::manyReads, this::evicting);
+    private final EvictionPlanner evictions = new EvictionPlanner(this::scheduleEarlyReport, this::evicting);
     private final EvictionLogger log = new EvictionLogger();
     private final MemoryPressure pressure;
     private final GroupCommit commit;
-    private final Channels channels;
+    private final MemberChannels channels;
     private final ScheduledExecutorService scheduler;
     private final Supplier<CacheState> state;
-    private final Lead lead;
-    /** Whether {@link #tell} is scheduled, as it is while there are reads to report or failed evictions to retry. */
+    private final LeaderLocator lead;
+    /** Whether {@link #report} is scheduled, as it is while there are reads to report or failed evictions to retry. */
     private final AtomicBoolean reportScheduled = new AtomicBoolean();
 
     private final AtomicBoolean woken = new AtomicBoolean();
@@ -90,10 +90,10 @@ public final class Evictor {
     /** @param state supplies the current state */
     public Evictor(
             GroupCommit commit,
-            Channels channels,
+            MemberChannels channels,
             ScheduledExecutorService scheduler,
             Supplier<CacheState> state,
-            Lead lead,
+            LeaderLocator lead,
             MemoryPressure pressure) {
         this.pressure = pressure;
         this.commit = commit;
@@ -104,23 +104,23 @@ public final class Evictor {
     }
 
     /** Records a local read; cheap for the reader. */
-    public void used(long cacheId, Bytes key) {
-        evictions.used(cacheId, key, state);
+    public void recordAccess(long cacheId, Bytes key) {
+        evictions.recordRead(cacheId, key, state);
         if (!reportScheduled.get()) {
-            tellLater();
+            scheduleReport();
         }
     }
 
-    private void tellLater() {
-        once(reportScheduled, this::tell, REPORT_MILLIS);
+    private void scheduleReport() {
+        scheduleOnce(reportScheduled, this::report, REPORT_MILLIS);
     }
 
-    private void manyReads() {
-        once(woken, this::tell, REPORT_SOON_MILLIS);
+    private void scheduleEarlyReport() {
+        scheduleOnce(woken, this::report, REPORT_SOON_MILLIS);
     }
 
     /** Schedules the task, unless it is already scheduled. */
-    private void once(AtomicBoolean scheduled, Runnable task, long millis) {
+    private void scheduleOnce(AtomicBoolean scheduled, Runnable task, long millis) {
         if (scheduled.compareAndSet(false, true)) {
             try {
                 var unused = scheduler.schedule(
@@ -137,10 +137,10 @@ public final class Evictor {
     }
 
     /** Runs on the timer thread. A failed report is dropped, not retried. */
-    private void tell() {
+    private void report() {
         try {
-            if (tellLeader()) {
-                tellLater();
+            if (reportToLeader()) {
+                scheduleReport();
             }
         } catch (RuntimeException e) {
             LOG.debug("local reads could not be reported to the leader", e);
@@ -148,18 +148,18 @@ public final class Evictor {
     }
 
     /** Returns whether there may be more to report. */
-    private boolean tellLeader() {
-        Member leader = lead.member();
+    private boolean reportToLeader() {
+        Member leader = lead.leader();
         CacheState now = state.get();
-        if (lead.isHere()) {
-            evictions.takeReads(Integer.MAX_VALUE, now).forEach(evictions::learnReads);
+        if (lead.isLocal()) {
+            evictions.drainReads(Integer.MAX_VALUE, now).forEach(evictions::applyReads);
             send(); // retries failed evictions
             return false;
         }
         if (leader == null || !lastReport.isDone()) {
             return true;
         }
-        Map<Long, List<Bytes>> keys = evictions.takeReads(REPORT_BYTES, now);
+        Map<Long, List<Bytes>> keys = evictions.drainReads(REPORT_BYTES, now);
         if (keys.isEmpty()) {
             return false;
         }
@@ -168,9 +168,9 @@ public final class Evictor {
     }
 
     /** Records the reads that another member reports; ignored unless this member is the leader. */
-    public void readElsewhere(Request.Used used) {
-        if (lead.isHere()) {
-            used.keys().forEach(evictions::learnReads);
+    public void recordRemoteReads(Request.Used used) {
+        if (lead.isLocal()) {
+            used.keys().forEach(evictions::applyReads);
         }
     }
 
@@ -200,12 +200,12 @@ public final class Evictor {
 
     /** Called when this member becomes the leader. */
     public void leading(CacheState from) {
-        add(evictions.restored(from));
+        add(evictions.onLeadershipGained(from));
         send();
     }
 
     public void notLeading() {
-        evictions.retired();
+        evictions.onLeadershipLost();
         synchronized (this) {
             due.clear();
         }
@@ -223,7 +223,7 @@ public final class Evictor {
 
     /** Not on the apply thread, which would delay the write that caused the eviction. */
     private void sendSoon() {
-        once(collecting, this::send, COLLECT_MILLIS);
+        scheduleOnce(collecting, this::send, COLLECT_MILLIS);
     }
 
     /** Sends one round at a time, with all due evictions, so that they keep pace with the writes. */
@@ -233,7 +233,7 @@ public final class Evictor {
             if (inFlight > 0) {
                 return;
             }
-            if (lead.isHere()) {
+            if (lead.isLocal()) {
                 reclaim(state.get(), round);
             }
             due.forEach((cacheId, victims) -> split(cacheId, List.copyOf(victims.values()), round));
@@ -263,14 +263,14 @@ public final class Evictor {
                     .ifPresent(cacheId -> round.add(new Command.FenceLoads(cacheId)));
         }
         for (Map<Bytes, Command.Write> ofCache : due.values()) {
-            excess -= Evictions.heapBytes(ofCache.values(), now);
+            excess -= EvictionPlanner.heapBytes(ofCache.values(), now);
         }
         add(evictions.reclaim(excess, now));
     }
 
-    private void evicting(CacheDefinition cache, Bound bound, int entries) {
+    private void evicting(CacheDefinition cache, EvictionCause bound, int entries) {
         log.evicting(cache, bound);
-        if (bound == Bound.MEMORY) {
+        if (bound == EvictionCause.MEMORY) {
             pressure.evicted(entries);
         }
     }
@@ -307,17 +307,17 @@ public final class Evictor {
      */
     private void done(Command command, @Nullable Throwable failure) {
         synchronized (this) {
-            if (failure != null && lead.isHere() && command instanceof Command.Batch batch) {
+            if (failure != null && lead.isLocal() && command instanceof Command.Batch batch) {
                 Map<Bytes, Command.Write> again = due.computeIfAbsent(batch.cacheId(), id -> new LinkedHashMap<>());
                 batch.writes().forEach(victim -> again.putIfAbsent(victim.key(), victim));
             }
             inFlight--;
         }
         if (failure != null) {
-            tellLater();
+            scheduleReport();
         } else if (isDue()) {
             sendSoon();
-        } else if (lead.isHere()) {
+        } else if (lead.isLocal()) {
             checkPressure(state.get());
         }
     }

@@ -1,7 +1,7 @@
 package io.concordcache.raft.member.memory;
 
-import io.concordcache.raft.ratis.link.Channels;
-import io.concordcache.raft.ratis.link.Replies;
+import io.concordcache.raft.ratis.link.MemberChannels;
+import io.concordcache.raft.ratis.link.ResponseMapper;
 import io.concordcache.raft.store.DataBounds;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.MemoryBudget;
@@ -38,7 +38,7 @@ public final class MemberBudgets {
 
     private final @Nullable Member self;
     private final MemoryBudget budget;
-    private final Channels channels;
+    private final MemberChannels channels;
     /** By member id. Guarded by this. */
     private final Map<String, Report> reports = new HashMap<>();
     /** Ids of the members with a request in flight. Guarded by this. */
@@ -48,7 +48,7 @@ public final class MemberBudgets {
     private volatile List<Report> known = List.of();
 
     /** @param self null on a single node */
-    public MemberBudgets(@Nullable Member self, MemoryBudget budget, Channels channels) {
+    public MemberBudgets(@Nullable Member self, MemoryBudget budget, MemberChannels channels) {
         this.self = self;
         this.budget = budget;
         this.channels = channels;
@@ -86,12 +86,12 @@ public final class MemberBudgets {
 
     /** On the leader: polls these members, and forgets all others. */
     public void refresh(List<Member> members) {
-        due(members, 0).forEach(this::ask);
+        due(members, 0).forEach(this::poll);
     }
 
     /** On a follower: polls those of these members that have not responded lately, and forgets all others. */
-    public void complete(List<Member> members) {
-        due(members, SLOW_POLL_NANOS).forEach(this::ask);
+    public void refreshStale(List<Member> members) {
+        due(members, SLOW_POLL_NANOS).forEach(this::poll);
     }
 
     private synchronized List<Member> due(List<Member> members, long maxAgeNanos) {
@@ -112,16 +112,16 @@ public final class MemberBudgets {
         return due;
     }
 
-    private void ask(Member member) {
+    private void poll(Member member) {
         var unused = channels.call(member, new Request.Memory(), TIMEOUT)
-                .whenComplete((response, failure) -> answered(member, response));
+                .whenComplete((response, failure) -> onResponse(member, response));
     }
 
-    private synchronized void answered(Member member, @Nullable Response response) {
+    private synchronized void onResponse(Member member, @Nullable Response response) {
         asked.remove(member.id());
         if (response instanceof Response.Memory memory) {
             reports.put(member.id(), new Report(member.name(), memory.bounds(), System.nanoTime()));
-        } else if (Replies.isNotUnderstood(response)) {
+        } else if (ResponseMapper.isNotUnderstood(response)) {
             reports.put(member.id(), new Report(member.name(), null, System.nanoTime()));
         }
         update();

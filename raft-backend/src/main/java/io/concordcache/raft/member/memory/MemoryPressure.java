@@ -21,7 +21,7 @@ public final class MemoryPressure {
     }
 
     /** Records a write that adds data and waits for this many bytes below the limit; 0 if it need not wait. */
-    public void growing(long bytes) {
+    public void recordGrowth(long bytes) {
         if (!hasGrown) {
             hasGrown = true;
         }
@@ -41,7 +41,7 @@ public final class MemoryPressure {
 
     /** Returns whether there is so much space that no cache needs to be held below its bounds. */
     boolean isLow(CacheState state) {
-        return limit.get().isFarAbove(state);
+        return limit.get().hasAmpleSpace(state);
     }
 
     /**

@@ -2,7 +2,7 @@ package io.concordcache.raft.member.memory;
 
 import io.concordcache.raft.access.RateLimitedLogger;
 import io.concordcache.raft.commit.GroupCommit;
-import io.concordcache.raft.commit.Logged;
+import io.concordcache.raft.commit.AppendResult;
 import io.concordcache.raft.core.CacheState;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.LogEntry;
@@ -50,7 +50,7 @@ public final class WriteAdmission implements LogWriter.Admission {
     }
 
     @Override
-    public CompletableFuture<Logged> admit(LogEntry entry, Function<LogEntry, CompletableFuture<Logged>> append) {
+    public CompletableFuture<AppendResult> admit(LogEntry entry, Function<LogEntry, CompletableFuture<AppendResult>> append) {
         CacheState state = leadingState.get();
         if (state == null) {
             return append.apply(entry);
@@ -61,7 +61,7 @@ public final class WriteAdmission implements LogWriter.Admission {
             return append.apply(entry);
         }
         DataLimit now = limit.get();
-        long room = now.room(cost, state);
+        long room = now.spaceLeft(cost, state);
         long shortfall;
         boolean keepsFills;
         synchronized (this) {
@@ -74,17 +74,17 @@ public final class WriteAdmission implements LogWriter.Admission {
         }
         growing.accept(0);
         long admitted = growth + (keepsFills ? cost.fills() : 0);
-        CompletableFuture<Logged> appended;
+        CompletableFuture<AppendResult> appended;
         try {
             appended = append.apply(keepsFills || cost.fills() == 0 ? entry : withoutFills(entry));
         } catch (RuntimeException e) {
             appended = CompletableFuture.failedFuture(e);
         }
-        var unused = appended.whenComplete((logged, failure) -> settled(admitted));
+        var unused = appended.whenComplete((logged, failure) -> release(admitted));
         return appended;
     }
 
-    private synchronized void settled(long admitted) {
+    private synchronized void release(long admitted) {
         pending -= admitted;
     }
 
@@ -98,7 +98,7 @@ public final class WriteAdmission implements LogWriter.Admission {
         }
         growing.accept(0);
         String message = "the store is full: this write needs "
-                + DataLimit.print(Math.max(cost.peak(), cost.growth() + cost.smallGrowth())) + ", "
+                + DataLimit.format(Math.max(cost.peak(), cost.growth() + cost.smallGrowth())) + ", "
                 + now.describe(state)
                 + ", and eviction cannot make room. Remove entries, give caches max-entries or a time-to-live, or raise"
                 + " memory.max and the heap";

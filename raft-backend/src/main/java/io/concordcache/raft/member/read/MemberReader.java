@@ -53,15 +53,15 @@ public final class MemberReader implements EntryReader {
             }
             entry = read(from, key, level);
             if (!leases.isSettled(cacheId, key, entry == null)) {
-                entry = settled(from, key);
+                entry = readSettled(from, key);
             }
         } else {
-            entry = read(level == ReadLevel.SESSION ? consistency.seen(from) : from, key, level);
+            entry = read(level == ReadLevel.SESSION ? consistency.awaitSessionState(from) : from, key, level);
         }
         if (entry == null) {
             consistency.checkExists(cacheId);
         } else {
-            used(key);
+            recordAccess(key);
         }
         return entry;
     }
@@ -84,25 +84,25 @@ public final class MemberReader implements EntryReader {
         Source known = source;
         boolean same = known != null
                 && known.state == from.state()
-                && !consistency.mayBeLate(expiresAtMillis)
-                && (level != ReadLevel.SESSION || replica.hasSeen(from))
+                && !consistency.mayBeExpired(expiresAtMillis)
+                && (level != ReadLevel.SESSION || replica.isCaughtUpWithReads(from))
                 && from.isAt(known.reader, key, revision - known.base, expiresAtMillis)
                 && (!leased || from.leases().isSettled(cacheId, key, false));
         if (same) {
-            used(key);
+            recordAccess(key);
         }
         return same;
     }
 
-    private void used(Bytes key) {
+    private void recordAccess(Bytes key) {
         Source known = source;
         if (known == null || known.reader.isBounded()) {
-            evictor.used(cacheId, key);
+            evictor.recordAccess(cacheId, key);
         }
     }
 
-    private @Nullable Entry settled(RatisStateMachine from, Bytes key) {
-        return consistency.settled(
+    private @Nullable Entry readSettled(RatisStateMachine from, Bytes key) {
+        return consistency.readSettled(
                 from,
                 () -> read(from, key, ReadLevel.LINEARIZABLE),
                 found -> from.leases().isSettled(cacheId, key, found == null));
@@ -110,13 +110,13 @@ public final class MemberReader implements EntryReader {
 
     private @Nullable Entry read(RatisStateMachine from, Bytes key, ReadLevel level) {
         Entry entry = stored(from, key);
-        if (entry == null || !consistency.mayBeLate(entry.expiresAtMillis())) {
+        if (entry == null || !consistency.mayBeExpired(entry.expiresAtMillis())) {
             return entry;
         }
         if (level == ReadLevel.EVENTUAL) {
-            return consistency.isLate(entry.expiresAtMillis()) ? null : entry;
+            return consistency.isExpired(entry.expiresAtMillis()) ? null : entry;
         }
-        consistency.passTime();
+        consistency.advanceTime();
         return stored(from, key);
     }
 
@@ -134,10 +134,10 @@ public final class MemberReader implements EntryReader {
 
     private @Nullable Source source(CacheState state) {
         Source known = source;
-        return known != null && known.state == state ? known : renewed(state);
+        return known != null && known.state == state ? known : refreshSource(state);
     }
 
-    private synchronized @Nullable Source renewed(CacheState state) {
+    private synchronized @Nullable Source refreshSource(CacheState state) {
         CacheReader reader = state.reader(cacheId);
         if (reader == null) {
             return null;

@@ -34,70 +34,70 @@ public final class MemberReads {
 
     public List<@Nullable Entry> getAll(long cacheId, List<Bytes> keys, ReadLevel level) {
         RatisStateMachine from =
-                consistency.readable(level, leases -> leases.mayReadAll(cacheId, keys, System.nanoTime()));
+                consistency.awaitReadable(level, leases -> leases.mayReadAll(cacheId, keys, System.nanoTime()));
         List<@Nullable Entry> entries = readAll(from, cacheId, keys, level);
         if (level == ReadLevel.LINEARIZABLE && !from.leases().areSettled(cacheId, keys, entries)) {
-            entries = consistency.settled(
+            entries = consistency.readSettled(
                     from,
                     () -> readAll(from, cacheId, keys, level),
                     found -> from.leases().areSettled(cacheId, keys, found));
         }
         consistency.checkExists(cacheId);
-        used(cacheId, keys, entries);
+        recordAccess(cacheId, keys, entries);
         return entries;
     }
 
     /** As {@link #getAll} at level {@link ReadLevel#LINEARIZABLE}, but returns null if that would block. */
-    public @Nullable List<@Nullable Entry> getAllAtOnce(long cacheId, List<Bytes> keys) {
+    public @Nullable List<@Nullable Entry> tryGetAll(long cacheId, List<Bytes> keys) {
         RatisStateMachine from = replica.stateMachine();
         if (replica.unreadable() != null
-                || !(from.leases().mayReadAll(cacheId, keys, System.nanoTime()) || replica.leadsAlone())
+                || !(from.leases().mayReadAll(cacheId, keys, System.nanoTime()) || replica.isSoleMemberAndLeader())
                 || !from.state().exists(cacheId)) {
             return null;
         }
         CacheState state = from.state();
         List<@Nullable Entry> entries = from.getAll(cacheId, keys);
         boolean isLate =
-                entries.stream().anyMatch(entry -> entry != null && consistency.mayBeLate(entry.expiresAtMillis()));
+                entries.stream().anyMatch(entry -> entry != null && consistency.mayBeExpired(entry.expiresAtMillis()));
         if (isLate || state.isReleased() || !from.leases().areSettled(cacheId, keys, entries)) {
             return null;
         }
-        used(cacheId, keys, entries);
+        recordAccess(cacheId, keys, entries);
         return entries;
     }
 
-    private void used(long cacheId, List<Bytes> keys, List<@Nullable Entry> entries) {
+    private void recordAccess(long cacheId, List<Bytes> keys, List<@Nullable Entry> entries) {
         for (int i = 0; i < entries.size(); i++) {
             if (entries.get(i) != null) {
-                evictor.used(cacheId, keys.get(i));
+                evictor.recordAccess(cacheId, keys.get(i));
             }
         }
     }
 
     private List<@Nullable Entry> readAll(RatisStateMachine from, long cacheId, List<Bytes> keys, ReadLevel level) {
         List<@Nullable Entry> entries = stored(from, cacheId, keys);
-        if (entries.stream().noneMatch(entry -> entry != null && consistency.mayBeLate(entry.expiresAtMillis()))) {
+        if (entries.stream().noneMatch(entry -> entry != null && consistency.mayBeExpired(entry.expiresAtMillis()))) {
             return entries;
         }
         if (level == ReadLevel.EVENTUAL) {
             return entries.stream()
                     .<@Nullable Entry>map(
-                            entry -> entry == null || consistency.isLate(entry.expiresAtMillis()) ? null : entry)
+                            entry -> entry == null || consistency.isExpired(entry.expiresAtMillis()) ? null : entry)
                     .toList();
         }
-        consistency.passTime();
+        consistency.advanceTime();
         return stored(from, cacheId, keys);
     }
 
     private List<@Nullable Entry> stored(RatisStateMachine from, long cacheId, List<Bytes> keys) {
-        return consistency.loaded(from, state -> from.getAll(cacheId, keys));
+        return consistency.readLoaded(from, state -> from.getAll(cacheId, keys));
     }
 
     /** Returns a weakly consistent iterator over the keys of a cache. */
     public Iterator<Bytes> keys(long cacheId, ReadLevel level) {
-        consistency.ready(level);
+        consistency.awaitReady(level);
         consistency.checkExists(cacheId);
-        return consistency.loaded(
+        return consistency.readLoaded(
                 readable(), state -> new KeyIterator(state, state.keys(cacheId).iterator()));
     }
 
@@ -120,33 +120,33 @@ public final class MemberReads {
     }
 
     private RatisStateMachine readable() {
-        return consistency.readable(ReadLevel.EVENTUAL, leases -> true);
+        return consistency.awaitReadable(ReadLevel.EVENTUAL, leases -> true);
     }
 
     public long size(long cacheId) {
-        return consistency.loaded(readable(), state -> state.size(cacheId));
+        return consistency.readLoaded(readable(), state -> state.size(cacheId));
     }
 
     public @Nullable CacheInfo cache(String name) {
-        consistency.ready(ReadLevel.LINEARIZABLE);
+        consistency.awaitReady(ReadLevel.LINEARIZABLE);
         return replica.state().cache(name);
     }
 
     /** A cache that this replica lacks may not have been replicated yet, so its absence is confirmed with a quorum. */
     public @Nullable CacheInfo cache(String name, ReadLevel level) {
-        consistency.ready(level);
+        consistency.awaitReady(level);
         CacheInfo local = replica.state().cache(name);
         return local != null || level == ReadLevel.LINEARIZABLE ? local : cache(name);
     }
 
     public List<CacheInfo> caches() {
-        consistency.ready(ReadLevel.LINEARIZABLE);
+        consistency.awaitReady(ReadLevel.LINEARIZABLE);
         return replica.state().caches();
     }
 
     /** Returns the applied index, which is at least the index of every write acknowledged before the call. */
     public long acknowledgedIndex() {
-        consistency.ready(ReadLevel.LINEARIZABLE);
+        consistency.awaitReady(ReadLevel.LINEARIZABLE);
         return replica.stateMachine().applied().get();
     }
 }

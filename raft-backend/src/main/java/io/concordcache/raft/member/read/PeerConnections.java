@@ -1,9 +1,9 @@
 package io.concordcache.raft.member.read;
 
-import io.concordcache.raft.commit.Threads;
+import io.concordcache.raft.commit.StoreThreads;
 import io.concordcache.raft.member.replica.Replica;
 import io.concordcache.raft.ratis.PeerClient;
-import io.concordcache.raft.ratis.Position;
+import io.concordcache.raft.ratis.MemberPosition;
 import io.concordcache.raft.ratis.RatisMember;
 import io.concordcache.raft.ratis.Voters;
 import io.concordcache.raft.ratis.transport.VoteConnections;
@@ -41,12 +41,12 @@ public final class PeerConnections implements ReadBarrier.Group, PeerReconnector
     }
 
     @Override
-    public Position own() {
+    public MemberPosition localPosition() {
         return replica.member().position();
     }
 
     @Override
-    public CompletableFuture<Position> ask(Member other) {
+    public CompletableFuture<MemberPosition> ask(Member other) {
         return forwarding.position(other, self());
     }
 
@@ -71,11 +71,11 @@ public final class PeerConnections implements ReadBarrier.Group, PeerReconnector
                 connected.completeExceptionally(e);
             }
         };
-        Thread opens = Threads.daemon("concord-connect").newThread(open);
+        Thread opens = StoreThreads.daemon("concord-connect").newThread(open);
         if (reconnect) { // on a separate thread, because the disconnect leaves it interrupted
-            Threads.daemon("concord-disconnect")
+            StoreThreads.daemon("concord-disconnect")
                     .newThread(() -> {
-                        connections.drop(other);
+                        connections.reset(other);
                         opens.start();
                     })
                     .start();

@@ -47,14 +47,14 @@ public final class PeerReconnector {
     }
 
     /** Pings each member once. Does not wait for responses. */
-    public void look(List<Member> others) {
+    public void checkConnections(List<Member> others) {
         connections.keySet().retainAll(others.stream().map(Member::id).collect(Collectors.toSet()));
         for (Member other : others) {
             var unused = links.ask(other).whenComplete((answer, failure) -> {
                 if (failure != null) {
                     connections.put(other.id(), Connection.SILENT);
                 } else {
-                    answers(other);
+                    onResponse(other);
                 }
             });
         }
@@ -65,7 +65,7 @@ public final class PeerReconnector {
         return others.stream().map(other -> connections.get(other.id())).allMatch(SETTLED::contains);
     }
 
-    private void answers(Member other) {
+    private void onResponse(Member other) {
         Connection before = connections.getOrDefault(other.id(), Connection.NONE);
         if (before == Connection.OPEN || before == Connection.OPENING) {
             return;

@@ -1,6 +1,6 @@
 package io.concordcache.raft.member.read;
 
-import io.concordcache.raft.ratis.Position;
+import io.concordcache.raft.ratis.MemberPosition;
 import io.concordcache.raft.ratis.Voters;
 import io.concordcache.raft.store.Member;
 import java.util.ArrayList;
@@ -43,9 +43,9 @@ public final class ReadBarrier implements AutoCloseable {
         @Nullable
         Voters voters();
 
-        Position own();
+        MemberPosition localPosition();
 
-        CompletableFuture<Position> ask(Member member);
+        CompletableFuture<MemberPosition> ask(Member member);
 
         /** Completes when this replica has applied the entry. */
         CompletableFuture<?> applied(long index);
@@ -138,7 +138,7 @@ public final class ReadBarrier implements AutoCloseable {
             try {
                 attempt.start();
             } catch (RuntimeException e) {
-                again(attempt);
+                retry(attempt);
             }
         }
 
@@ -150,7 +150,7 @@ public final class ReadBarrier implements AutoCloseable {
         }
 
         /** Retries after a pause, if any caller is still waiting. */
-        void again(Attempt attempt) {
+        void retry(Attempt attempt) {
             if (!attempt.end() || done.isDone()) {
                 return;
             }
@@ -159,11 +159,11 @@ public final class ReadBarrier implements AutoCloseable {
                 finished();
                 return;
             }
-            later(this::start, PAUSE_MILLIS);
+            schedule(this::start, PAUSE_MILLIS);
         }
     }
 
-    private void later(Runnable task, long millis) {
+    private void schedule(Runnable task, long millis) {
         try {
             var unused = scheduler.schedule(task, millis, TimeUnit.MILLISECONDS);
         } catch (java.util.concurrent.RejectedExecutionException e) {
@@ -193,11 +193,11 @@ public final class ReadBarrier implements AutoCloseable {
         void start() {
             Voters of = group.voters();
             if (of == null) {
-                round.again(this);
+                round.retry(this);
                 return;
             }
             voters = of;
-            heard(group.self(), group.own());
+            onPosition(group.self(), group.localPosition());
             if (isEnded()) {
                 return;
             }
@@ -206,12 +206,12 @@ public final class ReadBarrier implements AutoCloseable {
                 open++;
                 var unused = group.ask(other).whenComplete((position, failure) -> {
                     if (failure == null) {
-                        heard(other.id(), position);
+                        onPosition(other.id(), position);
                     }
                 });
             }
             if (open > 0 || !isEnded()) {
-                later(() -> round.again(this), roundMillis);
+                schedule(() -> round.retry(this), roundMillis);
             }
         }
 
@@ -219,14 +219,14 @@ public final class ReadBarrier implements AutoCloseable {
             return ended || decided;
         }
 
-        private void heard(String id, Position position) {
+        private void onPosition(String id, MemberPosition position) {
             synchronized (this) {
                 Voters of = voters;
                 if (ended || decided || of == null) {
                     return;
                 }
                 if (position.configurationIndex() > of.configurationIndex()) {
-                    later(() -> round.again(this), PAUSE_MILLIS);
+                    schedule(() -> round.retry(this), PAUSE_MILLIS);
                     return;
                 }
                 answered.add(id);

@@ -2,7 +2,7 @@ package io.concordcache.raft.member.read;
 
 import io.concordcache.raft.commit.CircuitBreaker;
 import io.concordcache.raft.commit.LeaderClock;
-import io.concordcache.raft.commit.Writes;
+import io.concordcache.raft.commit.WritePipeline;
 import io.concordcache.raft.core.CacheState;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.core.Expiry;
@@ -39,7 +39,7 @@ public final class ReadConsistency {
     private final Runnable leaseWanted;
     private final ReadBarrier barrier;
     private final LeaderClock clock;
-    private final Writes writes;
+    private final WritePipeline writes;
     private final Traces traces;
     private final CircuitBreaker breaker;
     private final Duration operationTimeout;
@@ -52,7 +52,7 @@ public final class ReadConsistency {
             Runnable leaseWanted,
             ReadBarrier barrier,
             LeaderClock clock,
-            Writes writes,
+            WritePipeline writes,
             StoreRegistrations registrations) {
         this.replica = replica;
         this.leaseWanted = leaseWanted;
@@ -68,22 +68,22 @@ public final class ReadConsistency {
     // Before a read
 
     /** Waits until a read of this level may be served locally, for any key. */
-    public void ready(ReadLevel level) {
+    public void awaitReady(ReadLevel level) {
         RatisStateMachine from = replica.stateMachine();
         replica.checkReadable();
         if (level == ReadLevel.SESSION) {
-            var unused = seen(from);
+            var unused = awaitSessionState(from);
         } else if (level == ReadLevel.LINEARIZABLE && !singleNode) {
             var unused = passBarrier(from);
         }
     }
 
     /** Waits until a read of this level may be served locally; returns the state machine to read from. */
-    RatisStateMachine readable(ReadLevel level, Predicate<ReadLeases> byLease) {
+    RatisStateMachine awaitReadable(ReadLevel level, Predicate<ReadLeases> byLease) {
         RatisStateMachine from = replica.stateMachine();
         replica.checkReadable();
         if (level == ReadLevel.SESSION) {
-            return seen(from);
+            return awaitSessionState(from);
         }
         return level != ReadLevel.LINEARIZABLE || singleNode || byLease.test(from.leases()) ? from : passWithoutLease(from);
     }
@@ -145,9 +145,9 @@ public final class ReadConsistency {
      * Returns this state machine or its replacement, once it has applied everything that sessions here may have seen.
      * After a restart it has only the state on disk, until the leader reports the commit index.
      */
-    RatisStateMachine seen(RatisStateMachine asked) {
+    RatisStateMachine awaitSessionState(RatisStateMachine asked) {
         RatisStateMachine from = asked;
-        while (!replica.hasSeen(from)) {
+        while (!replica.isCaughtUpWithReads(from)) {
             awaitApplied(replica.seenIndex());
             from = replica.stateMachine();
             replica.checkReadable();
@@ -188,7 +188,7 @@ public final class ReadConsistency {
     }
 
     /** Reads from the state, and retries on the next one if it was released meanwhile. */
-    <T> T loaded(RatisStateMachine from, Function<CacheState, T> read) {
+    <T> T readLoaded(RatisStateMachine from, Function<CacheState, T> read) {
         while (true) {
             CacheState state = from.state();
             T found = read.apply(state);
@@ -202,7 +202,7 @@ public final class ReadConsistency {
     // After a read
 
     /** Repeats the read, each time after everything applied so far is stable, until its result may be returned. */
-    <T extends @Nullable Object> T settled(RatisStateMachine from, Supplier<T> read, Predicate<T> isSettled) {
+    <T extends @Nullable Object> T readSettled(RatisStateMachine from, Supplier<T> read, Predicate<T> isSettled) {
         long deadline = System.nanoTime() + operationTimeout.toNanos();
         while (true) {
             traces.waiting("settle", () -> awaitStable(from, deadline));
@@ -241,7 +241,7 @@ public final class ReadConsistency {
         if (replica.state().exists(cacheId)) {
             return;
         }
-        ready(ReadLevel.LINEARIZABLE);
+        awaitReady(ReadLevel.LINEARIZABLE);
         if (!replica.state().exists(cacheId)) {
             throw RequestRejectedException.noSuchCache(cacheId);
         }
@@ -255,22 +255,22 @@ public final class ReadConsistency {
     }
 
     /** Returns whether this expiry time has passed, by this member's estimate. */
-    boolean isLate(long expiresAtMillis) {
+    boolean isExpired(long expiresAtMillis) {
         return expiresAtMillis != Expiry.NEVER && expiresAtMillis <= nowMillis();
     }
 
     /**
-     * Returns whether this expiry time may have passed, so that {@link #passTime} must decide. After a leader change,
+     * Returns whether this expiry time may have passed, so that {@link #advanceTime} must decide. After a leader change,
      * no log entry shows yet how long there was no leader.
      */
-    public boolean mayBeLate(long expiresAtMillis) {
+    public boolean mayBeExpired(long expiresAtMillis) {
         return expiresAtMillis != Expiry.NEVER
                 && expiresAtMillis <= (singleNode || replica.isLeading() ? clock.millis() : clock.latest());
     }
 
     /** Appends a tick, which advances the cluster time and expires due entries; blocks until it is applied locally. */
-    public void passTime() {
+    public void advanceTime() {
         var unused = writes.execute(new Command.Tick());
-        clock.settled();
+        clock.forgetPreviousLeader();
     }
 }

@@ -30,21 +30,21 @@ public final class MemberMeters {
         private final AtomicLong expirations = new AtomicLong();
 
         /** Safe only with a single writer, the apply thread. */
-        private static void one(AtomicLong more) {
+        private static void increment(AtomicLong more) {
             more.lazySet(more.get() + 1);
         }
 
         void count(Change.Kind kind) {
             switch (kind) {
-                case CREATED, UPDATED -> one(puts);
-                case REMOVED -> one(removals);
-                case EVICTED -> one(evictions);
-                case EXPIRED -> one(expirations);
+                case CREATED, UPDATED -> increment(puts);
+                case REMOVED -> increment(removals);
+                case EVICTED -> increment(evictions);
+                case EXPIRED -> increment(expirations);
                 case TOUCHED, CLEARED, DESTROYED -> {}
             }
         }
 
-        Stored with(long entries, long bytes) {
+        Stored toMetrics(long entries, long bytes) {
             return new Stored(
                     entries,
                     bytes,
@@ -132,7 +132,7 @@ public final class MemberMeters {
         List<CacheMetrics> all = new ArrayList<>();
         for (CacheInfo info : state.caches()) {
             String name = info.definition().name();
-            Stored stored = of(info.id()).with(state.size(info.id()), state.bytes(info.id()));
+            Stored stored = of(info.id()).toMetrics(state.size(info.id()), state.bytes(info.id()));
             all.add(new CacheMetrics(name, stored, used.getOrDefault(name, CacheUse.NONE)));
         }
         return all;

@@ -21,13 +21,13 @@ public final class MemberSnapshots {
     }
 
     /** Requests a snapshot at the next entry, and appends a tick to trigger it. */
-    public void want() {
-        replica.stateMachine().wantSnapshot();
+    public void requestSnapshot() {
+        replica.stateMachine().requestSnapshot();
         tick();
     }
 
     /** Triggers a snapshot that is due on an idle cluster: a tick makes the state machine check the interval. */
-    public void shortenIdleLog() {
+    public void snapshotIfIdle() {
         if (replica.isLeading() && replica.stateMachine().hasGrown()) {
             tick();
         }
@@ -38,7 +38,7 @@ public final class MemberSnapshots {
     }
 
     /** @throws io.concordcache.raft.store.StoreUnavailableException if there is no snapshot yet; one is then taken */
-    public Response piece(Request.Fetch fetch) {
-        return SnapshotChunkReader.read(replica.member(), replica.stateMachine(), this::want, membersFile, fetch);
+    public Response readChunk(Request.Fetch fetch) {
+        return SnapshotChunkReader.read(replica.member(), replica.stateMachine(), this::requestSnapshot, membersFile, fetch);
     }
 }

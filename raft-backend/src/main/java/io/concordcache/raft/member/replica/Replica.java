@@ -29,7 +29,7 @@ import org.slf4j.Logger;
  * This member's current state machine and the Raft server that feeds it. The {@code ReplicaSupervisor} replaces both when the log
  * cannot be written or Ratis stops the server.
  *
- * <p>A new pair starts from the state on disk. Reads do not go back behind what was read before ({@link #hasSeen}), and
+ * <p>A new pair starts from the state on disk. Reads do not go back behind what was read before ({@link #isCaughtUpWithReads}), and
  * no change is reported twice ({@link Listener#changed}).
  */
 public final class Replica {
@@ -57,7 +57,7 @@ public final class Replica {
         void leaderChanged();
 
         /** The server has stopped, and its follower state is gone. */
-        void ended();
+        void serverStopped();
 
         /** The leader's log conflicts with entries that were applied here. */
         default void diverged(String why) {}
@@ -73,7 +73,7 @@ public final class Replica {
     private final MemoryBudget memory;
     private final Path directory;
     private final LeaderClock clock;
-    private final RatisStateMachine.LogWatch watch;
+    private final RatisStateMachine.LogObserver watch;
     private final Executor snapshotWriter;
     private final Listener listener;
     private final CompletableFuture<Void> led = new CompletableFuture<>();
@@ -107,7 +107,7 @@ public final class Replica {
             MemoryBudget memory,
             Path directory,
             LeaderClock clock,
-            RatisStateMachine.LogWatch watch,
+            RatisStateMachine.LogObserver watch,
             Executor snapshotWriter,
             Listener listener) {
         this.settings = settings;
@@ -184,7 +184,7 @@ public final class Replica {
     }
 
     /** Returns whether this member is the leader and the only member. */
-    public boolean leadsAlone() {
+    public boolean isSoleMemberAndLeader() {
         RatisMember started = member;
         return leading && started != null && started.leadsAlone();
     }
@@ -227,7 +227,7 @@ public final class Replica {
         return seenIndex;
     }
 
-    public boolean hasSeen(RatisStateMachine from) {
+    public boolean isCaughtUpWithReads(RatisStateMachine from) {
         return from.applied().get() >= seenIndex;
     }
 
@@ -268,7 +268,7 @@ public final class Replica {
             unreadable = new StoreUnavailableException("this member cannot serve: " + why);
             leading = false;
         }
-        stateMachine.fallSilent();
+        stateMachine.detachListener();
         reportedIndex = newestIndex();
         if (ended != null) {
             ended.close();
@@ -276,7 +276,7 @@ public final class Replica {
         stateMachine.end();
         seenIndex = newestIndex();
         levelBeforeRestart = level();
-        listener.ended();
+        listener.serverStopped();
     }
 
     /** Replaces the state machine with an empty one for the next server. */
@@ -313,8 +313,8 @@ public final class Replica {
         unreadable = why;
         leading = false;
         member = null;
-        stateMachine.fallSilent();
-        listener.ended();
+        stateMachine.detachListener();
+        listener.serverStopped();
         listener.failed(why);
         if (ended != null) {
             ended.close();

@@ -1,6 +1,6 @@
 package io.concordcache.raft.member.replica;
 
-import io.concordcache.raft.commit.Threads;
+import io.concordcache.raft.commit.StoreThreads;
 import io.concordcache.raft.log.Log;
 import io.concordcache.raft.membership.Membership;
 import io.concordcache.raft.ratis.RatisMember;
@@ -39,7 +39,7 @@ public final class ReplicaSupervisor {
         RatisMember start(RatisStateMachine machine);
 
         /** Repairs the cause of a failed start; returns false if there is nothing to repair. */
-        boolean mend();
+        boolean repair();
 
         /**
          * Records that the next start writes a recovery configuration after the one at this index.
@@ -86,11 +86,11 @@ public final class ReplicaSupervisor {
      * @throws StartException if the start fails; the message says why and what to do
      */
     public void start() {
-        inDaemon("concord-start", this::startServer);
+        runOnDaemonThread("concord-start", this::startServer);
     }
 
     /** Waits until this member, a single node, is the leader. */
-    public void awaitLead() {
+    public void awaitLeadership() {
         await(replica.firstLeadership());
     }
 
@@ -98,10 +98,10 @@ public final class ReplicaSupervisor {
      * Runs the task on a daemon thread and waits for it. Ratis' threads inherit the daemon status of the thread that
      * starts them.
      */
-    private void inDaemon(String name, Runnable task) {
+    private void runOnDaemonThread(String name, Runnable task) {
         CompletableFuture<Void> done = new CompletableFuture<>();
         starting = done;
-        Threads.daemon(name)
+        StoreThreads.daemon(name)
                 .newThread(() -> {
                     try {
                         task.run();
@@ -151,7 +151,7 @@ public final class ReplicaSupervisor {
         try {
             started = starter.start(replica.stateMachine());
         } catch (StartException e) {
-            if (!starter.mend()) {
+            if (!starter.repair()) {
                 throw e;
             }
             replica.resetStateMachine();
@@ -180,8 +180,8 @@ public final class ReplicaSupervisor {
      * Restarts the server if its log could not be written or Ratis stopped it, unless a backoff applies. Does not wait.
      */
     public void supervise() {
-        if (isToStartAgain() && restarting.compareAndSet(false, true)) {
-            Threads.daemon("concord-restart").newThread(this::restart).start();
+        if (needsRestart() && restarting.compareAndSet(false, true)) {
+            StoreThreads.daemon("concord-restart").newThread(this::restart).start();
         }
     }
 
@@ -193,8 +193,8 @@ public final class ReplicaSupervisor {
 
     /** As {@link #supervise}, for use during startup; blocks during the restart. */
     public void superviseStart() {
-        if (isToStartAgain()) {
-            inDaemon("concord-restart", this::restart);
+        if (needsRestart()) {
+            runOnDaemonThread("concord-restart", this::restart);
         }
     }
 
@@ -221,7 +221,7 @@ public final class ReplicaSupervisor {
         replica.setProblem("a recovery is in progress");
     }
 
-    private boolean isToStartAgain() {
+    private boolean needsRestart() {
         if (replica.isRetired() || backoff.isWaiting(System.nanoTime())) {
             return false;
         }
@@ -236,10 +236,10 @@ public final class ReplicaSupervisor {
         String why = Objects.requireNonNullElse(replica.problem(), "the Raft server of this member stopped");
         try {
             replica.stopServer(why);
-            if (replica.isClosed() || !StartupChecks.hasRoom(directory)) {
+            if (replica.isClosed() || !StartupChecks.hasFreeSpace(directory)) {
                 return;
             }
-            if (!replica.stateMachine().hasServerEnded()) { // or it could write to files that the next server has already read
+            if (!replica.stateMachine().isServerTerminated()) { // or it could write to files that the next server has already read
                 throw new IOException("the previous Raft server has not stopped yet");
             }
             if (loggedFailure == null) {
@@ -289,9 +289,9 @@ public final class ReplicaSupervisor {
     }
 
     /** Waits until a closed server has stopped writing to its files; gives up if the disk hangs. */
-    public void awaitEnd() {
+    public void awaitTermination() {
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(END_TIMEOUT_SECONDS);
-        while (!replica.stateMachine().hasServerEnded()) {
+        while (!replica.stateMachine().isServerTerminated()) {
             if (System.nanoTime() - deadline > 0) {
                 LOG.warn(
                         "The log in {} is still being written; do not open a store there until this process has exited",

@@ -1,11 +1,11 @@
 package io.concordcache.raft.member.replica;
 
-import io.concordcache.raft.commit.Threads;
-import io.concordcache.raft.commit.Writes;
+import io.concordcache.raft.commit.StoreThreads;
+import io.concordcache.raft.commit.WritePipeline;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.log.Log;
-import io.concordcache.raft.ratis.link.Replies;
+import io.concordcache.raft.ratis.link.ResponseMapper;
 import io.concordcache.raft.ratis.link.RpcService;
 import io.concordcache.raft.store.StoreException;
 import io.concordcache.raft.store.StoreUnavailableException;
@@ -33,13 +33,13 @@ public final class StateExport {
     private static final long PAUSE_MILLIS = 100;
     private static final int CHUNK_BYTES = 64 << 10;
 
-    private final Writes writes;
+    private final WritePipeline writes;
     private final Replica replica;
     private final StoreDirectory directory;
-    private final ThreadFactory senders = Threads.daemon("concord-copy");
+    private final ThreadFactory senders = StoreThreads.daemon("concord-copy");
 
     /** @param directory where the files are written */
-    public StateExport(Writes writes, Replica replica, StoreDirectory directory) {
+    public StateExport(WritePipeline writes, Replica replica, StoreDirectory directory) {
         this.writes = writes;
         this.replica = replica;
         this.directory = directory;
@@ -47,7 +47,7 @@ public final class StateExport {
 
     /** Writes a copy to a stream, which is left open. */
     public void copyTo(OutputStream out) throws IOException {
-        Path copy = make();
+        Path copy = writeCopy();
         try {
             Files.copy(copy, out);
         } finally {
@@ -60,12 +60,12 @@ public final class StateExport {
      *
      * @throws StoreException if the copy cannot be created
      */
-    private Path make() {
+    private Path writeCopy() {
         Path file = null;
         try {
             file = directory.createCopyFile();
             var unused = writes.execute(new Command.Tick()); // catches up with all acknowledged writes
-            CompletableFuture<Void> written = replica.stateMachine().copy(file);
+            CompletableFuture<Void> written = replica.stateMachine().writeBackup(file);
             long begun = System.nanoTime();
             do {
                 unused = writes.execute(new Command.Tick()); // the next entry triggers the copy
@@ -114,24 +114,24 @@ public final class StateExport {
 
     /** Sends a copy as fast as the connection accepts it. Returns at once. */
     public void stream(RpcService.Sink sink) {
-        Sending sending = new Sending(sink);
+        FileSender sending = new FileSender(sink);
         sink.onReady(sending::send);
-        sink.onCancel(sending::end);
+        sink.onCancel(sending::close);
         senders.newThread(() -> sending.send(this)).start();
     }
 
-    private static final class Sending {
+    private static final class FileSender {
         private final RpcService.Sink sink;
         private @Nullable Path file;
         private @Nullable InputStream in;
 
-        Sending(RpcService.Sink sink) {
+        FileSender(RpcService.Sink sink) {
             this.sink = sink;
         }
 
         void send(StateExport copy) {
             try {
-                begin(copy.make());
+                begin(copy.writeCopy());
             } catch (StoreException e) {
                 fail(e);
             } catch (IOException e) {
@@ -142,7 +142,7 @@ public final class StateExport {
         private synchronized void begin(Path made) throws IOException {
             file = made;
             if (sink.isCancelled()) {
-                end();
+                close();
             } else {
                 in = Files.newInputStream(made);
                 send();
@@ -150,9 +150,9 @@ public final class StateExport {
         }
 
         private void fail(StoreException failure) {
-            sink.send(Replies.response(failure));
+            sink.send(ResponseMapper.toResponse(failure));
             sink.complete();
-            end();
+            close();
         }
 
         synchronized void send() {
@@ -160,10 +160,10 @@ public final class StateExport {
                 while (in != null && sink.isReady()) {
                     byte[] some = in.readNBytes(CHUNK_BYTES);
                     if (some.length > 0) {
-                        sink.send(new Response.Chunk(Bytes.wrap(some)));
+                        sink.send(new Response.BackupChunk(Bytes.wrap(some)));
                     } else {
                         sink.complete();
-                        end();
+                        close();
                     }
                 }
             } catch (IOException e) {
@@ -171,7 +171,7 @@ public final class StateExport {
             }
         }
 
-        synchronized void end() {
+        synchronized void close() {
             try {
                 if (in != null) {
                     in.close();

@@ -33,7 +33,7 @@ final class TemporaryLocation {
      * @param memoryBesideJvm the container's or machine's memory that the JVM does not use
      * @param diskFree free space in the temporary directory, 0 if that is in memory too or cannot be used
      */
-    record Room(long sharedFree, long memoryBesideJvm, long diskFree) {
+    record AvailableSpace(long sharedFree, long memoryBesideJvm, long diskFree) {
         /** If neither has enough space, prefers the larger. */
         boolean prefersSharedMemory(long neededBytes) {
             return sharedFree >= MIN_SHARED_MEMORY
@@ -53,7 +53,7 @@ final class TemporaryLocation {
     /** Returns the parent directory for files of this size. */
     static Path choose(long neededBytes) {
         Path disk = temporaryDirectory();
-        Room room = new Room(
+        AvailableSpace room = new AvailableSpace(
                 freeBytes(SHARED_MEMORY),
                 memoryLimit() - JvmHeap.maxBytes() - JVM_NATIVE_BYTES,
                 isInMemory(disk) ? 0 : freeBytes(disk));

@@ -1,7 +1,7 @@
 package io.concordcache.raft.member.rpc;
 
 import io.concordcache.raft.commit.GroupCommit;
-import io.concordcache.raft.commit.Logged;
+import io.concordcache.raft.commit.AppendResult;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.log.Causes;
 import io.concordcache.raft.member.admin.AuditFormatter;
@@ -10,7 +10,7 @@ import io.concordcache.raft.ratis.LogWriter;
 import io.concordcache.raft.ratis.PeerClient;
 import io.concordcache.raft.ratis.RatisMember;
 import io.concordcache.raft.ratis.link.Caller;
-import io.concordcache.raft.ratis.link.Replies;
+import io.concordcache.raft.ratis.link.ResponseMapper;
 import io.concordcache.raft.ratis.replication.CommitNotifier;
 import io.concordcache.raft.settings.MemberSettings;
 import io.concordcache.raft.store.Member;
@@ -56,21 +56,21 @@ public final class AppendHandler {
         try {
             member = replica.member();
             if (member.isLeader()) {
-                return answer(request.append(), caller);
+                return append(request.append(), caller);
             }
         } catch (StoreException e) {
-            return CompletableFuture.completedFuture(Replies.response(e));
+            return CompletableFuture.completedFuture(ResponseMapper.toResponse(e));
         }
         List<AuditFormatter.Action> actions =
                 AuditFormatter.actions(request.entry().commands(), replica.state());
-        CompletableFuture<Logged> relayed;
+        CompletableFuture<AppendResult> relayed;
         try {
-            authorizer.pass(request, caller);
+            authorizer.authorize(request, caller);
             Member self = Objects.requireNonNull(settings.cluster()).self();
             relayed = forwarding.relay(member.leader(), self, request);
         } catch (StoreException e) {
-            actions.forEach(action -> authorizer.tell(caller, action.what(), AuditFormatter.failed(e)));
-            return CompletableFuture.completedFuture(Replies.response(e));
+            actions.forEach(action -> authorizer.audit(caller, action.description(), AuditFormatter.failed(e)));
+            return CompletableFuture.completedFuture(ResponseMapper.toResponse(e));
         }
         // Not on the thread that reads the leader's responses, which a slow client would block.
         return relayed.handleAsync(
@@ -83,7 +83,7 @@ public final class AppendHandler {
     }
 
     /** Must not block. */
-    CompletableFuture<Response> answer(Request.Append append, Caller caller) {
+    CompletableFuture<Response> append(Request.Append append, Caller caller) {
         RatisMember member;
         try {
             member = replica.member();
@@ -91,29 +91,29 @@ public final class AppendHandler {
                 return CompletableFuture.completedFuture(new Response.NotLeader(member.leader()));
             }
         } catch (StoreException e) {
-            return CompletableFuture.completedFuture(Replies.response(e));
+            return CompletableFuture.completedFuture(ResponseMapper.toResponse(e));
         }
         List<AuditFormatter.Action> actions =
                 AuditFormatter.actions(append.entry().commands(), replica.state());
         try {
             authorizer.require(caller, append);
             LogEntryValidator.check(append.entry(), replica.stateMachine(), settings);
-            requireRoom(append.entry().commands());
+            checkCacheLimit(append.entry().commands());
         } catch (RequestRejectedException e) {
             // A newly elected leader may not know all caches or the feature level yet.
             StoreException reported =
                     (e.reason() == Reason.NO_SUCH_CACHE || e.reason() == Reason.NOT_UNDERSTOOD) && !member.isReady()
                             ? new StoreUnavailableException("this member has just become leader")
                             : e;
-            actions.forEach(action -> authorizer.tell(caller, action.what(), AuditFormatter.failed(reported)));
-            return CompletableFuture.completedFuture(Replies.response(reported));
+            actions.forEach(action -> authorizer.audit(caller, action.description(), AuditFormatter.failed(reported)));
+            return CompletableFuture.completedFuture(ResponseMapper.toResponse(reported));
         } catch (StoreException e) {
-            return CompletableFuture.completedFuture(Replies.response(e));
+            return CompletableFuture.completedFuture(ResponseMapper.toResponse(e));
         }
         return notifier.appendFor(append.from(), () -> log.append(member, append.entry()))
                 .handle((logged, failure) -> {
-                    if (logged != null && (!append.wantsTerm() || !notifier.has(append.from(), logged.index()))) {
-                        notifier.now(append.from());
+                    if (logged != null && (!append.wantsTerm() || !notifier.hasReplicated(append.from(), logged.index()))) {
+                        notifier.notifyNow(append.from());
                     }
                     return response(append, caller, actions, logged, failure);
                 });
@@ -123,11 +123,11 @@ public final class AppendHandler {
             Request.Append append,
             Caller caller,
             List<AuditFormatter.Action> actions,
-            @Nullable Logged logged,
+            @Nullable AppendResult logged,
             @Nullable Throwable failure) {
         if (logged != null) {
             actions.forEach(
-                    action -> authorizer.tell(caller, action.what(), AuditFormatter.result(logged.applied(), action)));
+                    action -> authorizer.audit(caller, action.description(), AuditFormatter.result(logged.applied(), action)));
             return new Response.Appended(logged.applied(), logged.index(), append.wantsTerm() ? logged.term() : 0);
         }
         Throwable cause = Causes.of(Objects.requireNonNull(failure));
@@ -136,14 +136,14 @@ public final class AppendHandler {
                 : cause instanceof GroupCommit.NotAppendedException
                         ? new StoreUnavailableException(String.valueOf(cause.getMessage()))
                         : new OutcomeUnknownException(String.valueOf(cause.getMessage()));
-        actions.forEach(action -> authorizer.tell(caller, action.what(), AuditFormatter.failed(reported)));
-        return Replies.response(reported);
+        actions.forEach(action -> authorizer.audit(caller, action.description(), AuditFormatter.failed(reported)));
+        return ResponseMapper.toResponse(reported);
     }
 
-    private void requireRoom(List<Command> commands) {
+    private void checkCacheLimit(List<Command> commands) {
         for (Command command : commands) {
             if (command instanceof Command.CreateCache create) {
-                LogEntryValidator.requireRoom(create, replica.state(), settings);
+                LogEntryValidator.checkCacheLimit(create, replica.state(), settings);
             }
         }
     }

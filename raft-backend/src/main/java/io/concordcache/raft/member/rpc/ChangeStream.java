@@ -4,7 +4,7 @@ import io.concordcache.raft.access.RateLimitedLogger;
 import io.concordcache.raft.commit.LeaderClock;
 import io.concordcache.raft.core.Change;
 import io.concordcache.raft.log.Log;
-import io.concordcache.raft.ratis.link.Replies;
+import io.concordcache.raft.ratis.link.ResponseMapper;
 import io.concordcache.raft.ratis.link.RpcService;
 import io.concordcache.raft.store.ChangeListener;
 import io.concordcache.raft.store.StoreException;
@@ -116,7 +116,7 @@ final class ChangeStream implements ChangeListener {
         try {
             check.run();
         } catch (StoreException e) {
-            end(Replies.response(e));
+            end(ResponseMapper.toResponse(e));
         }
     }
 
@@ -181,7 +181,7 @@ final class ChangeStream implements ChangeListener {
                 missed();
             }
             if (!isTooLarge && !ended) {
-                enqueueComing();
+                enqueueCurrentEntry();
             }
             entryChanges = new ArrayList<>();
             entryBytes = 0;
@@ -191,7 +191,7 @@ final class ChangeStream implements ChangeListener {
         }
     }
 
-    private void enqueueComing() {
+    private void enqueueCurrentEntry() {
         Batch last = waiting.peekLast();
         if (last == null || last.bytes + entryBytes > MESSAGE_BYTES) {
             last = new Batch(index);

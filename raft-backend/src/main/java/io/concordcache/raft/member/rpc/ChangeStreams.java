@@ -63,7 +63,7 @@ public final class ChangeStreams {
      */
     void open(long cacheId, RpcService.Sink sink, Runnable check) {
         ChangeStream stream = new ChangeStream(cacheId, sink, check, limits);
-        consistency.ready(ReadLevel.EVENTUAL);
+        consistency.awaitReady(ReadLevel.EVENTUAL);
         CacheStore.Subscription subscription = subscriptions.add(cacheId, stream);
         stream.onClose(() -> {
             backlog.remove(stream);

@@ -61,7 +61,7 @@ public final class LogEntryValidator {
     }
 
     /** @throws RequestRejectedException if creating this cache would exceed the limit on the number of caches */
-    public static void requireRoom(Command.CreateCache create, CacheState state, MemberSettings settings) {
+    public static void checkCacheLimit(Command.CreateCache create, CacheState state, MemberSettings settings) {
         int limit = settings.security().limits().caches();
         String amended = Amendment.of(create.definition());
         String name = amended == null ? create.definition().name() : amended;

@@ -4,7 +4,7 @@ import io.concordcache.raft.member.admin.AuditFormatter;
 import io.concordcache.raft.member.admin.MemberAdmin;
 import io.concordcache.raft.member.identity.ClusterIdGuard;
 import io.concordcache.raft.ratis.link.Caller;
-import io.concordcache.raft.ratis.link.Replies;
+import io.concordcache.raft.ratis.link.ResponseMapper;
 import io.concordcache.raft.ratis.link.ReplyBuffers;
 import io.concordcache.raft.ratis.link.RpcService;
 import io.concordcache.raft.store.ClusterStatus;
@@ -25,17 +25,17 @@ import org.jspecify.annotations.Nullable;
  */
 public final class MemberService implements RpcService.Handler {
     /** Handles some kinds of request. */
-    public interface Answers {
+    public interface RequestHandler {
         /**
          * Returns the response, or null for a kind of request that it does not handle.
          *
          * @throws StoreException if the request fails; it is sent to the caller
          */
         @Nullable
-        Response answer(Request request, Caller caller);
+        Response handle(Request request, Caller caller);
 
-        /** As {@link #answer}, but returns null if that would block. */
-        default @Nullable Response answerAtOnce(Request request) {
+        /** As {@link #handle}, but returns null if that would block. */
+        default @Nullable Response tryHandleInline(Request request) {
             return null;
         }
     }
@@ -45,7 +45,7 @@ public final class MemberService implements RpcService.Handler {
     private final RequestAuthorizer authorizer;
     private final AppendHandler appends;
     private final StreamHandler streams;
-    private final List<Answers> answers;
+    private final List<RequestHandler> answers;
     private final MemberAdmin admin;
     private final ReplyBuffers replyBuffers;
 
@@ -55,7 +55,7 @@ public final class MemberService implements RpcService.Handler {
             RequestAuthorizer authorizer,
             AppendHandler appends,
             StreamHandler streams,
-            List<Answers> answers,
+            List<RequestHandler> answers,
             MemberAdmin admin,
             ReplyBuffers replyBuffers) {
         this.replyBuffers = replyBuffers;
@@ -70,9 +70,9 @@ public final class MemberService implements RpcService.Handler {
 
     @Override
     public @Nullable String refusal(Request request, @Nullable Envelope envelope, Caller caller) {
-        Request.Starting from = request instanceof Request.Probe probe ? probe.from() : null;
+        Request.PeerIdentity from = request instanceof Request.Probe probe ? probe.from() : null;
         if (from != null && authorizer.mayJoin(caller, from.self())) { // its responses will be trusted
-            guard.introduced(from, envelope);
+            guard.recordProbe(from, envelope);
         }
         return guard.refusal(request, envelope);
     }
@@ -90,17 +90,17 @@ public final class MemberService implements RpcService.Handler {
     @Override
     public CompletableFuture<Response> answer(Request request, Caller caller) {
         if (request instanceof Request.Append append) {
-            return appends.answer(append, caller);
+            return appends.append(append, caller);
         }
         if (request instanceof Request.Forward forward) {
             return appends.forward(forward, caller);
         }
         Response response;
         try {
-            authorizer.pass(request, caller);
-            response = answered(request, caller);
+            authorizer.authorize(request, caller);
+            response = dispatch(request, caller);
         } catch (StoreException e) {
-            response = Replies.response(e);
+            response = ResponseMapper.toResponse(e);
         }
         return CompletableFuture.completedFuture(response);
     }
@@ -109,8 +109,8 @@ public final class MemberService implements RpcService.Handler {
     public @Nullable Response answerAtOnce(Request request, Caller caller) {
         try {
             authorizer.require(caller, request);
-            for (Answers some : answers) {
-                Response response = some.answerAtOnce(request);
+            for (RequestHandler some : answers) {
+                Response response = some.tryHandleInline(request);
                 if (response != null) {
                     return response;
                 }
@@ -121,9 +121,9 @@ public final class MemberService implements RpcService.Handler {
         }
     }
 
-    private Response answered(Request request, Caller caller) {
-        for (Answers some : answers) {
-            Response response = some.answer(request, caller);
+    private Response dispatch(Request request, Caller caller) {
+        for (RequestHandler some : answers) {
+            Response response = some.handle(request, caller);
             if (response != null) {
                 return response;
             }
@@ -132,21 +132,21 @@ public final class MemberService implements RpcService.Handler {
             ClusterStatus status = admin.status();
             return new Response.Status(asked.wantsClients() ? status : status.withoutClients());
         }
-        String what = AuditFormatter.what(request);
+        String what = AuditFormatter.describe(request);
         if (what == null) {
             throw new RequestRejectedException(Reason.NOT_UNDERSTOOD, "unsupported request: " + request);
         }
-        AuditFormatter.telling(authorizer.name(caller), caller.address(), what, () -> admin.administer(request));
+        AuditFormatter.runAudited(authorizer.name(caller), caller.address(), what, () -> admin.administer(request));
         return new Response.Done();
     }
 
     @Override
     public void stream(Request request, Caller caller, RpcService.Sink sink) {
         try {
-            authorizer.pass(request, caller);
-            streams.answer(request, caller, sink);
+            authorizer.authorize(request, caller);
+            streams.handle(request, caller, sink);
         } catch (StoreException e) {
-            sink.send(Replies.response(e));
+            sink.send(ResponseMapper.toResponse(e));
             sink.complete();
         }
     }

@@ -4,7 +4,7 @@ import io.concordcache.raft.member.admin.MembershipMonitor;
 import io.concordcache.raft.member.replica.MemberSnapshots;
 import io.concordcache.raft.member.replica.Replica;
 import io.concordcache.raft.membership.ExchangePolicy;
-import io.concordcache.raft.ratis.Position;
+import io.concordcache.raft.ratis.MemberPosition;
 import io.concordcache.raft.ratis.RatisMember;
 import io.concordcache.raft.ratis.link.Caller;
 import io.concordcache.raft.ratis.replication.CommitNotifier;
@@ -17,7 +17,7 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** Handles requests from other members for this member's log position, its identity, and chunks of its snapshot. */
-public final class PeerHandler implements MemberService.Answers {
+public final class PeerHandler implements MemberService.RequestHandler {
     private final Member self;
     private final Replica replica;
     private final MembershipMonitor monitor;
@@ -42,13 +42,13 @@ public final class PeerHandler implements MemberService.Answers {
     }
 
     @Override
-    public @Nullable Response answer(Request request, Caller caller) {
+    public @Nullable Response handle(Request request, Caller caller) {
         if (request instanceof Request.Position position) {
             return position(position.from());
         } else if (request instanceof Request.Fetch fetch) {
-            return snapshots.piece(fetch);
+            return snapshots.readChunk(fetch);
         } else if (request instanceof Request.Probe probe) {
-            return here(probe);
+            return probeResponse(probe);
         }
         return null;
     }
@@ -58,29 +58,29 @@ public final class PeerHandler implements MemberService.Answers {
         if (!member.isRunning() || !ExchangePolicy.reportsPosition(member.membership(), self.id(), reader)) {
             throw new StoreUnavailableException("this member and the reader are not in the same configuration");
         }
-        notifier.now(reader);
-        Position own = member.position();
+        notifier.notifyNow(reader);
+        MemberPosition own = member.position();
         return new Response.Position(own.lastIndex(), own.configurationIndex());
     }
 
-    private Response.Here here(Request.Probe probe) {
-        Request.Starting from = probe.from();
+    private Response.ProbeResult probeResponse(Request.Probe probe) {
+        Request.PeerIdentity from = probe.from();
         RatisMember server = replica.memberOrNull();
-        Response.Here here = monitor.here(from == null ? null : from.self());
+        Response.ProbeResult here = monitor.probeResponse(from == null ? null : from.self());
         if (from != null && (server == null || server != replica.memberOrNull()) && hasData.getAsBoolean()) {
             throw new StoreUnavailableException("this member is starting"); // must not be mistaken for an empty member
         }
         return probe.wantsClients()
                 ? here
-                : new Response.Here(
+                : new Response.ProbeResult(
                         here.status().withClients(null),
                         here.incarnation(),
-                        here.knows(),
+                        here.callerIncarnation(),
                         here.hasGroup(),
                         here.configurationIndex(),
                         here.all(),
                         here.leader(),
-                        here.list(),
+                        here.configuredMembers(),
                         List.of(),
                         here.details());
     }

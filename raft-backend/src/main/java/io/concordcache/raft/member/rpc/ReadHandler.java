@@ -18,7 +18,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Serves client reads from this member's replica. */
-public final class ReadHandler implements MemberService.Answers {
+public final class ReadHandler implements MemberService.RequestHandler {
     /** The maximum number of keys that are read on the thread that receives the request. */
     private static final int MAX_INLINE_KEYS = 64;
 
@@ -45,7 +45,7 @@ public final class ReadHandler implements MemberService.Answers {
     }
 
     @Override
-    public @Nullable Response answer(Request request, Caller caller) {
+    public @Nullable Response handle(Request request, Caller caller) {
         if (request instanceof Request.Read read) {
             return read(read);
         } else if (request instanceof Request.ReadToKeep kept) {
@@ -53,7 +53,7 @@ public final class ReadHandler implements MemberService.Answers {
         } else if (request instanceof Request.Lease lease) {
             return clients.grant(lease.client(), lease.lease(), caller);
         } else if (request instanceof Request.Dropped dropped) {
-            clients.dropped(dropped.lease(), dropped.number(), dropped.served(), caller);
+            clients.invalidated(dropped.lease(), dropped.number(), dropped.served(), caller);
             return new Response.Done();
         } else if (request instanceof Request.Fence) {
             long acknowledged = reads.acknowledgedIndex();
@@ -61,14 +61,14 @@ public final class ReadHandler implements MemberService.Answers {
         } else if (request instanceof Request.Caches) {
             return caches();
         } else if (request instanceof Request.Used used) {
-            evictor.readElsewhere(used);
+            evictor.recordRemoteReads(used);
             return new Response.Done();
         }
         return null;
     }
 
     @Override
-    public @Nullable Response answerAtOnce(Request request) {
+    public @Nullable Response tryHandleInline(Request request) {
         Request.Read read = request instanceof Request.ReadToKeep kept
                 ? kept.read()
                 : request instanceof Request.Read plain ? plain : null;
@@ -79,33 +79,33 @@ public final class ReadHandler implements MemberService.Answers {
             return null;
         }
         long index = replica.stateMachine().applied().get();
-        List<@Nullable Entry> all = reads.getAllAtOnce(read.cacheId(), read.keys());
+        List<@Nullable Entry> all = reads.tryGetAll(read.cacheId(), read.keys());
         if (all == null) {
             return null;
         }
-        Response.Entries entries = found(read, all, index);
-        return request instanceof Request.ReadToKeep kept ? keep(kept, entries) : entries;
+        Response.Entries entries = entriesResponse(read, all, index);
+        return request instanceof Request.ReadToKeep kept ? registerNearCacheEntries(kept, entries) : entries;
     }
 
     /** Registers the client's near-cache entries after the read, which saw everything applied before it. */
-    private Response.Kept read(Request.ReadToKeep request) {
-        return keep(request, read(request.read()));
+    private Response.LeasedEntries read(Request.ReadToKeep request) {
+        return registerNearCacheEntries(request, read(request.read()));
     }
 
-    private Response.Kept keep(Request.ReadToKeep request, Response.Entries found) {
+    private Response.LeasedEntries registerNearCacheEntries(Request.ReadToKeep request, Response.Entries found) {
         Request.Read read = request.read();
         List<Boolean> kept = new ArrayList<>(found.entries().size());
         for (int i = 0; i < found.entries().size(); i++) {
             Entry entry = found.entries().get(i);
             kept.add(read.level() == ReadLevel.LINEARIZABLE
-                    && clients.keep(
+                    && clients.registerRead(
                             request.lease(),
                             read.cacheId(),
                             read.keys().get(i),
                             found.index(),
                             entry == null ? Expiry.NEVER : entry.expiresAtMillis()));
         }
-        return new Response.Kept(found, kept);
+        return new Response.LeasedEntries(found, kept);
     }
 
     private Response.Entries read(Request.Read read) {
@@ -116,10 +116,10 @@ public final class ReadHandler implements MemberService.Answers {
         List<@Nullable Entry> entries = read.keys().size() == 1
                 ? single(reads.reader(read.cacheId()).get(read.keys().get(0), read.level()))
                 : reads.getAll(read.cacheId(), read.keys(), read.level());
-        return found(read, entries, index);
+        return entriesResponse(read, entries, index);
     }
 
-    private Response.Entries found(Request.Read read, List<@Nullable Entry> entries, long index) {
+    private Response.Entries entriesResponse(Request.Read read, List<@Nullable Entry> entries, long index) {
         meters.served(read.cacheId(), entries);
         return new Response.Entries(
                 entries, index, replica.newestIndex(), consistency.nowMillis(), replica.loadStamp());

@@ -1,6 +1,6 @@
 package io.concordcache.raft.member.rpc;
 
-import io.concordcache.raft.access.Access;
+import io.concordcache.raft.access.AccessFileWatcher;
 import io.concordcache.raft.access.AuditLog;
 import io.concordcache.raft.access.Grants;
 import io.concordcache.raft.core.CacheInfo;
@@ -9,7 +9,7 @@ import io.concordcache.raft.member.admin.AuditFormatter;
 import io.concordcache.raft.member.read.ReadConsistency;
 import io.concordcache.raft.member.replica.Replica;
 import io.concordcache.raft.ratis.link.Caller;
-import io.concordcache.raft.ratis.link.MemberCheck;
+import io.concordcache.raft.ratis.link.MemberAuthenticator;
 import io.concordcache.raft.ratis.statemachine.RatisStateMachine;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.RequestRejectedException;
@@ -24,14 +24,14 @@ import org.jspecify.annotations.Nullable;
  * request is allowed. Thread-safe.
  */
 public final class RequestAuthorizer {
-    private final @Nullable Access access;
-    private final MemberCheck members;
+    private final @Nullable AccessFileWatcher access;
+    private final MemberAuthenticator members;
     private final Replica replica;
     private final ReadConsistency consistency;
 
     /** @param access null to allow every request */
     public RequestAuthorizer(
-            @Nullable Access access, MemberCheck members, Replica replica, ReadConsistency consistency) {
+            @Nullable AccessFileWatcher access, MemberAuthenticator members, Replica replica, ReadConsistency consistency) {
         this.access = access;
         this.members = members;
         this.replica = replica;
@@ -45,7 +45,7 @@ public final class RequestAuthorizer {
      * @throws RequestRejectedException if it is refused
      * @throws StoreUnavailableException if that cannot be determined yet
      */
-    void pass(Request request, Caller caller) {
+    void authorize(Request request, Caller caller) {
         if (access == null) {
             return;
         }
@@ -53,12 +53,12 @@ public final class RequestAuthorizer {
             if (request instanceof Request.Position) {
                 require(caller, request);
             } else if (!caller.isMember(members)) {
-                require(access, caller, request, new Patient(replica.stateMachine()));
+                require(access, caller, request, new BlockingCacheLookup(replica.stateMachine()));
             }
         } catch (StoreException e) {
-            String what = AuditFormatter.what(request);
+            String what = AuditFormatter.describe(request);
             if (what != null) {
-                tell(caller, what, AuditFormatter.failed(e));
+                audit(caller, what, AuditFormatter.failed(e));
             }
             throw e;
         }
@@ -72,13 +72,13 @@ public final class RequestAuthorizer {
      */
     void require(Caller caller, Request request) {
         if (access != null && !caller.isMember(members)) {
-            require(access, caller, request, new Known(replica.stateMachine()));
+            require(access, caller, request, new LocalCacheLookup(replica.stateMachine()));
         }
     }
 
-    private void require(Access by, Caller caller, Request request, Known known) {
+    private void require(AccessFileWatcher by, Caller caller, Request request, LocalCacheLookup known) {
         try {
-            by.grants().require(caller.who(), request, known);
+            by.grants().require(caller.identity(), request, known);
         } catch (RequestRejectedException e) {
             members.refused();
             throw e;
@@ -97,19 +97,19 @@ public final class RequestAuthorizer {
 
     /** Returns the caller's name for logs. */
     String name(Caller caller) {
-        return access == null ? caller.who().peer().toString() : access.grants().name(caller.who());
+        return access == null ? caller.identity().peer().toString() : access.grants().name(caller.identity());
     }
 
     /** Writes the result of a caller's action to the audit log. */
-    void tell(Caller caller, String what, String result) {
-        AuditLog.tell(name(caller), caller.address(), what, result);
+    void audit(Caller caller, String what, String result) {
+        AuditLog.log(name(caller), caller.address(), what, result);
     }
 
     /** Looks caches up in the local replica. */
-    private static class Known implements Grants.Caches {
+    private static class LocalCacheLookup implements Grants.CacheLookup {
         private final RatisStateMachine machine;
 
-        Known(RatisStateMachine machine) {
+        LocalCacheLookup(RatisStateMachine machine) {
             this.machine = machine;
         }
 
@@ -125,18 +125,18 @@ public final class RequestAuthorizer {
     }
 
     /** Catches up with the cluster if a cache is not in the local replica. */
-    private final class Patient extends Known {
-        Patient(RatisStateMachine machine) {
+    private final class BlockingCacheLookup extends LocalCacheLookup {
+        BlockingCacheLookup(RatisStateMachine machine) {
             super(machine);
         }
 
         @Override
         public @Nullable CacheInfo cache(long cacheId) {
             CacheInfo known = super.cache(cacheId);
-            return known == null && comesToExist(cacheId) ? super.cache(cacheId) : known;
+            return known == null && existsAfterCatchUp(cacheId) ? super.cache(cacheId) : known;
         }
 
-        private boolean comesToExist(long cacheId) {
+        private boolean existsAfterCatchUp(long cacheId) {
             try {
                 consistency.checkExists(cacheId);
                 return true;

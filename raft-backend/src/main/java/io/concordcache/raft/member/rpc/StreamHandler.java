@@ -5,7 +5,7 @@ import io.concordcache.raft.member.read.MemberReads;
 import io.concordcache.raft.member.read.ReadConsistency;
 import io.concordcache.raft.member.replica.StateExport;
 import io.concordcache.raft.ratis.link.Caller;
-import io.concordcache.raft.ratis.link.Replies;
+import io.concordcache.raft.ratis.link.ResponseMapper;
 import io.concordcache.raft.ratis.link.RpcService;
 import io.concordcache.raft.store.RequestRejectedException;
 import io.concordcache.raft.store.RequestRejectedException.Reason;
@@ -40,7 +40,7 @@ public final class StreamHandler {
     }
 
     /** Starts the stream, and returns without waiting for its end. */
-    void answer(Request request, Caller caller, RpcService.Sink sink) {
+    void handle(Request request, Caller caller, RpcService.Sink sink) {
         if (request instanceof Request.Subscribe subscribe) {
             changeStreams.open(subscribe.cacheId(), sink, () -> authorizer.require(caller, subscribe));
         } else if (request instanceof Request.Keys keys) {
@@ -49,7 +49,7 @@ public final class StreamHandler {
             }
             new KeyStream(reads.keys(keys.cacheId(), keys.level()), sink).start();
         } else if (request instanceof Request.Backup) {
-            authorizer.tell(caller, "backup", "begun");
+            authorizer.audit(caller, "backup", "begun");
             copy.stream(sink);
         } else {
             throw new RequestRejectedException(Reason.NOT_UNDERSTOOD, "unsupported streaming request: " + request);
@@ -77,7 +77,7 @@ public final class StreamHandler {
                 sendWhileReady();
             } catch (StoreException e) {
                 complete = true;
-                sink.send(Replies.response(e));
+                sink.send(ResponseMapper.toResponse(e));
                 sink.complete();
             }
         }

@@ -1,6 +1,6 @@
 package io.concordcache.raft.ratis.lease;
 
-import io.concordcache.raft.commit.Threads;
+import io.concordcache.raft.commit.StoreThreads;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.LogEntry;
 import io.concordcache.raft.core.Slot;
@@ -42,7 +42,7 @@ import org.slf4j.Logger;
  * near caches, so the member acknowledges a log entry only after they have invalidated the keys that it changes.
  * Thread-safe.
  */
-public final class ClientLeaseManager implements RatisStateMachine.LogWatch {
+public final class ClientLeaseManager implements RatisStateMachine.LogObserver {
     private static final Logger LOG = Log.of(ClientLeaseManager.class);
     /** A marker file. It exists while clients may hold leases that this member would not know of after a restart. */
     private static final String FILE = "client-leases";
@@ -77,7 +77,7 @@ public final class ClientLeaseManager implements RatisStateMachine.LogWatch {
     private final Map<String, Client> clients = new ConcurrentHashMap<>();
     private final List<Waiter> waiters = new ArrayList<>();
     private final AtomicBoolean waking = new AtomicBoolean();
-    private final ExecutorService sender = Executors.newCachedThreadPool(Threads.daemon("concord-drops"));
+    private final ExecutorService sender = Executors.newCachedThreadPool(StoreThreads.daemon("concord-drops"));
     /** Null until the log is open. */
     private volatile @Nullable SubLeases leases;
 
@@ -117,7 +117,7 @@ public final class ClientLeaseManager implements RatisStateMachine.LogWatch {
         SubLeases granting =
                 new SubLeases(own, new SecureRandom().nextLong(), longest.toNanos(), MAX_NEAR_ENTRIES, lastIndex, budget);
         if (file != null && Files.exists(file)) {
-            granting.forgot(Math.max(longest.toNanos(), marked(file)), System.nanoTime());
+            granting.awaitEarlierLeases(Math.max(longest.toNanos(), readMarker(file)), System.nanoTime());
         }
         leases = granting;
     }
@@ -125,10 +125,10 @@ public final class ClientLeaseManager implements RatisStateMachine.LogWatch {
     // Clients
 
     /** Handles a client's request for a new lease or a renewal. */
-    public Response.Granted grant(String client, long lease, Caller caller) {
+    public Response.LeaseGrant grant(String client, long lease, Caller caller) {
         SubLeases granting = leases;
-        if (granting == null || ended || !mark()) {
-            return new Response.Granted(SubLeases.NONE, REFUSAL_BACKOFF.toNanos(), null);
+        if (granting == null || ended || !ensureMarker()) {
+            return new Response.LeaseGrant(SubLeases.NONE, REFUSAL_BACKOFF.toNanos(), null);
         }
         long now = System.nanoTime();
         Client known = clients.computeIfAbsent(client, name -> new Client(caller, now));
@@ -137,16 +137,16 @@ public final class ClientLeaseManager implements RatisStateMachine.LogWatch {
         clients.values().removeIf(each -> now - each.asked > MAX_IDLE_PERIODS * longest.toNanos());
         SubLeases.Granted granted = granting.renew(client, lease, now);
         Invalidation surplus = granted.surplus();
-        return new Response.Granted(granted.lease(), granted.nanos(), surplus == null ? null : response(surplus));
+        return new Response.LeaseGrant(granted.lease(), granted.nanos(), surplus == null ? null : response(surplus));
     }
 
     /** Writes the marker file if necessary. Returns false if that fails. */
-    private boolean mark() {
-        return marked || file == null || markNow(file);
+    private boolean ensureMarker() {
+        return marked || file == null || writeMarker(file);
     }
 
     /** Returns the longest lease duration of the previous run, in nanoseconds. */
-    private static long marked(Path mark) {
+    private static long readMarker(Path mark) {
         try {
             return Long.parseLong(Files.readString(mark).strip());
         } catch (IOException | NumberFormatException e) {
@@ -155,7 +155,7 @@ public final class ClientLeaseManager implements RatisStateMachine.LogWatch {
         }
     }
 
-    private synchronized boolean markNow(Path mark) {
+    private synchronized boolean writeMarker(Path mark) {
         try {
             DurableFiles.replace(mark, String.valueOf(longest.toNanos()).getBytes(StandardCharsets.UTF_8));
             marked = true;
@@ -171,30 +171,30 @@ public final class ClientLeaseManager implements RatisStateMachine.LogWatch {
      *
      * @param applied the applied index before the read
      */
-    public boolean keep(long lease, long cacheId, Bytes key, long applied, long expiresAtMillis) {
+    public boolean registerRead(long lease, long cacheId, Bytes key, long applied, long expiresAtMillis) {
         SubLeases granting = leases;
         return granting != null
-                && granting.keep(lease, new Slot(cacheId, key), applied, expiresAtMillis, System.nanoTime());
+                && granting.tryRegister(lease, new Slot(cacheId, key), applied, expiresAtMillis, System.nanoTime());
     }
 
     /** Handles a client's acknowledgement of an invalidation, or the release of its lease if {@code number} is 0. */
-    public void dropped(long lease, long number, boolean served, Caller caller) {
+    public void invalidated(long lease, long number, boolean served, Caller caller) {
         SubLeases granting = leases;
         if (granting == null) {
             return;
         }
         if (number == 0) {
-            granting.ended(lease);
+            granting.releaseLease(lease);
         } else {
-            granting.dropped(lease, number, served);
+            granting.acknowledge(lease, number, served);
         }
         clients.values().stream()
                 .filter(client -> client.caller.equals(caller))
                 .forEach(client -> client.unacknowledged.set(0));
-        look();
+        completeWaiters();
     }
 
-    private void tell(List<Invalidation> drops) {
+    private void sendInvalidations(List<Invalidation> drops) {
         for (Invalidation drop : drops) {
             Client client = clients.get(drop.client());
             if (client == null) {
@@ -202,10 +202,10 @@ public final class ClientLeaseManager implements RatisStateMachine.LogWatch {
             }
             Response message = response(drop);
             if (client.unacknowledged.incrementAndGet() <= MAX_UNACKNOWLEDGED) {
-                client.caller.tell(message);
+                client.caller.push(message);
             } else {
                 try {
-                    sender.execute(() -> client.caller.tell(message));
+                    sender.execute(() -> client.caller.push(message));
                 } catch (RejectedExecutionException e) {
                     LOG.debug("the store is closing", e);
                 }
@@ -216,8 +216,8 @@ public final class ClientLeaseManager implements RatisStateMachine.LogWatch {
         }
     }
 
-    private static Response.Drop response(Invalidation drop) {
-        return new Response.Drop(drop.lease(), drop.number(), drop.keys(), drop.caches(), drop.everything());
+    private static Response.Invalidate response(Invalidation drop) {
+        return new Response.Invalidate(drop.lease(), drop.number(), drop.keys(), drop.caches(), drop.everything());
     }
 
     public SubLeases.Counts counts() {
@@ -231,7 +231,7 @@ public final class ClientLeaseManager implements RatisStateMachine.LogWatch {
     public void appending(long index, LogEntry entry) {
         SubLeases granting = leases;
         if (granting != null) {
-            tell(granting.appending(index, entry.leaderMillis(), entry.commands(), System.nanoTime()));
+            sendInvalidations(granting.appending(index, entry.leaderMillis(), entry.commands(), System.nanoTime()));
         }
     }
 
@@ -252,11 +252,11 @@ public final class ClientLeaseManager implements RatisStateMachine.LogWatch {
         synchronized (waiters) {
             waiters.add(waiter);
         }
-        look();
+        completeWaiters();
         return waiter.done;
     }
 
-    private void look() {
+    private void completeWaiters() {
         long upTo = confirmed();
         List<Waiter> served = new ArrayList<>();
         boolean left;
@@ -283,7 +283,7 @@ public final class ClientLeaseManager implements RatisStateMachine.LogWatch {
         if (granting == null || !waking.compareAndSet(false, true)) {
             return;
         }
-        long nanos = granting.untilNextEnd(System.nanoTime());
+        long nanos = granting.nanosUntilNextExpiry(System.nanoTime());
         if (nanos == 0) {
             waking.set(false);
             return;
@@ -292,7 +292,7 @@ public final class ClientLeaseManager implements RatisStateMachine.LogWatch {
             var unused = scheduler.schedule(
                     () -> {
                         waking.set(false);
-                        look();
+                        completeWaiters();
                     },
                     nanos,
                     TimeUnit.NANOSECONDS);
@@ -308,34 +308,34 @@ public final class ClientLeaseManager implements RatisStateMachine.LogWatch {
     void replacing(long lastIndex) {
         SubLeases granting = leases;
         if (granting != null) {
-            tell(granting.replacing(lastIndex, System.nanoTime()));
+            sendInvalidations(granting.replacing(lastIndex, System.nanoTime()));
             awaitEnd(longest);
         }
     }
 
     @Override
     public void diverged() {
-        callBack();
+        revokeAll();
     }
 
     /** Revokes all client leases, because this member can no longer rely on its own. Does not block. */
-    void callBack() {
+    void revokeAll() {
         SubLeases granting = leases;
         if (granting != null) {
-            tell(granting.callBack(System.nanoTime()));
+            sendInvalidations(granting.revokeAll(System.nanoTime()));
         }
     }
 
     /** Revokes all client leases, and blocks until the clients acknowledge or the leases expire. */
-    public void callBackAll() {
-        callBack();
+    public void revokeAllAndWait() {
+        revokeAll();
         var unused = awaitEnd(longest);
     }
 
     /** Waits until no client holds a lease or the timeout elapses. Returns whether none holds one. */
     private boolean awaitEnd(Duration timeout) {
         SubLeases granting = leases;
-        if (granting == null || granting.areOver(System.nanoTime())) {
+        if (granting == null || granting.allLeasesEnded(System.nanoTime())) {
             return true;
         }
         try {
@@ -345,13 +345,13 @@ public final class ClientLeaseManager implements RatisStateMachine.LogWatch {
         } catch (java.util.concurrent.ExecutionException | java.util.concurrent.TimeoutException e) {
             LOG.debug("clients still hold leases", e);
         }
-        return granting.areOver(System.nanoTime());
+        return granting.allLeasesEnded(System.nanoTime());
     }
 
     /** Stops granting leases and revokes the current ones. Returns whether all have ended within the timeout. */
-    boolean end(Duration timeout) {
+    boolean shutDown(Duration timeout) {
         ended = true;
-        callBack();
+        revokeAll();
         boolean over = awaitEnd(timeout);
         if (over && marked && file != null) {
             try {

@@ -3,7 +3,7 @@ package io.concordcache.raft.ratis.lease;
 import io.concordcache.raft.commit.GroupCommit;
 import io.concordcache.raft.core.Command;
 import io.concordcache.raft.lease.ReadLeases;
-import io.concordcache.raft.lease.Renewals;
+import io.concordcache.raft.lease.LeaseRenewalPolicy;
 import io.concordcache.raft.log.Log;
 import io.concordcache.raft.ratis.RatisMember;
 import io.concordcache.raft.ratis.Voters;
@@ -54,7 +54,7 @@ public final class ReadLeaseManager implements HookedRpcType.Hooks {
     private final AtomicBoolean asking = new AtomicBoolean();
     private final AtomicBoolean called = new AtomicBoolean();
     private final AtomicBoolean waking = new AtomicBoolean();
-    private final Renewals renewals;
+    private final LeaseRenewalPolicy renewals;
     private volatile boolean ended;
 
     // Confined to the scheduler thread
@@ -88,7 +88,7 @@ public final class ReadLeaseManager implements HookedRpcType.Hooks {
         this.scheduler = scheduler;
         this.commit = commit;
         this.notifier = new CommitNotifier(() -> machine.get().followers(), scheduler, this::stable);
-        this.renewals = new Renewals(lease.toNanos(), System.nanoTime());
+        this.renewals = new LeaseRenewalPolicy(lease.toNanos(), System.nanoTime());
     }
 
     public CommitNotifier notifier() {
@@ -96,7 +96,7 @@ public final class ReadLeaseManager implements HookedRpcType.Hooks {
     }
 
     /** Requests a lease for a read that found none, unless a request has just failed. Does not block. */
-    public void wanted() {
+    public void requestIfDue() {
         if (lease.isZero() || asking.get()) {
             return;
         }
@@ -105,7 +105,7 @@ public final class ReadLeaseManager implements HookedRpcType.Hooks {
         if (!leases.isHeld(now) && renewals.isDue(leases.applied(), now) && called.compareAndSet(false, true)) {
             onTimer(() -> {
                 called.set(false);
-                look(false);
+                renewIfDue(false);
             });
         }
     }
@@ -115,7 +115,7 @@ public final class ReadLeaseManager implements HookedRpcType.Hooks {
      */
     public void renew() {
         if (!lease.isZero()) {
-            onTimer(() -> look(true));
+            onTimer(() -> renewIfDue(true));
         }
     }
 
@@ -136,7 +136,7 @@ public final class ReadLeaseManager implements HookedRpcType.Hooks {
      *
      * @param anew whether earlier requests are void, so that a renewal is due immediately
      */
-    private void look(boolean anew) {
+    private void renewIfDue(boolean anew) {
         if (nextCheck != null) {
             nextCheck.cancel(false);
             nextCheck = null;
@@ -144,44 +144,44 @@ public final class ReadLeaseManager implements HookedRpcType.Hooks {
         long gap = wallGap();
         if (Math.abs(gap - wallGap) > CLOCK_GAP_MILLIS) {
             machine.get().revokeLease();
-            clients.callBack();
+            clients.revokeAll();
         }
         wallGap = gap;
         ReadLeases leases = machine.get().leases();
         long now = System.nanoTime();
         if (leases.takeReads()) {
-            renewals.read(now);
+            renewals.recordRead(now);
         }
         boolean wanted = renewals.isWanted(now);
         if (wanted && (anew || renewals.isDue(leases.applied(), now))) {
-            ask(leases);
+            requestLease(leases);
         }
         if (wanted || asking.get() || leases.isHeld(now)) {
-            nextCheck = scheduler.schedule(() -> look(false), renewals.period(), TimeUnit.NANOSECONDS);
+            nextCheck = scheduler.schedule(() -> renewIfDue(false), renewals.period(), TimeUnit.NANOSECONDS);
         } else {
             leases.revoke(); // a late grant would otherwise yield a lease without checks for clock jumps
         }
     }
 
     /** Requests a lease, unless a request is in flight. */
-    private void ask(ReadLeases leases) {
+    private void requestLease(ReadLeases leases) {
         if (ended || !asking.compareAndSet(false, true)) {
             return;
         }
         long began = System.nanoTime();
         if (!isInSmallGroup()) {
-            renewals.answered(false, began);
+            renewals.recordResponse(false, began);
             asking.set(false);
             return;
         }
         long nonce = nonces.incrementAndGet();
-        renewals.asked(leases.applied(), began);
+        renewals.recordRequest(leases.applied(), began);
         leases.asked(nonce, began);
         var unused = commit.submit(new Command.RenewLease(self, nonce, lease.toMillis()), COMMAND_BYTES)
                 .whenComplete((outcomes, failure) -> {
                     asking.set(false);
                     long now = System.nanoTime();
-                    renewals.answered(failure == null && now - began < lease.toNanos() / 2, now);
+                    renewals.recordResponse(failure == null && now - began < lease.toNanos() / 2, now);
                 });
     }
 
@@ -193,13 +193,13 @@ public final class ReadLeaseManager implements HookedRpcType.Hooks {
     }
 
     /** Releases this member's lease, if it may hold one, so that writes need not wait for its expiry. */
-    public void giveBack() {
+    public void release() {
         ended = true;
         ReadLeases leases = machine.get().leases();
         boolean mayHoldOne = asking.get() || leases.holders(System.nanoTime()).contains(self);
         leases.revoke();
         // While clients rely on the lease, it must run until it expires.
-        if (!clients.end(Duration.ofMillis(RELEASE_MILLIS)) || !mayHoldOne) {
+        if (!clients.shutDown(Duration.ofMillis(RELEASE_MILLIS)) || !mayHoldOne) {
             return;
         }
         try {
@@ -237,7 +237,7 @@ public final class ReadLeaseManager implements HookedRpcType.Hooks {
         long matched = request.getEntriesCount() > 0
                 ? request.getEntries(request.getEntriesCount() - 1).getIndex()
                 : request.hasPreviousLog() ? request.getPreviousLog().getIndex() : -1;
-        machine.get().commits().told(Math.min(request.getLeaderCommit(), matched));
+        machine.get().commits().onLeaderCommit(Math.min(request.getLeaderCommit(), matched));
     }
 
     @Override
@@ -271,19 +271,19 @@ public final class ReadLeaseManager implements HookedRpcType.Hooks {
         long after = leases.stabilize(applied, time, now.followers()::matching);
         if (after > before) {
             now.commits().stableReached();
-            notifier.due();
+            notifier.schedule();
         }
         if (after < applied) {
-            awaitEnd(leases.untilNextEnd(time));
+            scheduleStabilize(leases.nanosUntilNextExpiry(time));
         }
     }
 
     private boolean leads(RatisStateMachine now) {
         RatisMember running = member.get();
-        return now.followers().areLed() || (running != null && running.leadsAlone());
+        return now.followers().isLeader() || (running != null && running.leadsAlone());
     }
 
-    private void awaitEnd(long nanos) {
+    private void scheduleStabilize(long nanos) {
         if (nanos > 0 && waking.compareAndSet(false, true)) {
             try {
                 var unused = scheduler.schedule(

@@ -37,14 +37,14 @@ public final class AdaptiveTimeout {
     }
 
     /** Records that a message of this size timed out. */
-    public void late(long bytes) {
+    public void onTimeout(long bytes) {
         if (bytes >= LARGE_BYTES) {
             bytesPerMilli = Math.max(SLOWEST, bytesPerMilli / 2);
         }
     }
 
     /** Records the response time of a message of this size. */
-    public void answered(long bytes, long nanos) {
+    public void onResponse(long bytes, long nanos) {
         if (bytes >= LARGE_BYTES && nanos < networkNanos(bytes) / 2) {
             bytesPerMilli = Math.min(QUICKEST, bytesPerMilli * 2);
         }

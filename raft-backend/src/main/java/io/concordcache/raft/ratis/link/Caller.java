@@ -2,7 +2,7 @@ package io.concordcache.raft.ratis.link;
 
 import io.concordcache.raft.access.CallerIdentity;
 import io.concordcache.raft.access.Token;
-import io.concordcache.raft.tls.Peer;
+import io.concordcache.raft.tls.PeerCertificate;
 import io.concordcache.raft.wire.Response;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -18,15 +18,15 @@ public final class Caller {
 
     private volatile long recheckAt = System.nanoTime();
     /** Null if the connection does not support pushed messages. */
-    private volatile @Nullable Telling telling;
+    private volatile @Nullable PushChannel telling;
 
     /** Pushes unsolicited messages to a caller. */
-    public interface Telling {
+    public interface PushChannel {
         /** Sends a message; may block until the caller reads. Does nothing if the caller has disconnected. */
-        void tell(Response news);
+        void push(Response news);
     }
 
-    public Caller(Object address, Peer peer, @Nullable Token token) {
+    public Caller(Object address, PeerCertificate peer, @Nullable Token token) {
         this.address = String.valueOf(address);
         this.who = new CallerIdentity(peer, token);
     }
@@ -35,7 +35,7 @@ public final class Caller {
         return address;
     }
 
-    public CallerIdentity who() {
+    public CallerIdentity identity() {
         return who;
     }
 
@@ -43,22 +43,22 @@ public final class Caller {
      * Pushes an unsolicited message; may block until the caller reads. Use it only for a caller that has opted in to
      * such messages.
      */
-    public void tell(Response news) {
-        Telling to = telling;
+    public void push(Response news) {
+        PushChannel to = telling;
         if (to != null) {
-            to.tell(news);
+            to.push(news);
         }
     }
 
-    public void hears(Telling way) {
+    public void setPushChannel(PushChannel way) {
         telling = way;
     }
 
-    void shows(Token token) {
+    void setToken(Token token) {
         who = new CallerIdentity(who.peer(), token);
     }
 
-    public boolean isMember(MemberCheck members) {
+    public boolean isMember(MemberAuthenticator members) {
         long now = System.nanoTime();
         if (!member && now - recheckAt >= 0) {
             member = members.isMember(who.peer());

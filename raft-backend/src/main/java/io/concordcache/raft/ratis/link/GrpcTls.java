@@ -18,14 +18,14 @@ import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContext;
 public final class GrpcTls extends SslContext {
     private final Tls tls;
     private final boolean client;
-    private volatile Made made;
+    private volatile Delegate made;
 
-    private record Made(SSLContext from, JdkSslContext context) {}
+    private record Delegate(SSLContext from, JdkSslContext context) {}
 
     private GrpcTls(Tls tls, boolean client) {
         this.tls = tls;
         this.client = client;
-        made = make();
+        made = createDelegate();
     }
 
     /** Returns a context for inbound connections. */
@@ -38,11 +38,11 @@ public final class GrpcTls extends SslContext {
         return new GrpcTls(tls, true);
     }
 
-    private Made make() {
+    private Delegate createDelegate() {
         SSLContext from = tls.context();
         ClientAuth demand =
                 client ? ClientAuth.NONE : tls.demandsClientCertificate() ? ClientAuth.REQUIRE : ClientAuth.OPTIONAL;
-        return new Made(
+        return new Delegate(
                 from,
                 new JdkSslContext(
                         from,
@@ -59,10 +59,10 @@ public final class GrpcTls extends SslContext {
                         false));
     }
 
-    private JdkSslContext now() {
-        Made now = made;
+    private JdkSslContext delegate() {
+        Delegate now = made;
         if (now.from != tls.context()) {
-            now = make();
+            now = createDelegate();
             made = now;
         }
         return now.context;
@@ -75,27 +75,27 @@ public final class GrpcTls extends SslContext {
 
     @Override
     public List<String> cipherSuites() {
-        return now().cipherSuites();
+        return delegate().cipherSuites();
     }
 
     @Override
     @SuppressWarnings("deprecation") // the overridden method returns this type
     public ApplicationProtocolNegotiator applicationProtocolNegotiator() {
-        return now().applicationProtocolNegotiator();
+        return delegate().applicationProtocolNegotiator();
     }
 
     @Override
     public SSLEngine newEngine(ByteBufAllocator allocator) {
-        return now().newEngine(allocator);
+        return delegate().newEngine(allocator);
     }
 
     @Override
     public SSLEngine newEngine(ByteBufAllocator allocator, String host, int port) {
-        return now().newEngine(allocator, host, port);
+        return delegate().newEngine(allocator, host, port);
     }
 
     @Override
     public SSLSessionContext sessionContext() {
-        return now().sessionContext();
+        return delegate().sessionContext();
     }
 }

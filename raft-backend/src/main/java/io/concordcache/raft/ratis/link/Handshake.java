@@ -29,7 +29,7 @@ public final class Handshake {
      * @return the socket to use from now on
      * @throws RefusedLinkException if the peer is reachable, but TLS fails
      */
-    static Socket with(Socket socket, InetSocketAddress address, @Nullable Tls tls) throws IOException {
+    static Socket perform(Socket socket, InetSocketAddress address, @Nullable Tls tls) throws IOException {
         if (tls == null) {
             socket.getOutputStream().write(MAGIC);
             return socket;

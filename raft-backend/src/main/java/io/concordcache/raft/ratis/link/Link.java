@@ -1,8 +1,8 @@
 package io.concordcache.raft.ratis.link;
 
-import io.concordcache.raft.access.Escaped;
+import io.concordcache.raft.access.LogEscaper;
 import io.concordcache.raft.access.RateLimitedLogger;
-import io.concordcache.raft.commit.Threads;
+import io.concordcache.raft.commit.StoreThreads;
 import io.concordcache.raft.log.Log;
 import io.concordcache.raft.marshal.compress.Compression;
 import io.concordcache.raft.tls.Tls;
@@ -81,7 +81,7 @@ public final class Link implements Closeable {
     private static final long DRAIN_MILLIS = 1000;
     private static final RateLimitedLogger ABORTED = new RateLimitedLogger(LOG);
     /** The bits of the kind byte that hold the kind; the others say how the body is compressed. */
-    private static final int KIND_BITS = CompressionAgreement.LOWEST_BIT - 1;
+    private static final int KIND_BITS = CompressionNegotiation.LOWEST_BIT - 1;
 
     /**
      * The type of a frame. The order is part of the protocol, and a peer closes the connection on an unknown kind. New
@@ -123,7 +123,7 @@ public final class Link implements Closeable {
     private final Socket socket;
     private final InputStream in;
     private final LinkCompression compression;
-    private final CompressionAgreement agreement;
+    private final CompressionNegotiation agreement;
     private final OutputStream out;
     private final Queue<Frame> waiting = new ArrayDeque<>();
     private final ReentrantLock writing = new ReentrantLock();
@@ -153,12 +153,12 @@ public final class Link implements Closeable {
             throws IOException {
         this.socket = socket;
         this.compression = compression;
-        agreement = new CompressionAgreement(compression, String.valueOf(socket.getRemoteSocketAddress()));
+        agreement = new CompressionNegotiation(compression, String.valueOf(socket.getRemoteSocketAddress()));
         socket.setOption(StandardSocketOptions.TCP_NODELAY, true);
         TcpKeepAlive.enable(socket);
         in = through.getInputStream();
         out = through.getOutputStream();
-        watch = timer.scheduleWithFixedDelay(this::look, WATCH_MILLIS, WATCH_MILLIS, TimeUnit.MILLISECONDS);
+        watch = timer.scheduleWithFixedDelay(this::checkProgress, WATCH_MILLIS, WATCH_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     /** Whether a write has made no progress for longer than this. */
@@ -167,16 +167,16 @@ public final class Link implements Closeable {
         return since != 0 && System.nanoTime() - since > nanos;
     }
 
-    private void look() {
+    private void checkProgress() {
         if (isStalled(STUCK_NANOS)) {
             LOG.debug("closing the connection with {}, which has stopped reading", socket.getRemoteSocketAddress());
-            abandon();
+            abort();
         }
-        lookForHalves();
+        checkPartialFrame();
     }
 
     /** A peer that sends a partial frame must not hold a thread and memory forever; an idle peer may. */
-    private void lookForHalves() {
+    private void checkPartialFrame() {
         long now = begun;
         looks = now == begunBefore && whole != now ? looks + 1 : 0;
         begunBefore = now;
@@ -208,9 +208,9 @@ public final class Link implements Closeable {
         Socket socket = new Socket();
         try {
             socket.connect(new InetSocketAddress(address.getHostString(), address.getPort()), CONNECT_MILLIS);
-            Link link = new Link(socket, Handshake.with(socket, address, tls), timer, compression);
-            link.read(Threads.daemon(threadName, timer), receiver);
-            link.ask();
+            Link link = new Link(socket, Handshake.perform(socket, address, tls), timer, compression);
+            link.read(StoreThreads.daemon(threadName, timer), receiver);
+            link.requestCompression();
             return link;
         } catch (IOException | RuntimeException e) {
             socket.close();
@@ -232,12 +232,12 @@ public final class Link implements Closeable {
             Function<Link, Receiver> receiver)
             throws IOException {
         Link link = new Link(socket, through, timer, compression);
-        link.read(Threads.daemon(threadName, timer), receiver.apply(link));
+        link.read(StoreThreads.daemon(threadName, timer), receiver.apply(link));
         return link;
     }
 
-    private void ask() throws IOException {
-        ByteBuffer wish = agreement.wish();
+    private void requestCompression() throws IOException {
+        ByteBuffer wish = agreement.request();
         if (wish != null) {
             var unused = send(Kind.COMPRESS, 0, wish);
         }
@@ -267,7 +267,7 @@ public final class Link implements Closeable {
                 ABORTED.warn(
                         "closing the connection with {}: {}",
                         socket.getRemoteSocketAddress(),
-                        Escaped.of(e.toString()));
+                        LogEscaper.escape(e.toString()));
             }
         } finally {
             close();
@@ -287,7 +287,7 @@ public final class Link implements Closeable {
         int head = frames.readByte();
         int length = said - (HEAD_BYTES - Integer.BYTES);
         int kind = head & KIND_BITS;
-        Compression packed = CompressionAgreement.ofBit(head & ~KIND_BITS);
+        Compression packed = CompressionNegotiation.ofBit(head & ~KIND_BITS);
         if (length < 0 || length > Rpc.MAX_MESSAGE_BYTES) {
             throw refused(TOO_LARGE + "the frame announces " + Integer.toUnsignedString(said) + " bytes; at most "
                     + (Rpc.MAX_MESSAGE_BYTES + HEAD_BYTES) + " are allowed");
@@ -314,9 +314,9 @@ public final class Link implements Closeable {
         }
         switch (Kind.ALL[kind]) {
             case COMPRESS -> {
-                var unused = send(Kind.COMPRESS_REPLY, 0, agreement.answer(plain));
+                var unused = send(Kind.COMPRESS_REPLY, 0, agreement.respondTo(plain));
             }
-            case COMPRESS_REPLY -> agreement.answered(plain);
+            case COMPRESS_REPLY -> agreement.onResponse(plain);
             default -> receiver.received(Kind.ALL[kind], id, plain);
         }
         return true;
@@ -365,7 +365,7 @@ public final class Link implements Closeable {
      * closes first.
      */
     public boolean send(Kind kind, long id, ByteBuffer body, Runnable written) throws IOException {
-        Compression now = agreement.now();
+        Compression now = agreement.current();
         ByteBuffer packed = compression.compress(now, body);
         Frame frame = packed == null
                 ? new Frame(kind, Compression.OFF, id, body, written)
@@ -399,7 +399,7 @@ public final class Link implements Closeable {
      */
     public boolean send(Kind kind, long id, MessageLite message) throws IOException {
         int length = message.getSerializedSize();
-        if (length <= BUFFER_BYTES || agreement.now() != Compression.OFF || !writing.tryLock()) {
+        if (length <= BUFFER_BYTES || agreement.current() != Compression.OFF || !writing.tryLock()) {
             return send(kind, id, ByteBuffer.wrap(message.toByteArray()));
         }
         try {
@@ -465,7 +465,7 @@ public final class Link implements Closeable {
             flush();
         }
         buffer.putInt(HEAD_BYTES - Integer.BYTES + length)
-                .put((byte) (kind.ordinal() | CompressionAgreement.bit(how)))
+                .put((byte) (kind.ordinal() | CompressionNegotiation.bit(how)))
                 .putLong(id);
     }
 
@@ -519,7 +519,7 @@ public final class Link implements Closeable {
     }
 
     /** Closes the link and discards the OS send buffer, which would otherwise keep congesting a slow network. */
-    public void abandon() {
+    public void abort() {
         try {
             socket.setSoLinger(true, 0);
         } catch (IOException e) {

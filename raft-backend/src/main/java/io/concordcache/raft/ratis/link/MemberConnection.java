@@ -1,6 +1,6 @@
 package io.concordcache.raft.ratis.link;
 
-import io.concordcache.raft.commit.Threads;
+import io.concordcache.raft.commit.StoreThreads;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.RequestRejectedException;
 import io.concordcache.raft.tls.Secret;
@@ -111,7 +111,7 @@ final class MemberConnection {
         Future<?> end = context.timer.schedule(() -> timedOut(call, most), most.toNanos(), TimeUnit.NANOSECONDS);
         var unused = call.whenComplete((response, failure) -> {
             if (failure == null) {
-                transferTimeout.answered(bytes, System.nanoTime() - began);
+                transferTimeout.onResponse(bytes, System.nanoTime() - began);
             }
             end.cancel(false);
             calls.remove(call.id);
@@ -137,7 +137,7 @@ final class MemberConnection {
     }
 
     private ByteBuffer bytes(Call call) {
-        Request plain = call.request.older();
+        Request plain = call.request.legacyForm();
         boolean toOlder = older; // read once: it may change concurrently
         call.isPlain = toOlder || (call.trace == null && plain == null);
         call.hasEnvelope = !toOlder && !readsNoEnvelope;
@@ -157,15 +157,15 @@ final class MemberConnection {
                 new IllegalStateException("no response from " + member + " within " + timeout.toMillis() + " ms"));
         Link silent = call.via.get();
         if (late && silent != null) {
-            transferTimeout.late(call.encoded.remaining());
-            silent.abandon(); // if the member is alive, the next call reconnects
+            transferTimeout.onTimeout(call.encoded.remaining());
+            silent.abort(); // if the member is alive, the next call reconnects
         }
     }
 
     /** Connects on a separate thread, because connecting blocks. */
     private void connect() {
         if (connecting.compareAndSet(false, true)) {
-            Threads.daemon("concord-connect", context.timer)
+            StoreThreads.daemon("concord-connect", context.timer)
                     .newThread(this::openLink)
                     .start();
         }
@@ -255,7 +255,7 @@ final class MemberConnection {
         private void answered(Call call, Response response) {
             if (call.hasEnvelope && isOtherVersion(response)) {
                 readsNoEnvelope = true;
-            } else if (!call.hasEnvelope && !call.isPlain && Replies.isNotUnderstood(response)) {
+            } else if (!call.hasEnvelope && !call.isPlain && ResponseMapper.isNotUnderstood(response)) {
                 older = true;
             } else {
                 call.complete(response);
@@ -286,7 +286,7 @@ final class MemberConnection {
     void reconnect() {
         Link open = link;
         if (open != null) {
-            open.abandon();
+            open.abort();
         }
     }
 
@@ -303,7 +303,7 @@ final class MemberConnection {
 
     /** Older releases mistake the envelope marker for a version number. */
     private static boolean isOtherVersion(Response response) {
-        return Replies.isNotUnderstood(response)
+        return ResponseMapper.isNotUnderstood(response)
                 && response instanceof Response.Failed failed
                 && failed.message().contains("protocol version");
     }

@@ -1,6 +1,6 @@
 package io.concordcache.raft.ratis.link;
 
-import io.concordcache.raft.commit.Threads;
+import io.concordcache.raft.commit.StoreThreads;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyServerBuilder;
 import org.apache.ratis.thirdparty.io.netty.channel.EventLoopGroup;
@@ -14,7 +14,7 @@ public final class PortThreads implements AutoCloseable {
     private static final int ACCEPTING_AND_SERVING = 2;
     private static final long END_MILLIS = 1000;
 
-    private final EventLoopGroup threads = new NioEventLoopGroup(ACCEPTING_AND_SERVING, Threads.daemon("concord-port"));
+    private final EventLoopGroup threads = new NioEventLoopGroup(ACCEPTING_AND_SERVING, StoreThreads.daemon("concord-port"));
 
     /** Configures the server to use these threads. */
     public NettyServerBuilder serve(NettyServerBuilder server) {

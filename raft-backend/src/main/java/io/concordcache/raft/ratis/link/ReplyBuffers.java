@@ -195,7 +195,7 @@ public final class ReplyBuffers {
                         "closed the connection with {}, which does not read a reply of {} bytes while the reply buffers are full",
                         connection.address,
                         each.bytes);
-                connection.link.abandon();
+                connection.link.abort();
                 connection.close();
             }
         }

@@ -31,7 +31,7 @@ public final class Rpc {
     private static final class Marshaller implements MethodDescriptor.Marshaller<ByteBuffer> {
         @Override
         public InputStream stream(ByteBuffer value) {
-            return new Known(value);
+            return new KnownLengthStream(value);
         }
 
         @Override
@@ -44,8 +44,8 @@ public final class Rpc {
         }
     }
 
-    private static final class Known extends ByteArrayInputStream implements KnownLength {
-        Known(ByteBuffer value) {
+    private static final class KnownLengthStream extends ByteArrayInputStream implements KnownLength {
+        KnownLengthStream(ByteBuffer value) {
             super(value.array(), value.arrayOffset() + value.position(), value.remaining());
         }
     }

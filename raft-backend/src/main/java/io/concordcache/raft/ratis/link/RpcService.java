@@ -6,7 +6,7 @@ import io.concordcache.raft.log.Log;
 import io.concordcache.raft.store.RequestRejectedException.Reason;
 import io.concordcache.raft.store.Traces;
 import io.concordcache.raft.store.Tracing;
-import io.concordcache.raft.tls.Peer;
+import io.concordcache.raft.tls.PeerCertificate;
 import io.concordcache.raft.tls.Tls;
 import io.concordcache.raft.wire.ClusterId;
 import io.concordcache.raft.wire.CorruptDataException;
@@ -154,7 +154,7 @@ public final class RpcService {
 
     static {
         RateLimitedLogger limiter = new RateLimitedLogger(LOG);
-        ENDED.setFilter(line -> line.getLevel().intValue() < Level.INFO.intValue() || limiter.isDue());
+        ENDED.setFilter(line -> line.getLevel().intValue() < Level.INFO.intValue() || limiter.tryAcquire());
     }
 
     /** Excludes Ratis' client and admin protocols, which are unused and must not bypass access control. */
@@ -168,7 +168,7 @@ public final class RpcService {
      * @param tls null for none
      * @param members decides who may use Ratis' protocol
      */
-    public static GrpcServices.Customizer on(String cluster, Handler handler, @Nullable Tls tls, MemberCheck members) {
+    public static GrpcServices.Customizer on(String cluster, Handler handler, @Nullable Tls tls, MemberAuthenticator members) {
         ServerServiceDefinition service = ServerServiceDefinition.builder(Rpc.SERVICE)
                 .addMethod(
                         Rpc.STREAM,
@@ -176,7 +176,7 @@ public final class RpcService {
                                 (request, answer) -> stream(cluster, handler, request, answer)))
                 .build();
         return (builder, types) -> (tls == null ? builder : builder.sslContext(GrpcTls.server(tls)))
-                .intercept(new Guard(members))
+                .intercept(new AuthInterceptor(members))
                 .addService(service)
                 .handshakeTimeout(HANDSHAKE_SECONDS, TimeUnit.SECONDS)
                 .keepAliveTime(KEEP_ALIVE_SECONDS, TimeUnit.SECONDS)
@@ -188,10 +188,10 @@ public final class RpcService {
                 .permitKeepAliveWithoutCalls(true);
     }
 
-    private static final class Guard implements ServerInterceptor {
-        private final MemberCheck members;
+    private static final class AuthInterceptor implements ServerInterceptor {
+        private final MemberAuthenticator members;
 
-        Guard(MemberCheck members) {
+        AuthInterceptor(MemberAuthenticator members) {
             this.members = members;
         }
 
@@ -203,7 +203,7 @@ public final class RpcService {
                 return refused(call, "not served here");
             }
             String token = headers.get(TOKEN);
-            Peer peer = Peer.of(call.getAttributes().get(Grpc.TRANSPORT_ATTR_SSL_SESSION));
+            PeerCertificate peer = PeerCertificate.of(call.getAttributes().get(Grpc.TRANSPORT_ATTR_SSL_SESSION));
             if (!service.equals(Rpc.SERVICE) && !members.mayBeMember(peer)) {
                 return refused(call, "FORBIDDEN: the certificate of " + peer + " is not for a member");
             }
@@ -249,12 +249,12 @@ public final class RpcService {
             Response refused = null;
             Envelope envelope = null;
             try {
-                RequestCodec.Addressed addressed = read(cluster, bytes);
+                RequestCodec.DecodedRequest addressed = read(cluster, bytes);
                 traced = addressed.trace();
                 envelope = addressed.envelope();
                 read = addressed.request();
                 if (read instanceof Request.Token token) {
-                    caller.shows(Token.of(token.text()));
+                    caller.setToken(Token.of(token.text()));
                     read = null;
                     refused = new Response.Done();
                 } else {
@@ -315,8 +315,8 @@ public final class RpcService {
                 var unused = response.whenComplete((done, failure) -> end(span, asked, done, failure));
             }
             return response.whenComplete((done, failure) -> {
-                        if (failure != null && FAILED.isDue()) {
-                            LOG.warn("a request failed{}", FAILED.others(), failure);
+                        if (failure != null && FAILED.tryAcquire()) {
+                            LOG.warn("a request failed{}", FAILED.suppressedSuffix(), failure);
                         }
                     })
                     .thenApply(this::encode);
@@ -326,7 +326,7 @@ public final class RpcService {
         private ByteBuffer encode(Response response) {
             long bytes = ResponseCodec.sizeBound(response);
             if (bytes == 0) {
-                ByteBuffer answer = ResponseCodec.encode(isOlderCaller ? response.older() : response);
+                ByteBuffer answer = ResponseCodec.encode(isOlderCaller ? response.legacyForm() : response);
                 if (answer.remaining() > Rpc.MAX_MESSAGE_BYTES) {
                     return tooLarge(answer.remaining(), Rpc.MAX_MESSAGE_BYTES);
                 }
@@ -348,7 +348,7 @@ public final class RpcService {
 
         private ByteBuffer encode(Response response, Runnable reserved) {
             release = reserved;
-            return ResponseCodec.encode(isOlderCaller ? response.older() : response);
+            return ResponseCodec.encode(isOlderCaller ? response.legacyForm() : response);
         }
 
         /** An oversized frame would make the caller close the connection, failing all its calls in flight. */
@@ -365,7 +365,7 @@ public final class RpcService {
         if (asked instanceof Request.Append append && answer instanceof Response.Appended appended) {
             span.appended(append.entry().commands().size(), appended.index());
         }
-        span.end(answer == null ? failure : Replies.failure(answer));
+        span.end(answer == null ? failure : ResponseMapper.toException(answer));
     }
 
     private static void stream(String cluster, Handler handler, ByteBuffer request, StreamObserver<ByteBuffer> answer) {
@@ -385,9 +385,9 @@ public final class RpcService {
         }
     }
 
-    private static RequestCodec.Addressed read(String cluster, ByteBuffer bytes) {
+    private static RequestCodec.DecodedRequest read(String cluster, ByteBuffer bytes) {
         try {
-            RequestCodec.Addressed addressed = RequestCodec.decode(bytes);
+            RequestCodec.DecodedRequest addressed = RequestCodec.decode(bytes);
             if (!addressed.cluster().equals(cluster)) {
                 throw new RefusedException(
                         Reason.NO_CLUSTER,

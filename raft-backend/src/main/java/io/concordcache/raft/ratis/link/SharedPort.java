@@ -1,9 +1,9 @@
 package io.concordcache.raft.ratis.link;
 
 import io.concordcache.raft.access.RateLimitedLogger;
-import io.concordcache.raft.commit.Threads;
+import io.concordcache.raft.commit.StoreThreads;
 import io.concordcache.raft.log.Log;
-import io.concordcache.raft.tls.Security;
+import io.concordcache.raft.tls.SecuritySettings;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.CancelledKeyException;
@@ -50,16 +50,16 @@ public final class SharedPort extends NioServerSocketChannel {
     private static final RateLimitedLogger UNKNOWN = new RateLimitedLogger(LOG);
 
     /** Receives the connections that are links. */
-    public interface Links {
+    public interface LinkAcceptor {
         void accept(SocketChannel link);
 
         /** Refuses a link that uses TLS on a plaintext port, or the reverse. */
         void refuse(SocketChannel link);
     }
 
-    private final Links links;
+    private final LinkAcceptor links;
     private final boolean secured;
-    private final Connections connections;
+    private final ConnectionLimiter connections;
     private final byte[] wanted;
     private final byte[] refused;
     private final Queue<SocketChannel> accepted = new ConcurrentLinkedQueue<>();
@@ -74,10 +74,10 @@ public final class SharedPort extends NioServerSocketChannel {
      *
      * @param secured whether links must use TLS
      */
-    public SharedPort(Links links, boolean secured, Security.Limits limits) {
+    public SharedPort(LinkAcceptor links, boolean secured, SecuritySettings.Limits limits) {
         this.links = links;
         this.secured = secured;
-        connections = new Connections(limits);
+        connections = new ConnectionLimiter(limits);
         wanted = secured ? Handshake.MAGIC_TLS : Handshake.MAGIC;
         refused = secured ? Handshake.MAGIC : Handshake.MAGIC_TLS;
         try {
@@ -85,7 +85,7 @@ public final class SharedPort extends NioServerSocketChannel {
         } catch (IOException e) {
             throw new java.io.UncheckedIOException("cannot accept connections", e);
         }
-        Threads.daemon("concord-accept").newThread(this::look).start();
+        StoreThreads.daemon("concord-accept").newThread(this::runSelector).start();
     }
 
     @Override
@@ -106,9 +106,9 @@ public final class SharedPort extends NioServerSocketChannel {
     }
 
     /** The bytes read from a connection so far, and when it was accepted. */
-    private record Start(ByteBuffer bytes, long since) {}
+    private record Preface(ByteBuffer bytes, long since) {}
 
-    private void look() {
+    private void runSelector() {
         try (selector) {
             while (selector.isOpen()) {
                 selector.select(SELECT_MILLIS);
@@ -117,13 +117,13 @@ public final class SharedPort extends NioServerSocketChannel {
                     register(next);
                 }
                 List<SelectionKey> started = selector.selectedKeys().stream()
-                        .filter(this::hasStarted)
+                        .filter(this::readPreface)
                         .toList();
                 selector.selectedKeys().clear();
                 if (!started.isEmpty()) {
                     started.forEach(SelectionKey::cancel);
                     selector.selectNow(); // deregisters the cancelled keys
-                    started.forEach(this::hand);
+                    started.forEach(this::dispatch);
                 }
                 closeSilent();
                 undecided.removeIf(channel -> !channel.isOpen());
@@ -153,15 +153,15 @@ public final class SharedPort extends NioServerSocketChannel {
             channel.register(
                     selector,
                     SelectionKey.OP_READ,
-                    new Start(ByteBuffer.allocate(HTTP2.length).limit(Handshake.MAGIC.length), System.nanoTime()));
+                    new Preface(ByteBuffer.allocate(HTTP2.length).limit(Handshake.MAGIC.length), System.nanoTime()));
         } catch (IOException e) {
             close(channel);
         }
     }
 
-    private boolean hasStarted(SelectionKey key) {
+    private boolean readPreface(SelectionKey key) {
         SocketChannel channel = (SocketChannel) key.channel();
-        ByteBuffer start = ((Start) key.attachment()).bytes;
+        ByteBuffer start = ((Preface) key.attachment()).bytes;
         try {
             int read = channel.read(start);
             if (read >= 0 && !start.hasRemaining() && mayBeHttp2(start)) {
@@ -184,10 +184,10 @@ public final class SharedPort extends NioServerSocketChannel {
                 && start.duplicate().flip().equals(ByteBuffer.wrap(HTTP2, 0, start.position()));
     }
 
-    private void hand(SelectionKey key) {
+    private void dispatch(SelectionKey key) {
         SocketChannel channel = (SocketChannel) key.channel();
         undecided.remove(channel);
-        ByteBuffer read = ((Start) key.attachment()).bytes.flip();
+        ByteBuffer read = ((Preface) key.attachment()).bytes.flip();
         byte[] start = new byte[read.remaining()];
         read.get(start);
         try {
@@ -218,7 +218,7 @@ public final class SharedPort extends NioServerSocketChannel {
             }
             eventLoop().execute(() -> {
                 if (isOpen()) {
-                    pipeline().fireChannelRead(new Started(this, channel, start));
+                    pipeline().fireChannelRead(new PrefacedChannel(this, channel, start));
                     pipeline().fireChannelReadComplete();
                 } else {
                     close(channel);
@@ -233,7 +233,7 @@ public final class SharedPort extends NioServerSocketChannel {
     private void closeSilent() {
         long now = System.nanoTime();
         for (SelectionKey key : selector.keys()) {
-            if (key.isValid() && now - ((Start) key.attachment()).since > SILENT_NANOS) {
+            if (key.isValid() && now - ((Preface) key.attachment()).since > SILENT_NANOS) {
                 SILENT.warn(
                         "closed a connection from {}: no handshake within {} s",
                         ((SocketChannel) key.channel()).socket().getRemoteSocketAddress(),
@@ -255,10 +255,10 @@ public final class SharedPort extends NioServerSocketChannel {
      * A connection whose first bytes have already been read. More will follow: HTTP/2 continues with its settings
      * frame.
      */
-    private static final class Started extends NioSocketChannel {
+    private static final class PrefacedChannel extends NioSocketChannel {
         private byte @Nullable [] start;
 
-        Started(Channel parent, SocketChannel channel, byte[] start) {
+        PrefacedChannel(Channel parent, SocketChannel channel, byte[] start) {
             super(parent, channel);
             this.start = start;
         }

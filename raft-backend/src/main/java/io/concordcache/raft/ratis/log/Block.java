@@ -29,7 +29,7 @@ final class Block {
             int[] ends = new int[count];
             for (int i = 0, at = 0; i < count; i++) {
                 int end = LogFormat.end(bytes, at);
-                if (end < 0 || !LogFormat.isWhole(bytes, at, end)) {
+                if (end < 0 || !LogFormat.isIntact(bytes, at, end)) {
                     return null;
                 }
                 ends[i] = end;
@@ -39,7 +39,7 @@ final class Block {
         }
 
         /** Returns this content, or a copy with capacity for {@code length} bytes and {@code count} entries. */
-        Content withRoom(int length, int count) {
+        Content withCapacity(int length, int count) {
             if (length <= bytes.length && count <= ends.length) {
                 return this;
             }
@@ -82,7 +82,7 @@ final class Block {
         this.offset = offset;
     }
 
-    boolean takes(long entryTerm, int size) {
+    boolean accepts(long entryTerm, int size) {
         return entryTerm == term && (count == 0 || length + size <= MAX_BYTES);
     }
 }

@@ -38,11 +38,11 @@ final class BlockCache {
             Block oldest = oldestFirst.next();
             oldestFirst.remove();
             evictableBytes -= heapBytes(oldest);
-            drop(oldest);
+            evict(oldest);
         }
     }
 
-    void drop(Block block) {
+    void evict(Block block) {
         pin(block, null);
     }
 

@@ -78,27 +78,27 @@ final class LogFile implements Closeable {
         allocated = Math.max(allocated, end);
     }
 
-    /** Fsyncs what was written, unless {@link #forceAndClose} has done so. Not on a thread that may be interrupted. */
-    synchronized void force() throws IOException {
+    /** Fsyncs what was written, unless {@link #syncAndClose} has done so. Not on a thread that may be interrupted. */
+    synchronized void sync() throws IOException {
         if (!forcedAndClosed) {
             DurableFiles.beforeSync(path);
             file.getChannel().force(false);
         }
     }
 
-    /** As {@link #force}, and closes the file. */
-    synchronized void forceAndClose() throws IOException {
+    /** As {@link #sync}, and closes the file. */
+    synchronized void syncAndClose() throws IOException {
         try (file) {
-            force();
+            sync();
             forcedAndClosed = true;
         }
     }
 
     /**
-     * As {@link #forceAndClose}, but safe on any thread; its errors lack the reason. Waits for a running
-     * {@link #force}.
+     * As {@link #syncAndClose}, but safe on any thread; its errors lack the reason. Waits for a running
+     * {@link #sync}.
      */
-    synchronized void forceAndCloseUninterruptibly() throws IOException {
+    synchronized void syncAndCloseUninterruptibly() throws IOException {
         try (file) {
             DurableFiles.beforeSync(path);
             file.getFD().sync();

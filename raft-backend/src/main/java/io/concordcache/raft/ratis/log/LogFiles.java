@@ -16,7 +16,7 @@ import java.util.regex.Pattern;
 import org.slf4j.Logger;
 
 /**
- * Checks the files of a log before it is opened. A {@link TornWrites torn write} is dropped, with all that follows it,
+ * Checks the files of a log before it is opened. A {@link TornWriteDetector torn write} is dropped, with all that follows it,
  * if it is the last entry or lies beyond the {@link SyncedIndexFile last fsync}. Any other corruption is refused,
  * because dropping it would silently lose acknowledged entries.
  */
@@ -60,7 +60,7 @@ public final class LogFiles {
                 throw new CorruptDataException("the log in " + current + " is corrupted: the entries from " + next
                         + " to " + (segment.first - 1) + " are missing");
             }
-            Valid valid = scan(segment, Files.readAllBytes(segment.path), synced, later.isEmpty());
+            ValidPrefix valid = scan(segment, Files.readAllBytes(segment.path), synced, later.isEmpty());
             last = valid.last;
             next = last + 1;
             if (valid.isTorn) {
@@ -112,41 +112,41 @@ public final class LogFiles {
     }
 
     /** The valid entries of a file end with this index, at this offset; a torn write may follow them. */
-    private record Valid(long last, int bytes, boolean isTorn) {}
+    private record ValidPrefix(long last, int bytes, boolean isTorn) {}
 
     /**
      * @param synced the index up to which corruption cannot be a torn write, except in the last entry of the log
      * @param isLast whether no file follows
      */
-    private static Valid scan(Segment segment, byte[] bytes, long synced, boolean isLast) {
-        int written = TornWrites.lengthWithoutZeros(bytes);
+    private static ValidPrefix scan(Segment segment, byte[] bytes, long synced, boolean isLast) {
+        int written = TornWriteDetector.lengthWithoutZeros(bytes);
         int header = Arrays.mismatch(HEADER, Arrays.copyOf(bytes, Math.min(bytes.length, HEADER.length)));
         if (header >= 0) {
-            boolean isUnwritten = segment.first > synced && TornWrites.hasZeroSector(bytes, header, header + 1);
+            boolean isUnwritten = segment.first > synced && TornWriteDetector.hasZeroSector(bytes, header, header + 1);
             if (!segment.isOpen() || (written > header && !isUnwritten)) {
                 throw corrupt(segment, 0, "its header is invalid");
             }
-            return new Valid(segment.first - 1, 0, written > header);
+            return new ValidPrefix(segment.first - 1, 0, written > header);
         }
         int at = HEADER.length;
         long index = segment.first;
         while (index <= segment.last && at < bytes.length && bytes[at] != 0) {
             int end = LogFormat.end(bytes, at);
-            if (end < 0 || !LogFormat.isWhole(bytes, at, end)) {
+            if (end < 0 || !LogFormat.isIntact(bytes, at, end)) {
                 break;
             }
             at = end;
             index++;
         }
         if (index > segment.last || (segment.isOpen() && written <= at)) {
-            return new Valid(index - 1, at, false);
+            return new ValidPrefix(index - 1, at, false);
         }
         boolean hasLength = at < bytes.length && bytes[at] != 0;
-        if (segment.isOpen() && TornWrites.isTorn(bytes, at)) {
+        if (segment.isOpen() && TornWriteDetector.isTorn(bytes, at)) {
             // Zeros in place of the length may hide any number of entries.
             boolean mayBeLast = isLast && (hasLength || index == synced);
-            if (index > synced || (mayBeLast && TornWrites.isLastEntry(bytes, at))) {
-                return new Valid(index - 1, at, true);
+            if (index > synced || (mayBeLast && TornWriteDetector.isLastEntry(bytes, at))) {
+                return new ValidPrefix(index - 1, at, true);
             }
         }
         if (hasLength) {
@@ -170,7 +170,7 @@ public final class LogFiles {
         }
     }
 
-    private static void truncate(Segment segment, Valid valid) throws IOException {
+    private static void truncate(Segment segment, ValidPrefix valid) throws IOException {
         LOG.warn(
                 "{} ends with a torn write from a crash; truncating the log before entry {}",
                 segment.path,

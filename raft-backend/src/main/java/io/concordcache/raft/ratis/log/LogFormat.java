@@ -43,7 +43,7 @@ final class LogFormat {
         out.writeUInt32NoTag(entry.getSerializedSize());
         entry.writeTo(out);
         out.checkNoSpaceLeft();
-        ByteBuffer.wrap(into).putInt(at + checked, sum(into, at, at + checked));
+        ByteBuffer.wrap(into).putInt(at + checked, checksum(into, at, at + checked));
     }
 
     /** Decodes the entry between two offsets. A large entry shares {@code bytes} instead of copying them. */
@@ -68,12 +68,12 @@ final class LogFormat {
         return -1;
     }
 
-    static boolean isWhole(byte[] bytes, int at, int end) {
+    static boolean isIntact(byte[] bytes, int at, int end) {
         int checked = end - Integer.BYTES;
-        return sum(bytes, at, checked) == ByteBuffer.wrap(bytes).getInt(checked);
+        return checksum(bytes, at, checked) == ByteBuffer.wrap(bytes).getInt(checked);
     }
 
-    static int sum(byte[] bytes, int from, int to) {
+    static int checksum(byte[] bytes, int from, int to) {
         CRC32C sum = new CRC32C();
         sum.update(bytes, from, to - from);
         return (int) sum.getValue();

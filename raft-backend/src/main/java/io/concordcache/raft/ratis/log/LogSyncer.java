@@ -1,7 +1,7 @@
 package io.concordcache.raft.ratis.log;
 
 import io.concordcache.raft.access.RateLimitedLogger;
-import io.concordcache.raft.commit.Threads;
+import io.concordcache.raft.commit.StoreThreads;
 import io.concordcache.raft.log.Log;
 import java.io.File;
 import java.io.IOException;
@@ -33,9 +33,9 @@ final class LogSyncer {
          *     {@link LogSyncer#ended}
          */
         @Nullable
-        LogFile begins();
+        LogFile beginSync();
 
-        /** Called when all files written before {@link #begins} are fsynced. An exception fails the fsync. */
+        /** Called when all files written before {@link #beginSync} are fsynced. An exception fails the fsync. */
         void done() throws IOException;
 
         /** Called when an fsync fails. All writes since the last successful one may be lost. */
@@ -61,14 +61,14 @@ final class LogSyncer {
         this.target = target;
         this.movesOpenFiles = movesOpenFiles;
         this.isAwaited = isAwaited;
-        this.thread = Threads.timer("concord-disk");
+        this.thread = StoreThreads.timer("concord-disk");
     }
 
     /** Schedules an fsync after a write. */
-    void wrote() {
+    void scheduleSync() {
         if (!due.get() && due.compareAndSet(false, true)) {
             try {
-                var unused = thread.schedule(this::force, isAwaited ? 0 : PERIOD_MILLIS, TimeUnit.MILLISECONDS);
+                var unused = thread.schedule(this::sync, isAwaited ? 0 : PERIOD_MILLIS, TimeUnit.MILLISECONDS);
             } catch (RejectedExecutionException e) {
                 LOG.debug("fsync not scheduled: the log is closing and runs a final one", e);
             }
@@ -76,10 +76,10 @@ final class LogSyncer {
     }
 
     /** Fsyncs and closes a file that is no longer written. The caller may rename or delete it afterwards. */
-    void ended(LogFile file) throws IOException {
+    void syncAndClose(LogFile file) throws IOException {
         if (!movesOpenFiles) {
             try {
-                file.forceAndCloseUninterruptibly();
+                file.syncAndCloseUninterruptibly();
             } catch (IOException e) {
                 failure = e;
                 throw e;
@@ -87,18 +87,18 @@ final class LogSyncer {
             return;
         }
         ended.add(file);
-        wrote();
+        scheduleSync();
     }
 
-    private void force() {
+    private void sync() {
         due.set(false); // later writes schedule another fsync
-        LogFile file = target.begins();
+        LogFile file = target.beginSync();
         try {
             for (LogFile last = ended.poll(); last != null; last = ended.poll()) {
-                last.forceAndClose();
+                last.syncAndClose();
             }
             if (file != null) {
-                file.force();
+                file.sync();
             }
             IOException earlier = failure;
             if (isAwaited && earlier != null) {
@@ -110,10 +110,10 @@ final class LogSyncer {
                 IOException cause = e instanceof IOException io ? io : new IOException(e);
                 failure = cause;
                 target.failed(cause);
-            } else if (FAILED.isDue()) {
+            } else if (FAILED.tryAcquire()) {
                 LOG.warn(
                         "fsync of the log failed; a power failure may lose its newest entries{}",
-                        FAILED.others(),
+                        FAILED.suppressedSuffix(),
                         e);
             }
         }
@@ -122,7 +122,7 @@ final class LogSyncer {
     /** Runs a final fsync, and waits a few seconds at most for it. */
     void close() {
         try {
-            thread.execute(this::force);
+            thread.execute(this::sync);
         } catch (RejectedExecutionException e) {
             return; // already closed
         }
@@ -137,7 +137,7 @@ final class LogSyncer {
         }
     }
 
-    boolean hasEnded() {
+    boolean isTerminated() {
         return thread.isTerminated();
     }
 }

@@ -58,7 +58,7 @@ public final class MemberLog implements RaftLog {
         void configured();
 
         /** Called after each fsync, with durability {@code fsync} only. */
-        void forced();
+        void synced();
 
         /**
          * Called when the leader's snapshot is in place. Must make it durable, because the log before it is deleted
@@ -92,7 +92,7 @@ public final class MemberLog implements RaftLog {
 
     private final SegmentDeleter deleter;
     private final SegmentFiles files;
-    private final Commits commits = new Commits(this::getTermIndex);
+    private final CommitIndexTracker commits = new CommitIndexTracker(this::getTermIndex);
 
     private final Queue<Waiter> waiters = new ArrayDeque<>();
 
@@ -133,7 +133,7 @@ public final class MemberLog implements RaftLog {
         this.directory = durability == Durability.MEMORY
                 ? null
                 : storage.getStorageDir().getCurrentDir().toPath();
-        this.syncer = directory == null ? null : new LogSyncer(new Forced(), isForced);
+        this.syncer = directory == null ? null : new LogSyncer(new SyncTarget(), isForced);
         this.syncedIndex = directory == null ? null : new SyncedIndexFile(directory);
         this.files = new SegmentFiles(directory, isForced, syncer, retained, memory);
     }
@@ -143,7 +143,7 @@ public final class MemberLog implements RaftLog {
     /** Loads the segment files, which {@link LogFiles#check} has validated. */
     @Override
     public void open(long snapshotIndex, Consumer<LogEntryProto> configurations) throws IOException {
-        commits.begin(snapshotIndex);
+        commits.initialize(snapshotIndex);
         if (directory != null) {
             retained.retain(directory.resolve(VOTE_FILE));
         }
@@ -202,8 +202,8 @@ public final class MemberLog implements RaftLog {
     }
 
     /** Returns whether the log is closed and no thread changes its files any more. */
-    public boolean hasEnded() {
-        return closed && !writing.isLocked() && !deleter.isDeleting() && (syncer == null || syncer.hasEnded());
+    public boolean isTerminated() {
+        return closed && !writing.isLocked() && !deleter.isDeleting() && (syncer == null || syncer.isTerminated());
     }
 
     // Reading
@@ -263,7 +263,7 @@ public final class MemberLog implements RaftLog {
             if (at == null) {
                 continue;
             }
-            LogEntryProto.LogEntryBodyCase kind = commits.isOfRatis(index)
+            LogEntryProto.LogEntryBodyCase kind = commits.isRatisEntry(index)
                     ? LogEntryProto.LogEntryBodyCase.CONFIGURATIONENTRY
                     : LogEntryProto.LogEntryBodyCase.STATEMACHINELOGENTRY;
             headers.add(LogEntryHeader.valueOf(at, kind));
@@ -337,7 +337,7 @@ public final class MemberLog implements RaftLog {
         return commits.index();
     }
 
-    /** Returns whether Ratis' updater must be woken; see {@link Commits#update}. */
+    /** Returns whether Ratis' updater must be woken; see {@link CommitIndexTracker#update}. */
     @Override
     public boolean updateCommitIndex(long majority, long term, boolean isLeader) {
         return commits.update(Math.min(majority, flushed), term, isLeader);
@@ -347,8 +347,8 @@ public final class MemberLog implements RaftLog {
      * On a follower: commits up to an entry that the leader has reported committed, if the log has it. By the Log
      * Matching property it then has all the earlier ones too. Returns as {@link #updateCommitIndex}.
      */
-    public boolean commitTold(long term, long index) {
-        return commits.isOf(term, index) && updateCommitIndex(index, term, false);
+    public boolean commitReported(long term, long index) {
+        return commits.contains(term, index) && updateCommitIndex(index, term, false);
     }
 
     /**
@@ -357,7 +357,7 @@ public final class MemberLog implements RaftLog {
      * @return whether entries remain that Ratis must commit
      */
     public boolean commit(long majority, long term) {
-        return commits.count(Math.min(majority, flushed), term);
+        return commits.commitReplicated(Math.min(majority, flushed), term);
     }
 
     /** Records that Ratis' updater has processed this index. A log without files purges the segments up to it. */
@@ -443,7 +443,7 @@ public final class MemberLog implements RaftLog {
                 long index = entry.getIndex();
                 TermIndex there = getTermIndex(index);
                 if (there != null && there.getTerm() != entry.getTerm()) {
-                    cutOff(index);
+                    truncateFrom(index);
                     there = null;
                 }
                 if (there == null && index > commits.snapshot()) {
@@ -497,7 +497,7 @@ public final class MemberLog implements RaftLog {
         timed.stop();
         metrics.onRaftLogAppendEntry();
         if (syncer != null) {
-            syncer.wrote();
+            syncer.scheduleSync();
         }
         if (!entry.hasStateMachineLogEntry()) {
             listener.configured();
@@ -524,7 +524,7 @@ public final class MemberLog implements RaftLog {
         }
         failure = cause;
         listener.failed(cause, entry);
-        endWaiters(NONE, cause);
+        failWaiters(NONE, cause);
     }
 
     private void failNow(IOException cause) {
@@ -536,7 +536,7 @@ public final class MemberLog implements RaftLog {
         }
     }
 
-    private void endWaiters(long from, IOException why) {
+    private void failWaiters(long from, IOException why) {
         List<Waiter> ended =
                 waiters.stream().filter(waiter -> waiter.index >= from).toList();
         waiters.removeAll(ended);
@@ -548,7 +548,7 @@ public final class MemberLog implements RaftLog {
     @Override
     public CompletableFuture<Long> truncate(long index) {
         try {
-            cutOff(index);
+            truncateFrom(index);
             return CompletableFuture.completedFuture(index);
         } catch (IOException e) {
             return CompletableFuture.failedFuture(e);
@@ -556,7 +556,7 @@ public final class MemberLog implements RaftLog {
     }
 
     /** Removes this entry and all later ones. */
-    private void cutOff(long index) throws IOException {
+    private void truncateFrom(long index) throws IOException {
         if (index <= commits.index()) {
             throw new IllegalStateException("entry " + index + " is committed and cannot be truncated");
         }
@@ -564,7 +564,7 @@ public final class MemberLog implements RaftLog {
         try {
             checkOpen();
             // Their leader must not count this member towards a quorum: it no longer has them.
-            endWaiters(index, new IOException("the entry was overwritten by a newer leader"));
+            failWaiters(index, new IOException("the entry was overwritten by a newer leader"));
             files.releaseFile();
             covered = Math.min(covered, index - 1);
             if (syncedIndex != null) {
@@ -589,7 +589,7 @@ public final class MemberLog implements RaftLog {
     public CompletableFuture<Long> purge(long index) {
         writing.lock();
         try {
-            forgetUpTo(index);
+            purgeUpTo(index);
             if (directory == null) {
                 deleter.delete(); // no files, so no background thread is needed
             }
@@ -601,8 +601,8 @@ public final class MemberLog implements RaftLog {
         return deleter.deleteInBackground().thenApply(deleted -> index);
     }
 
-    private void forgetUpTo(long index) {
-        List<Segment> old = files.forgetUpTo(index);
+    private void purgeUpTo(long index) {
+        List<Segment> old = files.removeUpTo(index);
         old.forEach(segment -> commits.removedUpTo(segment.last()));
         if (files.oldest() == null) {
             last = null;
@@ -626,7 +626,7 @@ public final class MemberLog implements RaftLog {
             installed = index; // before the commit index advances
             replaced = index;
             updateSnapshotIndex(index);
-            forgetUpTo(index);
+            purgeUpTo(index);
             deleter.delete(); // before the next append, which would leave a gap after these files
             return CompletableFuture.completedFuture(index);
         } catch (IOException e) {
@@ -638,11 +638,11 @@ public final class MemberLog implements RaftLog {
     }
 
     /** The fsync callbacks. An fsync covers all entries written before it began, except those truncated meanwhile. */
-    private final class Forced implements LogSyncer.Target {
+    private final class SyncTarget implements LogSyncer.Target {
         private Timekeeper.@Nullable Context timed;
 
         @Override
-        public @Nullable LogFile begins() {
+        public @Nullable LogFile beginSync() {
             timed = metrics.getSyncTimer().time();
             writing.lock();
             try {
@@ -687,7 +687,7 @@ public final class MemberLog implements RaftLog {
                 writing.unlock();
             }
             served.forEach(waiter -> waiter.written.complete(waiter.index));
-            listener.forced();
+            listener.synced();
         }
 
         @Override

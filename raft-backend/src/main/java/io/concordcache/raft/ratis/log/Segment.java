@@ -106,7 +106,7 @@ final class Segment {
             Block block = blockFor(entry.getTerm(), size);
             Block.Content before = Objects.requireNonNullElse(block.content, Block.Content.EMPTY);
             at = block.length;
-            room = before.withRoom(at + size, block.count + 1);
+            room = before.withCapacity(at + size, block.count + 1);
             room.ends()[block.count] = at + size;
             if (room != before) {
                 cache.pin(block, room);
@@ -122,7 +122,7 @@ final class Segment {
     /** Guarded by this. */
     private Block blockFor(long term, int size) {
         Block current = open;
-        if (current != null && current.takes(term, size)) {
+        if (current != null && current.accepts(term, size)) {
             return current;
         }
         endBlock();
@@ -162,7 +162,7 @@ final class Segment {
         kept.count = keptCount;
         count = (int) (index - first);
         bytes = kept.offset + kept.length;
-        Arrays.stream(blocks).filter(block -> block.first >= index).forEach(cache::drop);
+        Arrays.stream(blocks).filter(block -> block.first >= index).forEach(cache::evict);
         blocks = Arrays.stream(blocks).filter(block -> block.first < index).toArray(Block[]::new);
     }
 
@@ -230,7 +230,7 @@ final class Segment {
     /** Frees the cached entries, and deletes the file if there is one. Waits for a reader, whose open file Windows would not delete. */
     synchronized void delete(RetainedFiles retained) throws IOException {
         for (Block block : blocks) {
-            cache.drop(block);
+            cache.evict(block);
         }
         Path file = path;
         if (file != null) {

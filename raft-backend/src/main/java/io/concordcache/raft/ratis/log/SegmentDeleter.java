@@ -1,6 +1,6 @@
 package io.concordcache.raft.ratis.log;
 
-import io.concordcache.raft.commit.Threads;
+import io.concordcache.raft.commit.StoreThreads;
 import io.concordcache.raft.log.Log;
 import java.io.IOException;
 import java.util.List;
@@ -20,7 +20,7 @@ final class SegmentDeleter {
     private static final Logger LOG = Log.of(SegmentDeleter.class);
 
     private final RetainedFiles retained;
-    private final ThreadFactory threads = Threads.daemon("concord-purge");
+    private final ThreadFactory threads = StoreThreads.daemon("concord-purge");
     private final Queue<Segment> purged = new ConcurrentLinkedQueue<>();
     private final ReentrantLock deleting = new ReentrantLock();
     private volatile @Nullable Thread latest;

@@ -137,13 +137,13 @@ final class SegmentFiles {
      * @param previous the last entry of the log; null for none
      */
     Segment write(LogEntryProto entry, int size, @Nullable TermIndex previous) throws IOException {
-        Segment to = room(entry, size, previous);
+        Segment to = segmentFor(entry, size, previous);
         to.write(entry, size, file);
         return to;
     }
 
     /** Returns the segment for this entry, rolling over if necessary. A segment holds entries of a single term. */
-    private Segment room(LogEntryProto entry, int size, @Nullable TermIndex previous) throws IOException {
+    private Segment segmentFor(LogEntryProto entry, int size, @Nullable TermIndex previous) throws IOException {
         Segment now = newest;
         int most = directory == null ? MEMORY_SEGMENT_BYTES : SEGMENT_BYTES;
         if (now != null && previous != null && previous.getTerm() == entry.getTerm() && now.bytes() + size <= most) {
@@ -189,7 +189,7 @@ final class SegmentFiles {
         if (ended != null && syncer != null) {
             ended.trim();
             file = null;
-            syncer.ended(ended);
+            syncer.syncAndClose(ended);
             if (!isLast) {
                 unsealed.add(full);
             }
@@ -236,7 +236,7 @@ final class SegmentFiles {
         LogFile open = file;
         file = null;
         if (open != null && syncer != null) {
-            syncer.ended(open);
+            syncer.syncAndClose(open);
         }
     }
 
@@ -284,7 +284,7 @@ final class SegmentFiles {
     }
 
     /** Removes the segments that end at or before this index, except the newest. The caller deletes their files. */
-    List<Segment> forgetUpTo(long index) {
+    List<Segment> removeUpTo(long index) {
         List<Segment> old = segments.headMap(index, true).values().stream()
                 .takeWhile(segment -> segment.last() <= index && !segment.equals(newest))
                 .toList();

@@ -46,7 +46,7 @@ public final class CommitIndexAdvancer {
     }
 
     /** Returns whether this is the only voter, so that no acknowledgement will trigger a commit. */
-    public boolean isAlone() {
+    public boolean isOnlyVoter() {
         RaftConfiguration members = server.getRaftConf();
         return members.getCurrentPeers().size() == 1
                 && members.getPreviousPeers().isEmpty();

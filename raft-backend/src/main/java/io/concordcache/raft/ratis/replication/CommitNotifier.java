@@ -1,7 +1,7 @@
 package io.concordcache.raft.ratis.replication;
 
-import io.concordcache.raft.commit.Logged;
-import io.concordcache.raft.ratis.link.MemberNames;
+import io.concordcache.raft.commit.AppendResult;
+import io.concordcache.raft.ratis.link.RaftPeers;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -45,7 +45,7 @@ public final class CommitNotifier {
     }
 
     /** Schedules a notification of the followers whose commit index is behind. */
-    public void due() {
+    public void schedule() {
         if (!followers.get().isEmpty() && scheduled.compareAndSet(false, true)) {
             try {
                 var unused = scheduler.schedule(this::notifyBehind, pauseMicros, TimeUnit.MICROSECONDS);
@@ -61,16 +61,16 @@ public final class CommitNotifier {
                 followers.get().alive().filter(this::isBehind).toList();
         boolean told = false;
         for (LogAppender appender : behind) {
-            told |= tell(appender);
+            told |= triggerHeartbeatIfIdle(appender);
         }
         pauseMicros = told ? PAUSE_MICROS : Math.min(2 * pauseMicros, MAX_PAUSE_MICROS);
         if (!behind.isEmpty()) {
-            due();
+            schedule();
         }
     }
 
     /** Triggers a heartbeat. Returns false if the appender is busy: its next request will carry the commit index. */
-    private static boolean tell(LogAppender appender) {
+    private static boolean triggerHeartbeatIfIdle(LogAppender appender) {
         boolean quiet = !appender.hasAppendEntries()
                 && appender.getFollower().getLastRpcSendTime().elapsedTime().compareTo(QUIET) >= 0;
         if (quiet) {
@@ -82,9 +82,9 @@ public final class CommitNotifier {
     /**
      * Appends a forwarded entry, and marks its sender as waiting meanwhile: a follower needs the entry in its own log.
      */
-    public CompletableFuture<Logged> appendFor(String sender, Supplier<CompletableFuture<Logged>> append) {
+    public CompletableFuture<AppendResult> appendFor(String sender, Supplier<CompletableFuture<AppendResult>> append) {
         senders.merge(sender, 1, Integer::sum);
-        CompletableFuture<Logged> appended;
+        CompletableFuture<AppendResult> appended;
         try {
             appended = append.get();
         } catch (RuntimeException e) {
@@ -100,17 +100,17 @@ public final class CommitNotifier {
     }
 
     /** Returns whether the follower's match index has reached this index. */
-    public boolean has(String followerId, long index) {
+    public boolean hasReplicated(String followerId, long index) {
         return followers.get().matching(followerId) >= index;
     }
 
     /** Immediately sends a waiting follower its pending entries and the commit index. */
-    public void now(String followerId) {
+    public void notifyNow(String followerId) {
         followers
                 .get()
                 .running()
                 .filter(appender ->
-                        MemberNames.memberId(appender.getFollowerId()).equals(followerId))
+                        RaftPeers.memberId(appender.getFollowerId()).equals(followerId))
                 .forEach(appender -> {
                     if (appender instanceof LinkAppender link) {
                         link.sendNow();

@@ -1,6 +1,6 @@
 package io.concordcache.raft.ratis.replication;
 
-import io.concordcache.raft.ratis.link.MemberNames;
+import io.concordcache.raft.ratis.link.RaftPeers;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -28,9 +28,9 @@ public final class FollowerTracker {
     private static final long FEW_ENTRIES = 100;
 
     /** One term of leadership, with its appenders in the order in which the followers were added. */
-    private record Lead(
+    private record Leadership(
             LeaderState state, RaftServer.Division division, long term, long beganNanos, List<LogAppender> appenders) {
-        boolean isNow() {
+        boolean isCurrent() {
             DivisionInfo info = division.getInfo();
             return info.isLeader() && info.getCurrentTerm() == term;
         }
@@ -41,16 +41,16 @@ public final class FollowerTracker {
         }
     }
 
-    private volatile @Nullable Lead lead;
+    private volatile @Nullable Leadership lead;
 
     /**
      * Registers an appender. Ratis creates them when this member already leads the new term
      * ({@code RaftServerImpl.changeToLeader}).
      */
     public synchronized void add(RaftServer.Division division, LeaderState state, LogAppender appender) {
-        Lead known = lead;
+        Leadership known = lead;
         if (known == null || known.state != state) {
-            known = new Lead(
+            known = new Leadership(
                     state,
                     division,
                     division.getInfo().getCurrentTerm(),
@@ -70,8 +70,8 @@ public final class FollowerTracker {
 
     /** Forgets the followers if the tracked leadership has ended. */
     public synchronized void clear() {
-        Lead known = lead;
-        if (known != null && !known.isNow()) {
+        Leadership known = lead;
+        if (known != null && !known.isCurrent()) {
             lead = null;
         }
     }
@@ -82,13 +82,13 @@ public final class FollowerTracker {
     }
 
     /** Returns whether this member is still the leader of the term to which {@link #matching} refers. */
-    public boolean areLed() {
-        Lead now = lead;
-        return now != null && now.isNow();
+    public boolean isLeader() {
+        Leadership now = lead;
+        return now != null && now.isCurrent();
     }
 
     private List<LogAppender> appenders() {
-        Lead now = lead;
+        Leadership now = lead;
         return now == null ? List.of() : now.appenders;
     }
 
@@ -98,9 +98,9 @@ public final class FollowerTracker {
 
     /** Returns the time since this follower's last response, or {@link Long#MAX_VALUE} for an unknown follower. */
     public long silentMillis(String id) {
-        Lead now = lead;
+        Leadership now = lead;
         for (LogAppender appender : appenders()) {
-            if (now != null && MemberNames.memberId(appender.getFollowerId()).equals(id)) {
+            if (now != null && RaftPeers.memberId(appender.getFollowerId()).equals(id)) {
                 // A new leader backdates the last responses by its election timeout, however long that has grown.
                 long led = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - now.beganNanos);
                 return Math.min(
@@ -114,7 +114,7 @@ public final class FollowerTracker {
     /** Returns a follower's match index, or {@link Long#MIN_VALUE} for an unknown follower. */
     public long matching(String id) {
         for (LogAppender appender : appenders()) {
-            if (MemberNames.memberId(appender.getFollowerId()).equals(id)) {
+            if (RaftPeers.memberId(appender.getFollowerId()).equals(id)) {
                 return appender.getFollower().getMatchIndex();
             }
         }
@@ -123,7 +123,7 @@ public final class FollowerTracker {
 
     /** As {@link #matching(String)}, but only for the leadership of this term. */
     long matching(RaftPeerId id, long term) {
-        Lead now = lead;
+        Leadership now = lead;
         if (now != null && now.term == term) {
             for (LogAppender appender : now.appenders) {
                 if (appender.getFollowerId().equals(id)) {
@@ -139,8 +139,8 @@ public final class FollowerTracker {
      *
      * @param isAwaited tests whether writes wait for a member even if a quorum has them
      */
-    public ReplicationPriority urgency(FollowerInfo follower, Predicate<String> isAwaited) {
-        Lead now = lead;
+    public ReplicationPriority priority(FollowerInfo follower, Predicate<String> isAwaited) {
+        Leadership now = lead;
         ReplicationPriority.Progress own = progress(follower, isAwaited);
         if (now == null || own.isAwaited()) {
             return ReplicationPriority.AT_ONCE;
@@ -165,7 +165,7 @@ public final class FollowerTracker {
     private static ReplicationPriority.Progress progress(FollowerInfo follower, Predicate<String> isAwaited) {
         return new ReplicationPriority.Progress(
                 follower.getMatchIndex(),
-                isAwaited.test(MemberNames.memberId(follower.getId())),
+                isAwaited.test(RaftPeers.memberId(follower.getId())),
                 follower.getLastRpcResponseTime());
     }
 
@@ -175,19 +175,19 @@ public final class FollowerTracker {
     }
 
     /** Returns the ids of the candidates for a leadership transfer, best first. */
-    public List<String> heirs() {
-        Lead now = lead;
+    public List<String> successors() {
+        Leadership now = lead;
         return now == null
                 ? List.of()
-                : heirs(alive().filter(now::votes)
-                        .map(appender -> new Heir(
-                                MemberNames.memberId(appender.getFollowerId()),
+                : successors(alive().filter(now::votes)
+                        .map(appender -> new Successor(
+                                RaftPeers.memberId(appender.getFollowerId()),
                                 appender.getFollower().getMatchIndex()))
                         .toList());
     }
 
     /** A responsive voter and its match index. */
-    record Heir(String id, long matching) {}
+    record Successor(String id, long matching) {}
 
     /**
      * Ranks the candidates that are nearly caught up first, and among them the one added last: in a rolling replacement
@@ -195,12 +195,12 @@ public final class FollowerTracker {
      *
      * @param heirs in the order in which they were added
      */
-    static List<String> heirs(List<Heir> heirs) {
-        long most = heirs.stream().mapToLong(Heir::matching).max().orElse(0);
-        List<Heir> lastFirst = new ArrayList<>(heirs);
+    static List<String> successors(List<Successor> heirs) {
+        long most = heirs.stream().mapToLong(Successor::matching).max().orElse(0);
+        List<Successor> lastFirst = new ArrayList<>(heirs);
         Collections.reverse(lastFirst);
         lastFirst.sort(Comparator.comparing(heir -> heir.matching < most - FEW_ENTRIES));
-        return lastFirst.stream().map(Heir::id).toList();
+        return lastFirst.stream().map(Successor::id).toList();
     }
 
     /** Returns the appenders whose followers have responded recently. */

@@ -1,6 +1,6 @@
 package io.concordcache.raft.ratis.replication;
 
-import io.concordcache.raft.commit.Threads;
+import io.concordcache.raft.commit.StoreThreads;
 import io.concordcache.raft.log.Log;
 import io.concordcache.raft.ratis.link.Link;
 import java.io.IOException;
@@ -108,7 +108,7 @@ final class HeartbeatLink {
         if (since != 0) {
             if (System.nanoTime() - since
                     > Math.max(REPLY_TIMEOUT_NANOS, ElectionTimeout.toleratedPauseNanos(appender.getServer()))) {
-                to.abandon();
+                to.abort();
             }
             return;
         }
@@ -126,7 +126,7 @@ final class HeartbeatLink {
     /** Opens the connection on a thread of its own, unless it is open. Does not block. */
     void connect() {
         if (!isOpen() && !closed && connecting.compareAndSet(false, true)) {
-            Threads.daemon("concord-connect").newThread(this::open).start();
+            StoreThreads.daemon("concord-connect").newThread(this::open).start();
         }
     }
 

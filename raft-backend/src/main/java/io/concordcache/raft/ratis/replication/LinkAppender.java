@@ -76,7 +76,7 @@ public final class LinkAppender extends LogAppenderBase {
      * @param firstIndex the index of its first entry, or for a heartbeat the index after its previous entry: an idle
      *     leader also learns from heartbeats that a follower's log is shorter
      */
-    private record Sent(long firstIndex, boolean hasEntries, long bytes, Timestamp at, long nanos) {}
+    private record InFlightRequest(long firstIndex, boolean hasEntries, long bytes, Timestamp at, long nanos) {}
 
     private final ScheduledExecutorService timer;
     private final LinkCompression compression;
@@ -88,7 +88,7 @@ public final class LinkAppender extends LogAppenderBase {
     /** Guards the fields below, and the follower's next index. */
     private final ReentrantLock lock = new ReentrantLock();
 
-    private final Map<Long, Sent> outstanding = new HashMap<>();
+    private final Map<Long, InFlightRequest> outstanding = new HashMap<>();
     private int outstandingWithEntries;
     private long outstandingBytes;
     /** When the oldest request in flight became the oldest. Later requests queue behind it. */
@@ -175,7 +175,7 @@ public final class LinkAppender extends LogAppenderBase {
     @Override
     public void notifyLogAppender() {
         // The appending thread sees its own entry here, so no signal is lost.
-        if (shouldSendAppendEntries() && !gather()) {
+        if (shouldSendAppendEntries() && !deferForBatching()) {
             sendNow();
         }
     }
@@ -188,7 +188,7 @@ public final class LinkAppender extends LogAppenderBase {
     }
 
     /** Defers the new entries for batching if the follower's priority allows it. Returns whether it did. */
-    private boolean gather() {
+    private boolean deferForBatching() {
         ReplicationPriority now = urgency.get();
         if (now == ReplicationPriority.AT_ONCE
                 || getRaftLog().getNextIndex() - getFollower().getNextIndex() > MAX_BATCHED_ENTRIES) {
@@ -302,7 +302,7 @@ public final class LinkAppender extends LogAppenderBase {
 
     private void send(Link to, AppendEntriesRequestProto request) throws IOException {
         int count = request.getEntriesCount();
-        Sent sent = new Sent(
+        InFlightRequest sent = new InFlightRequest(
                 count == 0
                         ? request.getPreviousLog().getIndex() + 1
                         : request.getEntries(0).getIndex(),
@@ -375,7 +375,7 @@ public final class LinkAppender extends LogAppenderBase {
             if (to == null) {
                 to = connect();
             }
-            giveUpIfSilent(to);
+            abandonIfUnresponsive(to);
             SnapshotInfo snapshot = shouldInstallSnapshot();
             if (snapshot != null) {
                 new SnapshotSender(this, this::connect, snapshot, heartbeats::progressed).send(clusterId.get());
@@ -388,7 +388,7 @@ public final class LinkAppender extends LogAppenderBase {
             }
             return 0;
         } catch (IOException | RuntimeException e) {
-            tell(e);
+            logFailure(e);
             if (to != null) {
                 to.close();
             }
@@ -402,7 +402,7 @@ public final class LinkAppender extends LogAppenderBase {
     }
 
     /** Logs a send failure. An unreachable follower is routine, but a local failure deserves a warning. */
-    private void tell(Exception failure) {
+    private void logFailure(Exception failure) {
         boolean isOwn = failure instanceof RaftLogIOException || failure instanceof RuntimeException;
         if (isOwn && isRunning()) {
             Throwable cause = failure.getCause(); // Ratis reports there what it could not read
@@ -417,14 +417,14 @@ public final class LinkAppender extends LogAppenderBase {
     }
 
     private Link connect() throws IOException {
-        Answers answers = new Answers();
+        ReplyReceiver answers = new ReplyReceiver();
         Link connected = connect("concord-append", answers);
         lock.lock();
         try {
             answers.of = connected;
             link = connected;
             if (!connected.isOpen()) {
-                forget(connected);
+                disconnected(connected);
                 throw new IOException("the follower closed the connection");
             }
         } finally {
@@ -433,15 +433,15 @@ public final class LinkAppender extends LogAppenderBase {
         return connected;
     }
 
-    private void giveUpIfSilent(Link to) {
+    private void abandonIfUnresponsive(Link to) {
         long now = System.nanoTime();
         lock.lock();
         try {
-            Sent oldest = outstanding.isEmpty() ? null : outstanding.get(oldest());
+            InFlightRequest oldest = outstanding.isEmpty() ? null : outstanding.get(oldest());
             long toleratedPause = ElectionTimeout.toleratedPauseNanos(getServer());
             if (oldest != null && now - oldestSince > Math.max(replyTimeout.nanos(oldest.bytes), toleratedPause)) {
-                replyTimeout.late(oldest.bytes);
-                to.abandon();
+                replyTimeout.onTimeout(oldest.bytes);
+                to.abort();
             }
         } finally {
             lock.unlock();
@@ -449,19 +449,19 @@ public final class LinkAppender extends LogAppenderBase {
     }
 
     /** Handles a closed connection: the requests in flight will be resent. */
-    private void forget(@Nullable Link ended) {
+    private void disconnected(@Nullable Link ended) {
         lock.lock();
         try {
             if (ended != null && link == ended) {
                 link = null;
-                sendAgain();
+                resetForResend();
             }
         } finally {
             lock.unlock();
         }
     }
 
-    private void sendAgain() {
+    private void resetForResend() {
         outstanding.clear();
         outstandingWithEntries = 0;
         outstandingBytes = 0;
@@ -472,15 +472,15 @@ public final class LinkAppender extends LogAppenderBase {
         return Collections.min(outstanding.keySet());
     }
 
-    private @Nullable Sent answered(long callId) {
+    private @Nullable InFlightRequest completeRequest(long callId) {
         lock.lock();
         try {
             boolean isOldest = !outstanding.isEmpty() && callId == oldest();
-            Sent sent = outstanding.remove(callId);
+            InFlightRequest sent = outstanding.remove(callId);
             if (sent != null) {
                 if (isOldest) {
                     long now = System.nanoTime();
-                    replyTimeout.answered(sent.bytes, now - oldestSince);
+                    replyTimeout.onResponse(sent.bytes, now - oldestSince);
                     oldestSince = now;
                 }
                 outstandingBytes -= sent.bytes;
@@ -495,12 +495,12 @@ public final class LinkAppender extends LogAppenderBase {
     }
 
     /** Receives the replies of one connection. */
-    private final class Answers implements Link.Receiver {
+    private final class ReplyReceiver implements Link.Receiver {
         private volatile @Nullable Link of;
 
         @Override
         public void received(Link.Kind kind, long id, ByteBuffer body) throws IOException {
-            Sent sent = answered(id);
+            InFlightRequest sent = completeRequest(id);
             if (kind == Link.Kind.FAILURE) {
                 throw new IOException("the follower failed: " + StandardCharsets.UTF_8.decode(body));
             }
@@ -512,12 +512,12 @@ public final class LinkAppender extends LogAppenderBase {
 
         @Override
         public void closed() {
-            forget(of);
+            disconnected(of);
             getEventAwaitForSignal().signal();
         }
     }
 
-    private void replied(AppendEntriesReplyProto reply, @Nullable Sent sent) {
+    private void replied(AppendEntriesReplyProto reply, @Nullable InFlightRequest sent) {
         if (sent != null) {
             getFollower().updateLastRespondedAppendEntriesSendTime(sent.at);
         }
@@ -568,7 +568,7 @@ public final class LinkAppender extends LogAppenderBase {
     }
 
     /** Handles a log mismatch, which also invalidates all later requests in flight. */
-    private void inconsistent(AppendEntriesReplyProto reply, @Nullable Sent sent) {
+    private void inconsistent(AppendEntriesReplyProto reply, @Nullable InFlightRequest sent) {
         lock.lock();
         try {
             if (sent == null) {

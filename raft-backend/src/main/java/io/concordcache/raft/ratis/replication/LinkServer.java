@@ -1,19 +1,19 @@
 package io.concordcache.raft.ratis.replication;
 
 import io.concordcache.raft.access.RateLimitedLogger;
-import io.concordcache.raft.commit.Threads;
+import io.concordcache.raft.commit.StoreThreads;
 import io.concordcache.raft.log.Causes;
 import io.concordcache.raft.log.Log;
 import io.concordcache.raft.ratis.link.Caller;
 import io.concordcache.raft.ratis.link.Handshake;
 import io.concordcache.raft.ratis.link.Link;
 import io.concordcache.raft.ratis.link.LinkCompression;
-import io.concordcache.raft.ratis.link.MemberCheck;
+import io.concordcache.raft.ratis.link.MemberAuthenticator;
 import io.concordcache.raft.ratis.link.ReplyBuffers;
 import io.concordcache.raft.ratis.link.RpcService;
 import io.concordcache.raft.ratis.link.SharedPort;
 import io.concordcache.raft.ratis.log.LogMemory;
-import io.concordcache.raft.tls.Peer;
+import io.concordcache.raft.tls.PeerCertificate;
 import io.concordcache.raft.tls.Tls;
 import io.concordcache.raft.wire.Response;
 import io.concordcache.raft.wire.ResponseCodec;
@@ -52,11 +52,11 @@ import org.slf4j.Logger;
 /**
  * Serves a member's incoming {@link Link}s: replication requests from the leader, and calls from members and clients.
  */
-public final class LinkServer implements Closeable, SharedPort.Links {
+public final class LinkServer implements Closeable, SharedPort.LinkAcceptor {
     private static final Logger LOG = Log.of(LinkServer.class);
 
     /** The follower side of replication. */
-    public interface Raft {
+    public interface FollowerHandler {
         CompletableFuture<AppendEntriesReplyProto> append(AppendEntriesRequestProto request) throws IOException;
 
         /** Applies the entries that this accepted request reported committed. */
@@ -81,14 +81,14 @@ public final class LinkServer implements Closeable, SharedPort.Links {
     private final RpcService.Handler handler;
     private final LinkCompression compression;
     private final @Nullable Tls tls;
-    private final MemberCheck members;
+    private final MemberAuthenticator members;
     private final LargeCallLimiter largeCalls;
     private final AtomicInteger handshakes = new AtomicInteger();
     private final Set<Link> links = ConcurrentHashMap.newKeySet();
-    private final ExecutorService executor = Executors.newCachedThreadPool(Threads.daemon("concord-call"));
-    private final ScheduledThreadPoolExecutor timer = Threads.timer("concord-link-timer");
+    private final ExecutorService executor = Executors.newCachedThreadPool(StoreThreads.daemon("concord-call"));
+    private final ScheduledThreadPoolExecutor timer = StoreThreads.timer("concord-link-timer");
 
-    private volatile @Nullable Raft raft;
+    private volatile @Nullable FollowerHandler raft;
     private volatile Runnable onClose = () -> {};
     private volatile boolean closed;
 
@@ -97,7 +97,7 @@ public final class LinkServer implements Closeable, SharedPort.Links {
             RpcService.Handler handler,
             LinkCompression compression,
             @Nullable Tls tls,
-            MemberCheck members,
+            MemberAuthenticator members,
             LogMemory memory) {
         // Half, so that the backlog has capacity for entries that are acknowledged but not yet released.
         this.largeCalls = new LargeCallLimiter(() -> memory.inFlightLimit() / 2, LARGE_CALL_LIFETIME, LARGE_CALL_WAIT);
@@ -123,7 +123,7 @@ public final class LinkServer implements Closeable, SharedPort.Links {
         return tls;
     }
 
-    public MemberCheck members() {
+    public MemberAuthenticator members() {
         return members;
     }
 
@@ -132,20 +132,20 @@ public final class LinkServer implements Closeable, SharedPort.Links {
         onClose = action;
     }
 
-    public void serve(Raft with) {
+    public void serve(FollowerHandler with) {
         raft = with;
     }
 
     @Override
     public void accept(SocketChannel channel) {
         if (tls == null) {
-            serve(channel.socket(), channel.socket(), Peer.NOBODY);
+            serve(channel.socket(), channel.socket(), PeerCertificate.NOBODY);
             return;
         }
         onHandshakeThread(channel, () -> {
             SSLSocket secured = tls.accept(channel.socket());
             Handshake.accepted(secured);
-            return () -> serve(channel.socket(), secured, Peer.of(secured.getSession()));
+            return () -> serve(channel.socket(), secured, PeerCertificate.of(secured.getSession()));
         });
     }
 
@@ -168,17 +168,17 @@ public final class LinkServer implements Closeable, SharedPort.Links {
         });
     }
 
-    private interface Start {
+    private interface HandshakeStep {
         /** Performs the handshake, and returns the action that follows it. */
-        Then run() throws IOException;
+        Continuation run() throws IOException;
     }
 
-    private interface Then {
+    private interface Continuation {
         void run() throws IOException;
     }
 
     /** Runs a handshake on its own thread, with a timeout and a limit on concurrent handshakes. */
-    private void onHandshakeThread(SocketChannel channel, Start start) {
+    private void onHandshakeThread(SocketChannel channel, HandshakeStep start) {
         if (handshakes.incrementAndGet() > MAX_HANDSHAKES) {
             handshakes.decrementAndGet();
             REFUSED.warn(
@@ -192,7 +192,7 @@ public final class LinkServer implements Closeable, SharedPort.Links {
             executor.execute(() -> {
                 try {
                     Future<?> late = timer.schedule(() -> close(channel), Handshake.MILLIS, TimeUnit.MILLISECONDS);
-                    Then then;
+                    Continuation then;
                     try {
                         then = start.run();
                     } finally {
@@ -223,7 +223,7 @@ public final class LinkServer implements Closeable, SharedPort.Links {
         }
     }
 
-    private void serve(Socket socket, Socket through, Peer caller) {
+    private void serve(Socket socket, Socket through, PeerCertificate caller) {
         try {
             Link accepted = Link.serve(
                     socket,
@@ -276,10 +276,10 @@ public final class LinkServer implements Closeable, SharedPort.Links {
             this.link = link;
             this.caller = caller;
             this.buffers = handler.replyBuffers().open(link, caller.address());
-            caller.hears(this::tell);
+            caller.setPushChannel(this::push);
         }
 
-        private void tell(Response notification) {
+        private void push(Response notification) {
             try {
                 if (!link.send(Link.Kind.ANSWER, Link.UNASKED, ResponseCodec.encode(notification))) {
                     LOG.debug("the caller has disconnected");
@@ -291,7 +291,7 @@ public final class LinkServer implements Closeable, SharedPort.Links {
 
         private void require(RaftRpcRequestProto from) throws IOException {
             if (!from.getRequestorId().equals(member)) {
-                members.require(caller.who().peer(), from.getRequestorId());
+                members.require(caller.identity().peer(), from.getRequestorId());
                 member = from.getRequestorId();
             }
         }
@@ -330,7 +330,7 @@ public final class LinkServer implements Closeable, SharedPort.Links {
             if (isHeartbeat && request.hasPreviousLog()) {
                 var unused = reply.thenAccept(appended -> apply(request));
             }
-            answer(Link.Kind.APPEND_ENTRIES_REPLY, id, reply.thenApply(LinkServer::bytes));
+            respond(Link.Kind.APPEND_ENTRIES_REPLY, id, reply.thenApply(LinkServer::bytes));
             if (!isHeartbeat) {
                 var unused = reply.thenAccept(appended -> apply(request));
             }
@@ -352,11 +352,11 @@ public final class LinkServer implements Closeable, SharedPort.Links {
             } catch (IOException | RuntimeException e) {
                 reply = CompletableFuture.failedFuture(e);
             }
-            answer(Link.Kind.INSTALL_SNAPSHOT_REPLY, id, reply);
+            respond(Link.Kind.INSTALL_SNAPSHOT_REPLY, id, reply);
         }
 
-        private Raft raft() throws IOException {
-            Raft to = raft;
+        private FollowerHandler raft() throws IOException {
+            FollowerHandler to = raft;
             if (to == null) {
                 throw new IOException("the member is starting");
             }
@@ -368,17 +368,17 @@ public final class LinkServer implements Closeable, SharedPort.Links {
             if (call.isQuick()) {
                 CompletableFuture<ByteBuffer> reply = call.answer();
                 releasePermit(); // not after the reply, which may wait for a message behind the next large call
-                answer(Link.Kind.ANSWER, id, reply, call::release);
+                respond(Link.Kind.ANSWER, id, reply, call::release);
                 return;
             }
             releasePermit();
             ByteBuffer known = call.answerAtOnce();
             if (known != null) {
-                answer(Link.Kind.ANSWER, id, CompletableFuture.completedFuture(known), call::release);
+                respond(Link.Kind.ANSWER, id, CompletableFuture.completedFuture(known), call::release);
                 return;
             }
             try {
-                executor.execute(() -> answer(Link.Kind.ANSWER, id, call.answer(), call::release));
+                executor.execute(() -> respond(Link.Kind.ANSWER, id, call.answer(), call::release));
             } catch (RejectedExecutionException e) {
                 throw new IOException("the member is closing", e);
             }
@@ -391,13 +391,13 @@ public final class LinkServer implements Closeable, SharedPort.Links {
             }
         }
 
-        private void answer(Link.Kind kind, long id, CompletableFuture<ByteBuffer> reply) {
-            answer(kind, id, reply, () -> {});
+        private void respond(Link.Kind kind, long id, CompletableFuture<ByteBuffer> reply) {
+            respond(kind, id, reply, () -> {});
         }
 
-        private void answer(Link.Kind kind, long id, CompletableFuture<ByteBuffer> reply, Runnable written) {
+        private void respond(Link.Kind kind, long id, CompletableFuture<ByteBuffer> reply, Runnable written) {
             var unused = reply.whenComplete((body, failure) -> {
-                if (isEnding(failure)) {
+                if (isClosing(failure)) {
                     link.close(); // looks like a stopped process to the peer; a shutdown is not an error to report
                     return;
                 }
@@ -414,8 +414,8 @@ public final class LinkServer implements Closeable, SharedPort.Links {
             });
         }
 
-        private boolean isEnding(@Nullable Throwable failure) {
-            Raft of = raft;
+        private boolean isClosing(@Nullable Throwable failure) {
+            FollowerHandler of = raft;
             return failure != null
                     && (Causes.of(failure) instanceof ServerNotReadyException || (of != null && of.isEnding()));
         }

@@ -72,7 +72,7 @@ final class SnapshotSender implements Link.Receiver {
                 }
                 follower.updateLastRpcSendTime(false);
                 InstallSnapshotReplyProto reply = await(link);
-                if (reply == null || !goOn(reply)) {
+                if (reply == null || !handleReply(reply)) {
                     return;
                 }
             }
@@ -105,7 +105,7 @@ final class SnapshotSender implements Link.Receiver {
         return null;
     }
 
-    private boolean goOn(InstallSnapshotReplyProto reply) throws IOException {
+    private boolean handleReply(InstallSnapshotReplyProto reply) throws IOException {
         FollowerInfo follower = appender.getFollower();
         switch (reply.getResult()) {
             case SUCCESS -> {

@@ -1,7 +1,7 @@
 package io.concordcache.raft.ratis.statemachine;
 
 import io.concordcache.raft.commit.AppliedIndex;
-import io.concordcache.raft.commit.Logged;
+import io.concordcache.raft.commit.AppendResult;
 import io.concordcache.raft.lease.ReadLeases;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -32,7 +32,7 @@ public final class CommitCoordinator {
 
     /** Fails all waits for the stable index. */
     void end(IllegalStateException why) {
-        stable.end(why);
+        stable.fail(why);
     }
 
     private ServerComponents server() {
@@ -40,7 +40,7 @@ public final class CommitCoordinator {
     }
 
     /** On the leader: commits and applies what a quorum now has. Returns false if Ratis must be notified too. */
-    public boolean matched() {
+    public boolean commitReplicated() {
         ServerComponents now = server();
         boolean done = now.advancer().commit();
         now.applier().advance();
@@ -48,34 +48,34 @@ public final class CommitCoordinator {
     }
 
     /** Sets whether a leadership transfer is in progress, during which Ratis must see every acknowledgement. */
-    public void handsOver(boolean now) {
+    public void setTransferringLeadership(boolean now) {
         handsOver = now;
     }
 
     /** On the leader: called after an append. Commits the entry if there is no other voter. */
     public void appended() {
         ServerComponents now = server();
-        if (now.advancer().isAlone() && !matched()) {
-            now.internals().lookForCommits();
+        if (now.advancer().isOnlyVoter() && !commitReplicated()) {
+            now.internals().updateCommitIndex();
         }
     }
 
     /** Called after an fsync of the local log, which may complete a quorum. */
     void synced() {
-        if (!matched()) {
-            server().internals().lookForCommits();
+        if (!commitReplicated()) {
+            server().internals().updateCommitIndex();
         }
     }
 
     /** On a follower: applies the entries that the leader has reported committed. */
-    public void advance() {
+    public void applyCommitted() {
         server().applier().advance();
     }
 
     /** On a follower: the leader has reported all entries up to this index committed and stable. */
-    public void told(long index) {
+    public void onLeaderCommit(long index) {
         if (index > leases.stable()) {
-            leases.told(index);
+            leases.advanceStable(index);
             stableReached();
         }
     }
@@ -84,16 +84,16 @@ public final class CommitCoordinator {
      * On a follower: the leader has reported this entry committed and stable. If the log has it, it also has all the earlier
      * ones. Otherwise nothing happens, and a later request of the leader commits it.
      */
-    public void told(long term, long index) {
+    public void onLeaderCommit(long term, long index) {
         ServerComponents now = server;
         if (now == null) {
             return; // the server is restarting
         }
-        if (now.log().commitTold(term, index)) {
-            now.internals().follow();
+        if (now.log().commitReported(term, index)) {
+            now.internals().wakeUpdater();
         }
         if (now.log().getLastCommittedIndex() >= index) {
-            told(index);
+            onLeaderCommit(index);
             now.applier().advance();
         }
     }
@@ -101,7 +101,7 @@ public final class CommitCoordinator {
     /** Wakes the waiters after the stable index has advanced. */
     public void stableReached() {
         synchronized (stable) {
-            stable.reached(leases.stable());
+            stable.advanceTo(leases.stable());
         }
     }
 
@@ -110,7 +110,7 @@ public final class CommitCoordinator {
     }
 
     /** Completes a write once it is stable, so that no reader can still see the previous value. */
-    void acknowledge(CompletableFuture<Logged> caller, Logged logged) {
+    void acknowledge(CompletableFuture<AppendResult> caller, AppendResult logged) {
         var unused = awaitStable(logged.index()).whenComplete((reached, failure) -> {
             if (failure == null) {
                 caller.complete(logged);

@@ -1,6 +1,6 @@
 package io.concordcache.raft.ratis.statemachine;
 
-import io.concordcache.raft.commit.Logged;
+import io.concordcache.raft.commit.AppendResult;
 import io.concordcache.raft.core.LogEntry;
 import io.concordcache.raft.ratis.log.LogMemory;
 import java.util.NavigableMap;
@@ -18,7 +18,7 @@ final class DecodedEntryCache {
     private static final int ENTRY_OVERHEAD = 256;
 
     /** @param caller the local future that waits for the entry, or null */
-    record Written(LogEntry entry, @Nullable CompletableFuture<Logged> caller) {}
+    record Written(LogEntry entry, @Nullable CompletableFuture<AppendResult> caller) {}
 
     /** @param size 0 on the leader, where the {@link io.concordcache.raft.ratis.WriteBacklog} accounts for it */
     private record Placed(long term, Written written, long size) {}
@@ -42,7 +42,7 @@ final class DecodedEntryCache {
      *
      * @return false if the cache is full or already has the entry, in which case the caller should not retain it either
      */
-    synchronized boolean sent(TermIndex at, LogEntry entry, long encodedBytes, long applied) {
+    synchronized boolean received(TermIndex at, LogEntry entry, long encodedBytes, long applied) {
         if (at.getIndex() <= applied) {
             return true;
         }

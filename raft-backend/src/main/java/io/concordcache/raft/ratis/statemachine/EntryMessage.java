@@ -1,6 +1,6 @@
 package io.concordcache.raft.ratis.statemachine;
 
-import io.concordcache.raft.commit.Logged;
+import io.concordcache.raft.commit.AppendResult;
 import io.concordcache.raft.core.LogEntry;
 import io.concordcache.raft.wire.CommandCodec;
 import java.util.concurrent.CompletableFuture;
@@ -12,10 +12,10 @@ import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 public final class EntryMessage implements Message {
     private final LogEntry entry;
     private final ByteString content;
-    private final CompletableFuture<Logged> caller;
+    private final CompletableFuture<AppendResult> caller;
 
     /** @param caller completed with the entry's result */
-    public EntryMessage(LogEntry entry, CompletableFuture<Logged> caller) {
+    public EntryMessage(LogEntry entry, CompletableFuture<AppendResult> caller) {
         this.entry = entry;
         this.content = UnsafeByteOperations.unsafeWrap(CommandCodec.encodeRequest(entry));
         this.caller = caller;
@@ -25,7 +25,7 @@ public final class EntryMessage implements Message {
         return entry;
     }
 
-    CompletableFuture<Logged> caller() {
+    CompletableFuture<AppendResult> caller() {
         return caller;
     }
 

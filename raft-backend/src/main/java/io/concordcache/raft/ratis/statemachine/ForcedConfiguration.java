@@ -1,7 +1,7 @@
 package io.concordcache.raft.ratis.statemachine;
 
 import io.concordcache.raft.membership.Membership;
-import io.concordcache.raft.ratis.link.MemberNames;
+import io.concordcache.raft.ratis.link.RaftPeers;
 import io.concordcache.raft.ratis.log.MemberLog;
 import io.concordcache.raft.store.Member;
 import java.io.IOException;
@@ -37,7 +37,7 @@ final class ForcedConfiguration {
 
     private static List<RaftPeerProto> protos(List<Member> members) {
         return members.stream()
-                .map(member -> MemberNames.peer(member).getRaftPeerProto())
+                .map(member -> RaftPeers.peer(member).getRaftPeerProto())
                 .toList();
     }
 }

@@ -112,7 +112,7 @@ public final class RatisInternals {
      * Makes the server reply to the leader on the receiving thread, by wrapping its executor. If that fails, each reply
      * costs an extra thread handoff.
      */
-    void answerAtOnce() {
+    void replyInline() {
         try {
             Field executor = field(server.getClass(), "serverExecutor");
             executor.set(server, new InlineExecutor((ExecutorService) get(executor, server)));
@@ -144,12 +144,12 @@ public final class RatisInternals {
     }
 
     /** On the leader: makes Ratis recompute the commit index, asynchronously. */
-    void lookForCommits() {
+    void updateCommitIndex() {
         call(submitCommit);
     }
 
     /** Wakes Ratis' state machine updater, which otherwise polls every 100 ms. */
-    void follow() {
+    void wakeUpdater() {
         call(wakeUpdater);
     }
 }

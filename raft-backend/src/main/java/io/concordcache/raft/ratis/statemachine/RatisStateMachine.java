@@ -2,7 +2,7 @@ package io.concordcache.raft.ratis.statemachine;
 
 import io.concordcache.raft.commit.AppliedIndex;
 import io.concordcache.raft.commit.LeaderClock;
-import io.concordcache.raft.commit.Logged;
+import io.concordcache.raft.commit.AppendResult;
 import io.concordcache.raft.core.Applied;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.CacheMachine;
@@ -103,7 +103,7 @@ public final class RatisStateMachine extends BaseStateMachine {
     }
 
     /** Observes the entries that enter this member's log, even after the {@link Listener} is detached. */
-    public interface LogWatch {
+    public interface LogObserver {
         /** Called when the log has been opened. */
         default void opened(long lastIndex) {}
 
@@ -118,7 +118,7 @@ public final class RatisStateMachine extends BaseStateMachine {
     /** Ratis requires a reply for each entry, but callers get their results elsewhere. */
     private static final CompletableFuture<Message> FOLLOWED = CompletableFuture.completedFuture(Message.EMPTY);
 
-    private final LogWatch watch;
+    private final LogObserver watch;
     private volatile Listener listener;
     private final LeaderClock clock;
     private final SnapshotStorage storage = new SnapshotStorage();
@@ -166,7 +166,7 @@ public final class RatisStateMachine extends BaseStateMachine {
             MemberSettings settings,
             MemoryBudget memory,
             LeaderClock clock,
-            LogWatch watch,
+            LogObserver watch,
             Listener listener,
             Executor writer,
             Runnable snapshotTaken) {
@@ -250,7 +250,7 @@ public final class RatisStateMachine extends BaseStateMachine {
         ServerComponents started = new ServerComponents(
                 internals,
                 log,
-                new LogApplier(server, internals::follow, log, applied, this::apply, snapshots.throttle()),
+                new LogApplier(server, internals::wakeUpdater, log, applied, this::apply, snapshots.throttle()),
                 new CommitIndexAdvancer(server, log, followers));
         commits.start(started);
         components = started;
@@ -267,7 +267,7 @@ public final class RatisStateMachine extends BaseStateMachine {
             throw e;
         }
         if (!alone) {
-            internals.answerAtOnce();
+            internals.replyInline();
         }
     }
 
@@ -286,9 +286,9 @@ public final class RatisStateMachine extends BaseStateMachine {
             machine = restored;
             setLastAppliedTermIndex(upTo);
             newest = upTo.getIndex();
-            applied.reached(upTo.getIndex());
+            applied.advanceTo(upTo.getIndex());
         }
-        clock.restored(Stamp.millis(machine.state().lastStamp()));
+        clock.resetEstimate(Stamp.millis(machine.state().lastStamp()));
     }
 
     private void install() throws IOException {
@@ -371,7 +371,7 @@ public final class RatisStateMachine extends BaseStateMachine {
             var unused =
                     incoming.take(TermIndex.valueOf(term, index)); // evicts a former leader's entry
             leases.applied(index, List.of(), System.nanoTime());
-            applied.reached(index);
+            applied.advanceTo(index);
             listener.advanced();
         });
     }
@@ -396,12 +396,12 @@ public final class RatisStateMachine extends BaseStateMachine {
 
     @Override
     public void notifyLeaderChanged(RaftGroupMemberId member, RaftPeerId newLeader) {
-        clock.restored(Stamp.millis(machine.state().lastStamp()));
+        clock.resetEstimate(Stamp.millis(machine.state().lastStamp()));
         listener.leaderChanged();
     }
 
     /** Detaches the listener, so that a closing server causes no more events. */
-    public void fallSilent() {
+    public void detachListener() {
         listener = new Listener() {};
     }
 
@@ -410,14 +410,14 @@ public final class RatisStateMachine extends BaseStateMachine {
         followers.end();
         logMemory.close();
         IllegalStateException why = new IllegalStateException("this member's Raft server has stopped");
-        applied.end(why);
+        applied.fail(why);
         commits.end(why);
     }
 
     /** Returns whether the closed server has stopped writing to its files. */
-    public boolean hasServerEnded() {
+    public boolean isServerTerminated() {
         ServerComponents started = components;
-        return started == null || started.log().hasEnded();
+        return started == null || started.log().isTerminated();
     }
 
     public LogMemory logMemory() {
@@ -459,12 +459,12 @@ public final class RatisStateMachine extends BaseStateMachine {
 
     /** On a follower: decodes the leader's entries before they are appended, and reports them to the leases. */
     public void appending(AppendEntriesRequestProto request) {
-        leases.follows(request.getLeaderTerm());
+        leases.onLeaderTerm(request.getLeaderTerm());
         for (LogEntryProto proto : request.getEntriesList()) {
             if (proto.hasStateMachineLogEntry()) {
                 LogEntry entry = decode(proto);
                 clock.observed(entry.leaderMillis());
-                if (incoming.sent(TermIndex.valueOf(proto), entry, proto.getSerializedSize(), newestIndex())) {
+                if (incoming.received(TermIndex.valueOf(proto), entry, proto.getSerializedSize(), newestIndex())) {
                     leases.appending(proto.getIndex(), entry.commands());
                 } else {
                     leases.appendingUnknown(proto.getIndex());
@@ -505,13 +505,13 @@ public final class RatisStateMachine extends BaseStateMachine {
     }
 
     /** Requests a snapshot at the next entry. */
-    public void wantSnapshot() {
-        snapshots.want();
+    public void requestSnapshot() {
+        snapshots.request();
     }
 
     /** Writes a backup of the state to this file, as of one of the next entries. */
-    public CompletableFuture<Void> copy(Path file) {
-        return snapshots.copy(file);
+    public CompletableFuture<Void> writeBackup(Path file) {
+        return snapshots.writeBackup(file);
     }
 
     /** Returns the latest complete snapshot, or null for none. */
@@ -548,7 +548,7 @@ public final class RatisStateMachine extends BaseStateMachine {
             LogEntry entry = local.entry().at(now);
             if (Forecast.hasToCome(entry)) {
                 ByteBuffer own = ByteBuffer.wrap(data.toByteArray());
-                transaction.setStateMachineContext(new Foretold(entry, local.caller(), own));
+                transaction.setStateMachineContext(new PredictedEntry(entry, local.caller(), own));
                 data = UnsafeByteOperations.unsafeWrap(own);
             } else {
                 transaction.setStateMachineContext(new DecodedEntryCache.Written(entry, local.caller()));
@@ -561,7 +561,7 @@ public final class RatisStateMachine extends BaseStateMachine {
      * An entry whose predicted versions depend on its position in the log. They are patched into its bytes once that is
      * known.
      */
-    private record Foretold(LogEntry entry, CompletableFuture<Logged> caller, ByteBuffer bytes) {
+    private record PredictedEntry(LogEntry entry, CompletableFuture<AppendResult> caller, ByteBuffer bytes) {
         DecodedEntryCache.Written at(LogEntry known) {
             bytes.duplicate().put(CommandCodec.encode(known));
             return new DecodedEntryCache.Written(known, caller);
@@ -574,7 +574,7 @@ public final class RatisStateMachine extends BaseStateMachine {
         Object context = transaction.getStateMachineContext();
         if (context instanceof DecodedEntryCache.Written written) {
             var unused = forecast.next(written.entry(), state().lastStamp());
-        } else if (context instanceof Foretold foretold) {
+        } else if (context instanceof PredictedEntry foretold) {
             transaction.setStateMachineContext(foretold.at(forecast.next(foretold.entry(), state().lastStamp())));
         }
         return transaction;
@@ -597,12 +597,12 @@ public final class RatisStateMachine extends BaseStateMachine {
             updateLastAppliedTermIndex(upTo);
             clock.observed(entry.leaderMillis());
             listener.applied(done, machine.state(), upTo.getIndex());
-            applied.reached(upTo.getIndex());
+            applied.advanceTo(upTo.getIndex());
             listener.advanced();
             snapshots.applied(
                     machine, upTo, proto.getStateMachineLogEntry().getLogData().size(), isWrite(entry, done));
-            CompletableFuture<Logged> caller = known == null ? null : known.caller();
-            return caller == null ? () -> {} : () -> commits.acknowledge(caller, new Logged(done, upTo.getIndex(), upTo.getTerm()));
+            CompletableFuture<AppendResult> caller = known == null ? null : known.caller();
+            return caller == null ? () -> {} : () -> commits.acknowledge(caller, new AppendResult(done, upTo.getIndex(), upTo.getTerm()));
         } catch (RuntimeException | Error e) {
             String what = "the log entry " + proto.getIndex() + " cannot be applied; this replica stops";
             listener.applyFailed(what, e); // first: there may be no memory to log it
@@ -666,7 +666,7 @@ public final class RatisStateMachine extends BaseStateMachine {
     public long takeSnapshot() {
         snapshots.announce();
         MembersFile kept = members;
-        long forgettable = kept == null ? snapshots.lastIndex() : kept.forgettable(snapshots.lastIndex());
+        long forgettable = kept == null ? snapshots.lastIndex() : kept.purgeableIndex(snapshots.lastIndex());
         return Math.min(forgettable, components().log().followedIndex());
     }
 
@@ -694,11 +694,11 @@ public final class RatisStateMachine extends BaseStateMachine {
 
         @Override
         public void configured() {
-            components().internals().lookForCommits();
+            components().internals().updateCommitIndex();
         }
 
         @Override
-        public void forced() {
+        public void synced() {
             commits.synced();
         }
 

@@ -53,9 +53,9 @@ final class SnapshotTaker {
     private final SnapshotSchedule schedule;
     private final SnapshotThrottle throttle;
 
-    private record Copy(Path file, CompletableFuture<Void> written) {}
+    private record PendingBackup(Path file, CompletableFuture<Void> written) {}
 
-    private final Queue<Copy> copies = new ConcurrentLinkedQueue<>();
+    private final Queue<PendingBackup> copies = new ConcurrentLinkedQueue<>();
 
     private volatile @Nullable SingleFileSnapshotInfo written;
     private volatile @Nullable GroupDirectory directory;
@@ -126,13 +126,13 @@ final class SnapshotTaker {
     }
 
     /** Requests a snapshot at the next entry, regardless of the triggers. */
-    void want() {
+    void request() {
         wanted = true;
     }
 
     /** Writes a backup of the state to this file, at the first entry applied while no snapshot is being written. */
-    CompletableFuture<Void> copy(Path file) {
-        Copy copy = new Copy(file, new CompletableFuture<>());
+    CompletableFuture<Void> writeBackup(Path file) {
+        PendingBackup copy = new PendingBackup(file, new CompletableFuture<>());
         copies.add(copy);
         return copy.written;
     }
@@ -152,7 +152,7 @@ final class SnapshotTaker {
         throttle.update();
         if (!writing && !copies.isEmpty()) {
             writing = true;
-            Copy copy = copies.remove();
+            PendingBackup copy = copies.remove();
             StateView view = view(machine);
             writer.execute(() -> write(view, copy));
         }
@@ -194,7 +194,7 @@ final class SnapshotTaker {
             }
             DurableFiles.syncFile(temporary);
             DurableFiles.move(temporary, target);
-            var md5 = SnapshotFile.saveSum(target);
+            var md5 = SnapshotFile.saveChecksum(target);
             GroupDirectory in = directory;
             if (in != null) {
                 in.retain(new SnapshotFile(target, upTo.getIndex()));
@@ -217,7 +217,7 @@ final class SnapshotTaker {
         taken.run();
     }
 
-    private void write(StateView view, Copy copy) {
+    private void write(StateView view, PendingBackup copy) {
         try (view;
                 OutputStream out = open(copy.file)) {
             var unused = SnapshotCodec.writeBackup(view, settings.clusterName(), out);

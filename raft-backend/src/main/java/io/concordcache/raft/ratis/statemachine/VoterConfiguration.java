@@ -33,7 +33,7 @@ public record VoterConfiguration(
     }
 
     /** Returns whether this is the placeholder without voters in which a member waits to be added. */
-    boolean isOfOneThatWaits() {
+    boolean isAwaitingJoin() {
         return current.isEmpty();
     }
 
@@ -43,7 +43,7 @@ public record VoterConfiguration(
 
     /** Returns the voters and learners; none while the member waits to be added. */
     public Stream<RaftPeer> all() {
-        return isOfOneThatWaits()
+        return isAwaitingJoin()
                 ? Stream.empty()
                 : Stream.concat(voting(), replicas.stream()).distinct();
     }

@@ -90,13 +90,13 @@ public final class GroupDirectory {
             return;
         }
         retained.retain(snapshot.file());
-        if (Files.exists(SnapshotFile.sum(snapshot.file()))) {
-            retained.retain(SnapshotFile.sum(snapshot.file()));
+        if (Files.exists(SnapshotFile.checksumFile(snapshot.file()))) {
+            retained.retain(SnapshotFile.checksumFile(snapshot.file()));
         }
         retainedSnapshot = snapshot;
         if (previous != null) {
             retained.release(previous.file());
-            retained.release(SnapshotFile.sum(previous.file()));
+            retained.release(SnapshotFile.checksumFile(previous.file()));
         }
     }
 

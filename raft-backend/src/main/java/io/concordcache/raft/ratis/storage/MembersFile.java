@@ -126,14 +126,14 @@ public final class MembersFile {
     /** Refreshes the copy at startup, after the file was checked. */
     public synchronized void started(long snapshotIndex) {
         forgettable = snapshotIndex;
-        keep(RaftLog.INVALID_LOG_INDEX);
+        refreshCopy(RaftLog.INVALID_LOG_INDEX);
     }
 
     /** Called after a configuration was committed, whether or not Ratis succeeded in writing the file. */
     public synchronized void changed(LogEntryProto members) {
         newest = members;
         isKnown = true;
-        keep(Math.max(members.getIndex(), replacedUpTo));
+        refreshCopy(Math.max(members.getIndex(), replacedUpTo));
     }
 
     /**
@@ -152,13 +152,13 @@ public final class MembersFile {
     public synchronized void replaced(long snapshotIndex) {
         replacedUpTo = snapshotIndex;
         if (isKnown) {
-            keep(snapshotIndex);
+            refreshCopy(snapshotIndex);
         }
     }
 
     /** Returns the index up to which the log may be purged, given a snapshot up to {@code snapshotIndex}. */
-    public synchronized long forgettable(long snapshotIndex) {
-        if (snapshotIndex > forgettable && (!isKnown || keep(snapshotIndex))) {
+    public synchronized long purgeableIndex(long snapshotIndex) {
+        if (snapshotIndex > forgettable && (!isKnown || refreshCopy(snapshotIndex))) {
             forgettable = snapshotIndex;
         }
         // Entries that a snapshot replaced are gone, whether or not the copy covers them.
@@ -168,7 +168,7 @@ public final class MembersFile {
     /**
      * Rewrites the file if it is corrupt or outdated, and refreshes the copy up to an index. Returns false on failure.
      */
-    private boolean keep(long upTo) {
+    private boolean refreshCopy(long upTo) {
         try {
             LogEntryProto there = read(file);
             if (newest != null && (there == null || there.getIndex() < newest.getIndex())) {

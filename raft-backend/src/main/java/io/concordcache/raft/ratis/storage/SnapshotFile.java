@@ -45,7 +45,7 @@ public record SnapshotFile(Path file, long index) {
         return all;
     }
 
-    static boolean isWhole(Path file, String clusterName) throws IOException {
+    static boolean isIntact(Path file, String clusterName) throws IOException {
         try {
             var unused = SnapshotCodec.verify(file, clusterName).sum((key, entry) -> 0);
             return true;
@@ -57,21 +57,21 @@ public record SnapshotFile(Path file, long index) {
 
     /**
      * Writes the snapshot's MD5 file. On failure it deletes the partial file, which would hide all snapshots; see
-     * {@link #mendSums}.
+     * {@link #repairChecksums}.
      */
-    public static MD5Hash saveSum(Path snapshot) throws IOException {
+    public static MD5Hash saveChecksum(Path snapshot) throws IOException {
         MD5Hash sum = MD5FileUtil.computeMd5ForFile(snapshot.toFile());
         try {
             MD5FileUtil.saveMD5File(snapshot.toFile(), sum);
         } catch (IOException e) {
-            Files.deleteIfExists(sum(snapshot));
+            Files.deleteIfExists(checksumFile(snapshot));
             throw e;
         }
         DurableFiles.syncParent(snapshot); // Ratis prefers an older snapshot to one without a checksum
         return sum;
     }
 
-    static Path sum(Path snapshot) {
+    static Path checksumFile(Path snapshot) {
         return snapshot.resolveSibling(snapshot.getFileName() + MD5FileUtil.MD5_SUFFIX);
     }
 
@@ -80,16 +80,16 @@ public record SnapshotFile(Path file, long index) {
      * ({@code SimpleStateMachineStorage.findLatestSnapshot}) finds no snapshot at all, and a purged log is useless
      * without one. This is safe because snapshots have checksums of their own.
      */
-    static void mendSums(Path directory, String clusterName) throws IOException {
+    static void repairChecksums(Path directory, String clusterName) throws IOException {
         for (SnapshotFile snapshot : list(directory)) {
             Path file = snapshot.file;
             try {
                 var unused = MD5FileUtil.readStoredMd5ForFile(file.toFile());
             } catch (IOException e) {
                 LOG.warn("{}; recreating the checksum file if the snapshot is intact", e.getMessage());
-                Files.delete(sum(file));
-                if (isWhole(file, clusterName)) {
-                    var unused = saveSum(file);
+                Files.delete(checksumFile(file));
+                if (isIntact(file, clusterName)) {
+                    var unused = saveChecksum(file);
                 }
             }
         }

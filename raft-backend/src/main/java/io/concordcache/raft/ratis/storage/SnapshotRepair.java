@@ -2,7 +2,7 @@ package io.concordcache.raft.ratis.storage;
 
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.log.Log;
-import io.concordcache.raft.ratis.link.Channels;
+import io.concordcache.raft.ratis.link.MemberChannels;
 import io.concordcache.raft.ratis.log.DurableFiles;
 import io.concordcache.raft.settings.ClusterSettings;
 import io.concordcache.raft.store.Member;
@@ -45,7 +45,7 @@ public final class SnapshotRepair {
     private final ClusterSettings cluster;
     private final Path current;
     private final Path snapshots;
-    private final Channels channels;
+    private final MemberChannels channels;
     private final BooleanSupplier givenUp;
 
     /**
@@ -53,7 +53,7 @@ public final class SnapshotRepair {
      * @param givenUp whether the start was cancelled
      */
     public SnapshotRepair(
-            String clusterName, ClusterSettings cluster, Path group, Channels channels, BooleanSupplier givenUp) {
+            String clusterName, ClusterSettings cluster, Path group, MemberChannels channels, BooleanSupplier givenUp) {
         this.clusterName = clusterName;
         this.cluster = cluster;
         this.current = group.resolve(RaftStorageDirectory.CURRENT_DIR_NAME);
@@ -67,13 +67,13 @@ public final class SnapshotRepair {
      *
      * @return false if it is not corrupt, or no member supplied one within the timeout
      */
-    public boolean mend() {
+    public boolean repair() {
         try {
             List<SnapshotFile> mine = SnapshotFile.list(snapshots);
             SnapshotFile newest = SnapshotFile.newest(mine);
             if (newest == null
                     || SnapshotCodec.isTooNew(newest.file())
-                    || SnapshotFile.isWhole(newest.file(), clusterName)) {
+                    || SnapshotFile.isIntact(newest.file(), clusterName)) {
                 return false;
             }
             LOG.warn("the snapshot {} is corrupt; requesting a replacement from {}", newest.file(), cluster.others());
@@ -95,11 +95,11 @@ public final class SnapshotRepair {
     /** Downloads and installs a member's snapshot. Returns false if it supplied no intact one. */
     private boolean fetch(Member other, long from, List<SnapshotFile> damaged) throws IOException {
         Path temporary = snapshots.resolve("fetched.tmp");
-        Response.@Nullable Piece last = null;
+        Response.@Nullable SnapshotChunk last = null;
         try (FileChannel file = FileChannel.open(
                 temporary, StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.WRITE)) {
             do {
-                last = piece(other, last, from, file.position());
+                last = fetchChunk(other, last, from, file.position());
                 if (last == null || last.content().length() == 0) {
                     return false;
                 }
@@ -109,14 +109,14 @@ public final class SnapshotRepair {
                 }
             } while (file.position() < last.length());
         }
-        if (!SnapshotFile.isWhole(temporary, clusterName)) {
+        if (!SnapshotFile.isIntact(temporary, clusterName)) {
             return false;
         }
         adoptMembers(last.members());
         Path target = snapshots.resolve(SimpleStateMachineStorage.getSnapshotFileName(last.term(), last.index()));
         DurableFiles.syncFile(temporary);
         DurableFiles.move(temporary, target);
-        var unused = SnapshotFile.saveSum(target);
+        var unused = SnapshotFile.saveChecksum(target);
         for (SnapshotFile old : damaged) {
             if (!old.file().equals(target)) {
                 Files.deleteIfExists(old.file());
@@ -128,7 +128,7 @@ public final class SnapshotRepair {
     }
 
     /** Returns the next chunk, or null if it is currently unavailable. */
-    private Response.@Nullable Piece piece(Member other, Response.@Nullable Piece before, long from, long offset) {
+    private Response.@Nullable SnapshotChunk fetchChunk(Member other, Response.@Nullable SnapshotChunk before, long from, long offset) {
         Request.Fetch fetch = before == null
                 ? new Request.Fetch(from, -1, -1, 0)
                 : new Request.Fetch(from, before.term(), before.index(), offset);
@@ -136,7 +136,7 @@ public final class SnapshotRepair {
             Response answer =
                     channels.call(other, fetch, CHUNK_TIMEOUT).get(2 * CHUNK_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
             LOG.debug("{} responded with {}", other, answer.getClass());
-            return answer instanceof Response.Piece piece ? piece : null;
+            return answer instanceof Response.SnapshotChunk piece ? piece : null;
         } catch (ExecutionException | TimeoutException e) {
             LOG.debug("{} did not respond", other, e);
             return null;

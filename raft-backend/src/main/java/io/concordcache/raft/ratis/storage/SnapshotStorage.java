@@ -1,6 +1,6 @@
 package io.concordcache.raft.ratis.storage;
 
-import io.concordcache.raft.commit.Threads;
+import io.concordcache.raft.commit.StoreThreads;
 import io.concordcache.raft.log.Log;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -22,7 +22,7 @@ import org.slf4j.Logger;
 public final class SnapshotStorage extends SimpleStateMachineStorage {
     private static final Logger LOG = Log.of(SnapshotStorage.class);
 
-    private final ThreadFactory threads = Threads.daemon("concord-purge");
+    private final ThreadFactory threads = StoreThreads.daemon("concord-purge");
 
     /** Whether the last listing found no snapshot. */
     private volatile boolean isEmpty;

@@ -1,12 +1,12 @@
 package io.concordcache.raft.ratis.storage;
 
 import io.concordcache.raft.log.Log;
-import io.concordcache.raft.ratis.link.MemberNames;
+import io.concordcache.raft.ratis.link.RaftPeers;
 import io.concordcache.raft.ratis.log.LogFiles;
 import io.concordcache.raft.settings.ClusterSettings;
 import io.concordcache.raft.settings.MemberSettings;
 import io.concordcache.raft.store.StartException;
-import io.concordcache.raft.tls.Security;
+import io.concordcache.raft.tls.SecuritySettings;
 import io.concordcache.raft.wire.CorruptDataException;
 import java.io.IOException;
 import java.io.Reader;
@@ -38,7 +38,7 @@ public final class StartupChecks {
 
     public static void check(MemberSettings settings, Path directory, RaftGroupId groupId) {
         refuseOtherCluster(settings, directory, groupId);
-        refuseDamage(settings, directory, groupId);
+        refuseCorruption(settings, directory, groupId);
         refuseFullDisk(directory);
         InetSocketAddress listen = settings.address();
         if (listen != null) {
@@ -53,8 +53,8 @@ public final class StartupChecks {
 
     /** Whether the group has log entries or a snapshot. A member that is waiting to be added has neither. */
     public static boolean hasEntries(Path group) throws IOException {
-        return !isWithout(group.resolve(RaftStorageDirectory.CURRENT_DIR_NAME), "log_*")
-                || !isWithout(group.resolve(RaftStorageDirectory.STATE_MACHINE_DIR_NAME), "snapshot.*");
+        return !hasNoFiles(group.resolve(RaftStorageDirectory.CURRENT_DIR_NAME), "log_*")
+                || !hasNoFiles(group.resolve(RaftStorageDirectory.STATE_MACHINE_DIR_NAME), "snapshot.*");
     }
 
     /** Whether the member has stored a configuration, which it does once its log has one. */
@@ -63,7 +63,7 @@ public final class StartupChecks {
     }
 
     /** Whether a server can start there. A deleted directory is judged by its parent, because a temporary one is restored. */
-    public static boolean hasRoom(Path directory) throws IOException {
+    public static boolean hasFreeSpace(Path directory) throws IOException {
         Path parent = directory.getParent();
         return Files.getFileStore(parent == null || Files.exists(directory) ? directory : parent)
                         .getUsableSpace()
@@ -94,7 +94,7 @@ public final class StartupChecks {
     }
 
     /** Tests the address first, because a failed bind inside Ratis would exit the JVM. */
-    private static void probe(InetSocketAddress listen, Security security) {
+    private static void probe(InetSocketAddress listen, SecuritySettings security) {
         try (ServerSocket socket = new ServerSocket()) {
             InetAddress address = InetAddress.getByName(listen.getHostString());
             if (security.tls() == null && !security.plaintextAllowed() && !address.isLoopbackAddress()) {
@@ -132,7 +132,7 @@ public final class StartupChecks {
     }
 
     /** Refuses corruption that Ratis would miss or misinterpret. */
-    private static void refuseDamage(MemberSettings settings, Path directory, RaftGroupId groupId) {
+    private static void refuseCorruption(MemberSettings settings, Path directory, RaftGroupId groupId) {
         Path group = directory.resolve(groupId.getUuid().toString());
         Path current = group.resolve(RaftStorageDirectory.CURRENT_DIR_NAME);
         if (!Files.isDirectory(group)) {
@@ -143,9 +143,9 @@ public final class StartupChecks {
         Path members = current.resolve(MembersFile.NAME);
         try {
             GroupDirectory.undoInterruptedInstall(group);
-            boolean hasLog = !isWithout(current, "log_*");
-            boolean hasSnapshot = !isWithout(snapshots, "snapshot.*");
-            SnapshotFile.mendSums(snapshots, settings.clusterName());
+            boolean hasLog = !hasNoFiles(current, "log_*");
+            boolean hasSnapshot = !hasNoFiles(snapshots, "snapshot.*");
+            SnapshotFile.repairChecksums(snapshots, settings.clusterName());
             SnapshotFile newest = SnapshotFile.newest(SnapshotFile.list(snapshots));
             if (!Files.exists(vote) && (hasLog || hasSnapshot || Files.exists(members))) {
                 throw new CorruptDataException("the vote file " + vote + " is missing; without it this member could vote twice in one term");
@@ -155,7 +155,7 @@ public final class StartupChecks {
                 new MembersFile(current).restore(LogFiles.first(current, newest == null ? -1 : newest.index()));
             }
             if (Files.exists(members) && !hasLog && !hasSnapshot) {
-                if (isNamed(settings, members)) {
+                if (isListed(settings, members)) {
                     throw new CorruptDataException("its log is missing");
                 }
                 // It stopped while receiving its first snapshot. It was not part of any quorum yet, and is added again.
@@ -208,12 +208,12 @@ public final class StartupChecks {
 
     private static List<String> ids(Path members) throws IOException {
         return LogEntryProto.parseFrom(Files.readAllBytes(members)).getConfigurationEntry().getPeersList().stream()
-                .map(peer -> MemberNames.memberId(RaftPeerId.valueOf(peer.getId())))
+                .map(peer -> RaftPeers.memberId(RaftPeerId.valueOf(peer.getId())))
                 .toList();
     }
 
     /** Whether the stored configuration lists this member as a voter. */
-    private static boolean isNamed(MemberSettings settings, Path members) throws IOException {
+    private static boolean isListed(MemberSettings settings, Path members) throws IOException {
         ClusterSettings cluster = settings.cluster();
         return cluster == null || ids(members).contains(cluster.self().id());
     }
@@ -224,7 +224,7 @@ public final class StartupChecks {
             return;
         }
         List<String> ids = ids(members);
-        boolean stoodAlone = ids.equals(List.of(MemberNames.ALONE.toString()));
+        boolean stoodAlone = ids.equals(List.of(RaftPeers.ALONE.toString()));
         ClusterSettings cluster = settings.cluster();
         if (cluster == null && !stoodAlone) {
             throw new StartException("the directory " + directory + " belongs to a member of the cluster " + ids + "; configure the members and this member's id, or use another directory");
@@ -241,7 +241,7 @@ public final class StartupChecks {
     private static void checkLog(MemberSettings settings, Path current, @Nullable SnapshotFile newest)
             throws IOException {
         long last = LogFiles.check(current, newest == null ? -1 : newest.index());
-        if (newest != null && last < newest.index() && SnapshotFile.isWhole(newest.file(), settings.clusterName())) {
+        if (newest != null && last < newest.index() && SnapshotFile.isIntact(newest.file(), settings.clusterName())) {
             LOG.warn(
                     "the log in {} ends at index {}, before the snapshot at {}; deleting the log",
                     current,
@@ -263,7 +263,7 @@ public final class StartupChecks {
         }
     }
 
-    private static boolean isWithout(Path directory, String names) throws IOException {
+    private static boolean hasNoFiles(Path directory, String names) throws IOException {
         if (!Files.isDirectory(directory)) {
             return true;
         }

@@ -110,7 +110,7 @@ final class FollowerLog {
         /** Applies the entries that the request reported committed. */
         void apply(AppendEntriesRequestProto request) throws IOException {
             if (division(request.getServerRequest()).getStateMachine() instanceof RatisStateMachine machine) {
-                machine.commits().advance();
+                machine.commits().applyCommitted();
             }
         }
 

@@ -4,14 +4,14 @@ import io.concordcache.raft.membership.ExchangePolicy;
 import io.concordcache.raft.ratis.link.Caller;
 import io.concordcache.raft.ratis.link.GrpcTls;
 import io.concordcache.raft.ratis.link.Link;
-import io.concordcache.raft.ratis.link.MemberCheck;
+import io.concordcache.raft.ratis.link.MemberAuthenticator;
 import io.concordcache.raft.ratis.link.RpcService;
 import io.concordcache.raft.ratis.replication.ClusterIdField;
 import io.concordcache.raft.ratis.replication.LinkAppender;
 import io.concordcache.raft.ratis.replication.LinkServer;
 import io.concordcache.raft.ratis.statemachine.RatisInternals;
 import io.concordcache.raft.ratis.statemachine.RatisStateMachine;
-import io.concordcache.raft.tls.Peer;
+import io.concordcache.raft.tls.PeerCertificate;
 import io.concordcache.raft.tls.Tls;
 import io.concordcache.raft.wire.ClusterId;
 import java.io.IOException;
@@ -107,7 +107,7 @@ public final class HookedRpcType implements RpcType {
         public GrpcServices newRaftServerRpc(RaftServer server) {
             FollowerLog.RatisServer ratis = new FollowerLog.RatisServer(server);
             FollowerLog log = new FollowerLog(ratis);
-            links.serve(new LinkServer.Raft() {
+            links.serve(new LinkServer.FollowerHandler() {
                 @Override
                 public CompletableFuture<AppendEntriesReplyProto> append(AppendEntriesRequestProto request)
                         throws IOException {
@@ -153,10 +153,10 @@ public final class HookedRpcType implements RpcType {
         private Object receive(RaftServer server, FollowerLog log, Method method, Object[] arguments) throws Throwable {
             Object request = arguments == null || arguments.length == 0 ? null : arguments[0];
             Caller caller = RpcService.CALLER.get();
-            RaftRpcRequestProto ofMember = MemberCheck.ofMember(request);
+            RaftRpcRequestProto ofMember = MemberAuthenticator.memberRequestHeader(request);
             if (ofMember != null) {
                 links.members()
-                        .require(caller == null ? Peer.NOBODY : caller.who().peer(), ofMember.getRequestorId());
+                        .require(caller == null ? PeerCertificate.NOBODY : caller.identity().peer(), ofMember.getRequestorId());
                 requireAddressee(server, ofMember);
             }
             if (request instanceof RequestVoteRequestProto) {
@@ -243,7 +243,7 @@ public final class HookedRpcType implements RpcType {
             RatisStateMachine machine = (RatisStateMachine) division.getStateMachine();
             LogAppender appender = new LinkAppender(
                     division,
-                    new Told(
+                    new HookedLeaderState(
                             state,
                             hooks,
                             guard,
@@ -254,14 +254,14 @@ public final class HookedRpcType implements RpcType {
                     links.timer(),
                     links.compression(),
                     links.tls(),
-                    () -> machine.followers().urgency(follower, hooks::isAwaited),
+                    () -> machine.followers().priority(follower, hooks::isAwaited),
                     guard::clusterId);
             machine.followers().add(division, state, appender);
             return appender;
         }
     }
 
-    private static boolean isReplica(RaftServer.Division division, FollowerInfo follower) {
+    private static boolean isLearner(RaftServer.Division division, FollowerInfo follower) {
         return division.getRaftConf().getPeer(follower.getId(), RaftPeerRole.LISTENER) != null;
     }
 
@@ -280,7 +280,7 @@ public final class HookedRpcType implements RpcType {
      * Wraps Ratis' leader state for one term, to control the commit index that followers receive and to commit on their
      * replies.
      */
-    private record Told(
+    private record HookedLeaderState(
             LeaderState state,
             Hooks hooks,
             ClusterGuard guard,
@@ -317,10 +317,10 @@ public final class HookedRpcType implements RpcType {
 
         @Override
         public void onFollowerSuccessAppendEntries(FollowerInfo follower) {
-            if (state.isFollowerBootstrapping(follower) && isReplica(division, follower)) {
+            if (state.isFollowerBootstrapping(follower) && isLearner(division, follower)) {
                 RatisInternals.caughtUp(follower);
             }
-            if (!machine.commits().matched() || state.isFollowerBootstrapping(follower)) {
+            if (!machine.commits().commitReplicated() || state.isFollowerBootstrapping(follower)) {
                 state.onFollowerSuccessAppendEntries(follower);
             }
             hooks.matched();

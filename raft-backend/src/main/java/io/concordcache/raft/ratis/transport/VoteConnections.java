@@ -1,6 +1,6 @@
 package io.concordcache.raft.ratis.transport;
 
-import io.concordcache.raft.ratis.link.MemberNames;
+import io.concordcache.raft.ratis.link.RaftPeers;
 import io.concordcache.raft.store.Member;
 import java.io.IOException;
 import org.apache.ratis.client.impl.ClientProtoUtils;
@@ -28,7 +28,7 @@ public final class VoteConnections {
      * @throws IOException if the member does not respond
      */
     public void open(Member other) throws IOException {
-        RaftPeerId to = MemberNames.raftId(other.id());
+        RaftPeerId to = RaftPeers.raftId(other.id());
         // A pre-vote with an empty log, which has no effect whatever the response.
         var unused = server.getServerRpc()
                 .requestVote(RequestVoteRequestProto.newBuilder()
@@ -39,9 +39,9 @@ public final class VoteConnections {
     }
 
     /** Closes the connection to a member, so that Ratis opens a new one. Leaves the thread interrupted. */
-    public void drop(Member other) {
+    public void reset(Member other) {
         // Otherwise Ratis waits 3 s for the old connection to close gracefully, and keeps sending on it meanwhile.
         Thread.currentThread().interrupt();
-        server.getServerRpc().handleException(MemberNames.raftId(other.id()), new IOException("the member was unreachable"), true);
+        server.getServerRpc().handleException(RaftPeers.raftId(other.id()), new IOException("the member was unreachable"), true);
     }
 }

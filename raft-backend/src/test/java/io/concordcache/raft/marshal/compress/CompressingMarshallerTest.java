@@ -105,7 +105,7 @@ class CompressingMarshallerTest {
 
     @ParameterizedTest
     @EnumSource(names = {"LZ4", "ZSTD"})
-    void damagedBytesAreReadOrRefused(Compression compression) {
+    void corruptBytesAreReadOrRejected(Compression compression) {
         byte[] good = with(compression).marshal(TEXT);
         for (int length = 0; length < good.length; length++) {
             byte[] cut = Arrays.copyOf(good, length);
@@ -186,7 +186,7 @@ class CompressingMarshallerTest {
     }
 
     @Test
-    void theLibrariesAreThereInTheTests() {
+    void bothLibrariesAreOnTheTestClassPath() {
         for (Compression compression : Compression.values()) {
             compression.requireLibrary();
         }

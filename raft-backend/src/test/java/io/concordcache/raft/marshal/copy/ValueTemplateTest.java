@@ -51,7 +51,7 @@ class ValueTemplateTest {
     }
 
     @Test
-    void aCopyEqualsWhatDeserializationGivesAndChangingItChangesNoOther() {
+    void copiesMatchDeserializationAndAreIndependent() {
         int copied = 0;
         int shared = 0;
         for (long seed = 0; seed < SEEDS; seed++) {
@@ -171,7 +171,7 @@ class ValueTemplateTest {
     record Order(LocalDate date, List<Line> lines, Object any) {}
 
     @Test
-    void whatIsDeeplyImmutableIsSharedWhateverItsDeclaredTypes() {
+    void deeplyImmutableValuesAreShared() {
         Line line = new Line("tea", BigDecimal.ONE);
         for (Object value : List.of(
                 new Order(LocalDate.EPOCH, List.of(line, line), Map.of("a", Set.of(DayOfWeek.MONDAY))),
@@ -255,7 +255,7 @@ class ValueTemplateTest {
     }
 
     @Test
-    void whatOnlyDeserializationReproducesHasNoTemplate() {
+    void uncopyableValuesHaveNoTemplate() {
         List<String> backing = new ArrayList<>(List.of("a"));
         HashedByList cyclic = new HashedByList();
         cyclic.items.add(new HashSet<>(Set.of(cyclic)));

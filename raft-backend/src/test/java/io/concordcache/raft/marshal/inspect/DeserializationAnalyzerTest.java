@@ -169,7 +169,7 @@ class DeserializationAnalyzerTest {
             })
     void plain(Class<?> type) {
         assertThat(DeserializationAnalyzer.isPlain(type)).isTrue();
-        assertThat(DeserializationAnalyzer.givesControlAway(type)).isFalse();
+        assertThat(DeserializationAnalyzer.canRunArbitraryCode(type)).isFalse();
     }
 
     // Classes with side effects during deserialization, each through a different entry point
@@ -366,7 +366,7 @@ class DeserializationAnalyzerTest {
 
     @ParameterizedTest
     @ValueSource(classes = {ByReadResolve.class, ByHashCode.class})
-    void givesControlAway(Class<?> type) {
-        assertThat(DeserializationAnalyzer.givesControlAway(type)).isTrue();
+    void detectsArbitraryCodeExecution(Class<?> type) {
+        assertThat(DeserializationAnalyzer.canRunArbitraryCode(type)).isTrue();
     }
 }

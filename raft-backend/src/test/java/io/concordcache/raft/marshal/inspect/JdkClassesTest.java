@@ -196,7 +196,7 @@ class JdkClassesTest {
 
     @ParameterizedTest
     @MethodSource("withEquals")
-    void comesBackEqual(Object value) {
+    void roundTrips(Object value) {
         assertThat(roundTrip(marshaller, value)).isEqualTo(value);
     }
 
@@ -220,12 +220,12 @@ class JdkClassesTest {
 
     @ParameterizedTest
     @MethodSource("withoutEquals")
-    void comesBackWithItsElements(Collection<?> value) {
+    void roundTripsWithItsElements(Collection<?> value) {
         assertThat(new ArrayList<Object>(roundTrip(marshaller, value))).isEqualTo(new ArrayList<Object>(value));
     }
 
     @Test
-    void othersComeBackToo() {
+    void otherClassesRoundTrip() {
         IdentityHashMap<Object, Object> identity = new IdentityHashMap<>();
         assertThat(roundTrip(marshaller, identity)).isEmpty();
         identity.put("a", "b");
@@ -266,7 +266,7 @@ class JdkClassesTest {
     }
 
     @Test
-    void whatActsWhenReadHashedOrComparedIsRefused() throws Exception {
+    void classesWithSideEffectsAreRejected() throws Exception {
         for (Object harmful : List.of(
                 Collections.nCopies(3, 1),
                 new javax.management.BadAttributeValueExpException("x"),

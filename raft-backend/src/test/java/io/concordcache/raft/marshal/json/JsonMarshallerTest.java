@@ -92,7 +92,7 @@ class JsonMarshallerTest {
 
     @ParameterizedTest
     @FieldSource("CODECS")
-    void ofSeveralDeclaredTypesTheOneThatFitsIsTaken(JsonCodec codec) {
+    void choosesTheMatchingDeclaredType(JsonCodec codec) {
         JsonMarshaller json = json(codec, List.class, declared(0), declared(1));
         assertThat(json.unmarshal(json.marshal(List.of(new Label("a"))))).isEqualTo(List.of(new Label("a")));
         assertThat((List<?>) json.unmarshal(json.marshal(List.of(new Customer()))))
@@ -101,7 +101,7 @@ class JsonMarshallerTest {
 
     @ParameterizedTest
     @FieldSource("CODECS")
-    void whatWouldComeBackAsAnotherClassIsRefused(JsonCodec codec) {
+    void rejectsValuesReadBackAsAnotherClass(JsonCodec codec) {
         JsonMarshaller json = json(codec, Object.class, Customer.class, declared(0), declared(2), declared(3));
         for (Object value : List.of(
                 new Premium(),
@@ -133,7 +133,7 @@ class JsonMarshallerTest {
 
     @ParameterizedTest
     @FieldSource("CODECS")
-    void whatWouldComeBackChangedIsRefusedUnlessItIsIgnored(JsonCodec codec) {
+    void rejectsLossyValuesUnlessIgnored(JsonCodec codec) {
         JsonMarshaller json = json(codec, Annotated.class);
         Annotated value = new Annotated();
         value.attempts = 3;
@@ -281,7 +281,7 @@ class JsonMarshallerTest {
     @ParameterizedTest
     @FieldSource("CODECS")
     @SuppressWarnings({"unchecked", "rawtypes"}) // one instance under two types
-    void stateOutsideTheWrittenPropertiesIsNotLostInSilence(JsonCodec codec) {
+    void unwrittenStateIsNotSilentlyLost(JsonCodec codec) {
         Paged paged = new Paged();
         paged.total = 500;
         Box shared = new Box<>(5L);

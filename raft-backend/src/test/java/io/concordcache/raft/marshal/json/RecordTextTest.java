@@ -30,7 +30,7 @@ class RecordTextTest {
     }
 
     @Test
-    void whatIsNoRecordOrDamagedHasNoText() {
+    void otherOrCorruptBytesHaveNoText() {
         assertThat(RecordText.of(bytes("text"))).isNull();
         assertThat(RecordText.of(new byte[0])).isNull();
         byte[] price = bytes(new Price(BigDecimal.ONE, "EUR"));

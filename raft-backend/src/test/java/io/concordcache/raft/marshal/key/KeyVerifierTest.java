@@ -290,7 +290,7 @@ class KeyVerifierTest {
     }
 
     @Test
-    void keysThatKeepTheirStateAreAcceptedAndToldApart() {
+    void losslessKeysAreAcceptedAndDistinct() {
         for (Function<String, Object> make : List.<Function<String, Object>>of(
                 tenant -> new Restored(),
                 tenant -> new Sound(),
@@ -343,7 +343,7 @@ class KeyVerifierTest {
     }
 
     @Test
-    void aPartWhoseEqualsIgnoresAFieldIsWarnedOf() {
+    void warnsAboutAPartWhoseEqualsIgnoresAField() {
         try (LogLines log = new LogLines(KeyMarshaller.class.getName())) {
             keys.marshal(List.of("first"));
             keys.marshal(List.of("second", new ById()));
@@ -363,7 +363,7 @@ class KeyVerifierTest {
     }
 
     @Test
-    void aKeyWithALazyFieldIsNotChangedButWarnedOf() {
+    void warnsAboutALazyFieldWithoutChangingTheKey() {
         Lazy key = new Lazy();
         try (LogLines log = new LogLines(KeyMarshaller.class.getName())) {
             assertThat(bytes(key)).isEqualTo(bytes(key));
@@ -398,7 +398,7 @@ class KeyVerifierTest {
     }
 
     @Test
-    void aFingerprintDoesNotFollowItsKey() {
+    void aFingerprintIsUnaffectedByLaterChangesToItsKey() {
         List<Object> key = new ArrayList<>(List.of(new int[] {1}, new ById()));
         KeyFingerprint before = KeyFingerprint.of(key);
         ((int[]) key.get(0))[0] = 2;

@@ -14,7 +14,7 @@ import io.concordcache.raft.core.Expiry;
 import io.concordcache.raft.core.ExpiryRule;
 import io.concordcache.raft.core.LogEntry;
 import io.concordcache.raft.core.Mutation;
-import io.concordcache.raft.ratis.link.Channels;
+import io.concordcache.raft.ratis.link.MemberChannels;
 import io.concordcache.raft.ratis.link.LinkCompression;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.MemoryBudget;
@@ -40,7 +40,7 @@ class EvictorTest {
 
     private final CacheMachine machine = new CacheMachine(CommandCodec::decodeCommand);
     private final ScheduledThreadPoolExecutor scheduler = new ScheduledThreadPoolExecutor(1);
-    private final Channels channels = new Channels("none", LinkCompression.OFF, null, null, Traces.none());
+    private final MemberChannels channels = new MemberChannels("none", LinkCompression.OFF, null, null, Traces.none());
     private volatile boolean broken;
     /** Largest size between two entries of the log. */
     private volatile int peak;
@@ -52,14 +52,14 @@ class EvictorTest {
             channels,
             scheduler,
             machine::state,
-            new Evictor.Lead() {
+            new Evictor.LeaderLocator() {
                 @Override
-                public boolean isHere() {
+                public boolean isLocal() {
                     return true;
                 }
 
                 @Override
-                public @Nullable Member member() {
+                public @Nullable Member leader() {
                     return null;
                 }
             },
@@ -128,19 +128,19 @@ class EvictorTest {
 
     /** Afterwards nothing is scheduled, so that an idle process stays idle. */
     @Test
-    void readsAreToldOfAfterAWhile() throws Exception {
+    void readsAreReportedAfterADelay() throws Exception {
         var written = commit.submit(putAll(0, 2 * BOUND), 5_000).get(10, TimeUnit.SECONDS);
         assertThat(written).hasSize(2 * BOUND);
         awaitBound();
         awaitQuiet();
-        evictor.used(cache, put(2 * BOUND - 1).key());
+        evictor.recordAccess(cache, put(2 * BOUND - 1).key());
         assertThat(scheduler.getQueue()).hasSize(1);
         awaitQuiet();
     }
 
     /** Evictions that do not reach the log within the timeout would otherwise leave their entries forever. */
     @Test
-    void anEvictionThatFailsIsTriedAgain() throws Exception {
+    void aFailedEvictionIsRetried() throws Exception {
         LogEntry registration = LogEntry.registration(0);
         long client = apply(registration).outcomes().get(0).get(0).afterVersion();
         broken = true;

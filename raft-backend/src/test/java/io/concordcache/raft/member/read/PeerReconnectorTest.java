@@ -36,41 +36,41 @@ class PeerReconnectorTest {
     });
 
     @Test
-    void whoAlwaysAnswersKeepsItsConnection() {
-        reconnector.look(OTHERS);
-        reconnector.look(OTHERS);
+    void aResponsivePeerKeepsItsConnection() {
+        reconnector.checkConnections(OTHERS);
+        reconnector.checkConnections(OTHERS);
         assertThat(connected).containsExactly("m2", "m3");
     }
 
     @Test
-    void whoAnswersAgainIsConnectedAnewOnce() {
-        reconnector.look(OTHERS);
+    void aPeerThatRespondsAgainIsReconnectedOnce() {
+        reconnector.checkConnections(OTHERS);
         connected.clear();
         away.add("m2");
-        reconnector.look(OTHERS);
-        reconnector.look(OTHERS);
+        reconnector.checkConnections(OTHERS);
+        reconnector.checkConnections(OTHERS);
         assertThat(connected).isEmpty();
         away.clear();
-        reconnector.look(OTHERS);
-        reconnector.look(OTHERS);
+        reconnector.checkConnections(OTHERS);
+        reconnector.checkConnections(OTHERS);
         assertThat(connected).containsExactly("m2 anew");
     }
 
     @Test
-    void aConnectionThatFailedIsTriedAgain() {
+    void aFailedConnectionIsRetried() {
         refusing.add("m3");
-        reconnector.look(OTHERS);
+        reconnector.checkConnections(OTHERS);
         refusing.clear();
-        reconnector.look(OTHERS);
-        reconnector.look(OTHERS);
+        reconnector.checkConnections(OTHERS);
+        reconnector.checkConnections(OTHERS);
         assertThat(connected).containsExactly("m2", "m3", "m3");
     }
 
     @Test
-    void whoLeavesAndComesBackIsConnectedAgain() {
-        reconnector.look(OTHERS);
-        reconnector.look(OTHERS.subList(0, 1));
-        reconnector.look(OTHERS);
+    void aPeerThatRejoinsIsReconnected() {
+        reconnector.checkConnections(OTHERS);
+        reconnector.checkConnections(OTHERS.subList(0, 1));
+        reconnector.checkConnections(OTHERS);
         assertThat(connected).containsExactly("m2", "m3", "m3");
     }
 }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.concordcache.raft.commit.AppliedIndex;
-import io.concordcache.raft.ratis.Position;
+import io.concordcache.raft.ratis.MemberPosition;
 import io.concordcache.raft.ratis.Voters;
 import io.concordcache.raft.store.Member;
 import java.util.ArrayList;
@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Timeout;
 /** Tests the barrier with scripted responses from its peers. */
 @Timeout(30)
 class ReadBarrierTest {
-    private record Asked(Member member, CompletableFuture<Position> answer) {}
+    private record Asked(Member member, CompletableFuture<MemberPosition> answer) {}
 
     private static final Member B = new Member("b", "b", 1);
     private static final Member C = new Member("c", "c", 1);
@@ -33,7 +33,7 @@ class ReadBarrierTest {
     private final ScheduledExecutorService scheduler = Executors.newSingleThreadScheduledExecutor();
     private final AtomicReference<@Nullable Voters> voters =
             new AtomicReference<>(new Voters(1, Set.of("a", "b", "c"), Set.of(), List.of(B, C)));
-    private final AtomicReference<Position> own = new AtomicReference<>(new Position(10, 1));
+    private final AtomicReference<MemberPosition> own = new AtomicReference<>(new MemberPosition(10, 1));
     private final AppliedIndex applied = new AppliedIndex();
     private final List<Asked> asked = new ArrayList<>();
     private final ReadBarrier.Group group = new ReadBarrier.Group() {
@@ -48,13 +48,13 @@ class ReadBarrierTest {
         }
 
         @Override
-        public Position own() {
+        public MemberPosition localPosition() {
             return own.get();
         }
 
         @Override
-        public CompletableFuture<Position> ask(Member member) {
-            CompletableFuture<Position> answer = new CompletableFuture<>();
+        public CompletableFuture<MemberPosition> ask(Member member) {
+            CompletableFuture<MemberPosition> answer = new CompletableFuture<>();
             synchronized (asked) {
                 asked.add(new Asked(member, answer));
             }
@@ -76,7 +76,7 @@ class ReadBarrierTest {
     }
 
     /** Responds to the newest request to a member, once it has received this many. */
-    private void answer(Member member, int times, Position position) {
+    private void answer(Member member, int times, MemberPosition position) {
         List<Asked> to = new ArrayList<>();
         await().until(() -> {
             synchronized (asked) {
@@ -89,94 +89,94 @@ class ReadBarrierTest {
     }
 
     @Test
-    void oneOtherOfThreeIsAMajorityAndTheHighestIndexCounts() {
-        applied.reached(10);
+    void waitsForTheHighestIndexOfTwoOfThreeMembers() {
+        applied.advanceTo(10);
         CompletableFuture<Void> read = barrier.await();
         assertThat(read).isNotDone();
-        answer(C, 1, new Position(12, 1));
+        answer(C, 1, new MemberPosition(12, 1));
         assertThat(read).isNotDone();
-        applied.reached(11);
+        applied.advanceTo(11);
         assertThat(read).isNotDone();
-        applied.reached(12);
+        applied.advanceTo(12);
         assertThat(read).isCompleted();
     }
 
     @Test
-    void ofFiveTwoOthersAreNeeded() {
+    void fiveVotersNeedTwoPeerResponses() {
         voters.set(new Voters(1, Set.of("a", "b", "c", "d", "e"), Set.of(), List.of(B, C, D, E)));
-        applied.reached(20);
+        applied.advanceTo(20);
         CompletableFuture<Void> read = barrier.await();
-        answer(D, 1, new Position(3, 1));
+        answer(D, 1, new MemberPosition(3, 1));
         assertThat(read).isNotDone();
-        answer(E, 1, new Position(15, 1));
+        answer(E, 1, new MemberPosition(15, 1));
         assertThat(read).isCompleted();
     }
 
     @Test
     void bothConfigurationsOfAChangeNeedAMajority() {
         voters.set(new Voters(1, Set.of("a", "d", "e"), Set.of("a", "b", "c"), List.of(B, C, D, E)));
-        applied.reached(20);
+        applied.advanceTo(20);
         CompletableFuture<Void> read = barrier.await();
-        answer(D, 1, new Position(15, 1));
+        answer(D, 1, new MemberPosition(15, 1));
         assertThat(read).isNotDone();
-        answer(C, 1, new Position(15, 1));
+        answer(C, 1, new MemberPosition(15, 1));
         assertThat(read).isCompleted();
     }
 
     @Test
-    void whoKnowsAnOlderConfigurationWaitsUntilHeKnowsTheNewer() {
-        applied.reached(20);
+    void aMemberWithAnOlderConfigurationWaitsForTheNewer() {
+        applied.advanceTo(20);
         CompletableFuture<Void> read = barrier.await();
-        answer(B, 1, new Position(15, 2));
-        answer(B, 2, new Position(15, 2));
+        answer(B, 1, new MemberPosition(15, 2));
+        answer(B, 2, new MemberPosition(15, 2));
         assertThat(read).isNotDone();
         voters.set(new Voters(2, Set.of("a", "b", "c"), Set.of(), List.of(B, C)));
-        answer(B, 3, new Position(15, 2));
+        answer(B, 3, new MemberPosition(15, 2));
         await().until(read::isDone);
     }
 
     @Test
-    void anIndexThatIsCutOffAgainIsAskedForAnew() {
+    void aTruncatedIndexIsQueriedAgain() {
         barrier = new ReadBarrier(group, scheduler);
-        applied.reached(10);
+        applied.advanceTo(10);
         CompletableFuture<Void> read = barrier.await();
-        answer(B, 1, new Position(99, 1));
+        answer(B, 1, new MemberPosition(99, 1));
         assertThat(read).isNotDone();
-        answer(B, 2, new Position(10, 1));
+        answer(B, 2, new MemberPosition(10, 1));
         await().until(read::isDone);
         assertThat(read).isCompleted();
     }
 
     @Test
-    void whoComesWhileARoundRunsIsServedByTheNext() {
-        applied.reached(10);
+    void aCallerDuringARoundIsServedByTheNext() {
+        applied.advanceTo(10);
         CompletableFuture<Void> first = barrier.await();
         CompletableFuture<Void> second = barrier.await();
         CompletableFuture<Void> third = barrier.await();
-        answer(B, 1, new Position(10, 1));
+        answer(B, 1, new MemberPosition(10, 1));
         assertThat(first).isCompleted();
         assertThat(second).isNotDone();
-        own.set(new Position(11, 1));
-        answer(B, 2, new Position(10, 1));
-        applied.reached(11);
+        own.set(new MemberPosition(11, 1));
+        answer(B, 2, new MemberPosition(10, 1));
+        applied.advanceTo(11);
         assertThat(second).isCompleted();
         assertThat(third).isCompleted();
         assertThat(asked.stream().filter(each -> each.member().equals(B))).hasSize(2);
     }
 
     @Test
-    void oneAloneWaitsForNobodyButItsOwnLog() {
+    void aSoleVoterWaitsOnlyForItsOwnLog() {
         voters.set(new Voters(1, Set.of("a"), Set.of(), List.of()));
         CompletableFuture<Void> read = barrier.await();
         assertThat(read).isNotDone();
-        applied.reached(10);
+        applied.advanceTo(10);
         assertThat(read).isCompleted();
     }
 
     @Test
-    void oneThatIsInNoGroupWaits() {
+    void aMemberWithoutAGroupWaits() {
         voters.set(null);
-        applied.reached(10);
+        applied.advanceTo(10);
         CompletableFuture<Void> read = barrier.await();
         assertThat(read).isNotDone();
         voters.set(new Voters(1, Set.of("a"), Set.of(), List.of()));
@@ -185,14 +185,14 @@ class ReadBarrierTest {
     }
 
     @Test
-    void nobodyIsAskedAgainWhenNobodyWaits() {
+    void aRoundWithoutWaitersIsNotRetried() {
         barrier = new ReadBarrier(group, scheduler);
         CompletableFuture<Void> read = barrier.await();
         read.cancel(false);
         CompletableFuture<Void> later = barrier.await();
-        answer(B, 1, new Position(1, 1));
-        applied.reached(10);
-        answer(B, 2, new Position(1, 1));
+        answer(B, 1, new MemberPosition(1, 1));
+        applied.advanceTo(10);
+        answer(B, 2, new MemberPosition(1, 1));
         await().until(later::isDone);
         assertThat(later).isCompleted();
     }

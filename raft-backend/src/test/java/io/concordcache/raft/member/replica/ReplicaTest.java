@@ -13,7 +13,7 @@ import io.concordcache.raft.member.admin.QuorumRecovery;
 import io.concordcache.raft.membership.Membership;
 import io.concordcache.raft.ratis.RatisLauncher;
 import io.concordcache.raft.ratis.RatisMember;
-import io.concordcache.raft.ratis.link.MemberNames;
+import io.concordcache.raft.ratis.link.RaftPeers;
 import io.concordcache.raft.ratis.statemachine.RatisStateMachine;
 import io.concordcache.raft.settings.Durability;
 import io.concordcache.raft.settings.MemberSettings;
@@ -62,11 +62,11 @@ class ReplicaTest {
                 throw new StartException("the snapshot is damaged");
             }
             started.add(machine);
-            return RatisLauncher.startAlone(settings, directory, machine);
+            return RatisLauncher.startSingleNode(settings, directory, machine);
         }
 
         @Override
-        public boolean mend() {
+        public boolean repair() {
             return isDamaged.getAndSet(false);
         }
 
@@ -77,7 +77,7 @@ class ReplicaTest {
     }
 
     /** Blocks the apply thread, and with it a closing server. */
-    private final class Slow implements Replica.Listener {
+    private final class BlockingListener implements Replica.Listener {
         @Override
         public void changed(List<Change> changes) {}
 
@@ -107,7 +107,7 @@ class ReplicaTest {
         public void leaderChanged() {}
 
         @Override
-        public void ended() {}
+        public void serverStopped() {}
 
         @Override
         public void failed(StoreUnavailableException why) {}
@@ -119,9 +119,9 @@ class ReplicaTest {
                 MemoryBudget.unshared(),
                 directory,
                 new LeaderClock(System::currentTimeMillis, System::nanoTime),
-                new RatisStateMachine.LogWatch() {},
+                new RatisStateMachine.LogObserver() {},
                 Runnable::run,
-                new Slow());
+                new BlockingListener());
     }
 
     /** Starts a replica, asks it to recover, and returns the term in which it serves after the restart. */
@@ -132,9 +132,9 @@ class ReplicaTest {
         ReplicaSupervisor supervisor = new ReplicaSupervisor(replica, new Starter(settings));
         supervisor.start();
         try {
-            supervisor.awaitLead();
+            supervisor.awaitLeadership();
             supervisor.recover(
-                    new Membership(List.of(new Member(MemberNames.ALONE.toString(), "127.0.0.1", 1)), List.of()));
+                    new Membership(List.of(new Member(RaftPeers.ALONE.toString(), "127.0.0.1", 1)), List.of()));
             beforeRestart.accept(supervisor);
             await().until(() -> {
                 supervisor.superviseStart();
@@ -144,7 +144,7 @@ class ReplicaTest {
         } finally {
             supervisor.close();
             supervisor.awaitStart().close();
-            supervisor.awaitEnd();
+            supervisor.awaitTermination();
         }
     }
 
@@ -156,7 +156,7 @@ class ReplicaTest {
 
     /** The operator has been told that there is no leader, and may have started the lost members since. */
     @Test
-    void aRecoveryThatCannotStartInTimeIsAbandoned() {
+    void aRecoveryThatMissesItsDeadlineIsAbandoned() {
         long term = termAfterRecovery(supervisor -> {
             Field deadline = ReplicaSupervisor.class.getDeclaredField("recoveryDeadline");
             deadline.setAccessible(true);
@@ -186,12 +186,12 @@ class ReplicaTest {
 
     /** Ratis also closes servers by itself, and a second close does not wait for the first. */
     @Test
-    void nothingIsStartedWhileTheServerBeforeMayStillWrite() throws Exception {
+    void noServerStartsWhileThePreviousOneMayStillWrite() throws Exception {
         MemberSettings settings = MemberSettings.durable(Durability.DISK, directory);
         Replica replica = replica(settings);
         ReplicaSupervisor supervisor = new ReplicaSupervisor(replica, new Starter(settings));
         supervisor.start();
-        supervisor.awaitLead();
+        supervisor.awaitLeadership();
         RaftServer.Division server =
                 replica.stateMachine().getServer().get().getDivision(RatisMember.groupId(settings.clusterName()));
         Thread appending = new Thread(() -> {

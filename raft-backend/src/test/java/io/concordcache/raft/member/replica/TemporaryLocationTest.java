@@ -2,7 +2,7 @@ package io.concordcache.raft.member.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.concordcache.raft.member.replica.TemporaryLocation.Room;
+import io.concordcache.raft.member.replica.TemporaryLocation.AvailableSpace;
 import org.junit.jupiter.api.Test;
 
 class TemporaryLocationTest {
@@ -11,7 +11,7 @@ class TemporaryLocationTest {
 
     /** With the default budget. */
     private static boolean usesSharedMemory(long limit, long heap, long sharedFree, long diskFree) {
-        return new Room(sharedFree, limit - heap - 192 * MB, diskFree)
+        return new AvailableSpace(sharedFree, limit - heap - 192 * MB, diskFree)
                 .prefersSharedMemory(TemporaryLocation.neededBytes((long) (heap * 0.65 * 0.85), true));
     }
 

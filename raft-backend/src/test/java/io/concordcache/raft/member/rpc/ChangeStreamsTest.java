@@ -128,7 +128,7 @@ class ChangeStreamsTest {
     }
 
     @Test
-    void aBacklogLeavesInSmallMessagesOfWholeEntries() {
+    void aBacklogIsSentInSmallMessagesOfWholeEntries() {
         feed.begin(0, 0);
         connection.ready = false;
         for (long index = 1; index <= 10; index++) {
@@ -147,7 +147,7 @@ class ChangeStreamsTest {
     }
 
     @Test
-    void stalledStreamsShareThePoolAndAreCutOffBeforeOneThatIsBrieflyBusy() {
+    void stalledStreamsShareThePoolAndLoseTheirBacklogBeforeABrieflyBusyOne() {
         feed.begin(0, 0);
         List<Connection> stalled =
                 LongStream.rangeClosed(2, 21).mapToObj(this::stalled).toList();
@@ -232,7 +232,7 @@ class ChangeStreamsTest {
 
     /** As when many entries expire at once. */
     @Test
-    void oneEntryOfTheLogThatChangesTooMuchIsMissed() {
+    void aLogEntryWithTooManyChangesIsReportedAsMissed() {
         feed.begin(0, 0);
         change(40, 1);
         assertThat(last().missed()).isTrue();
@@ -244,7 +244,7 @@ class ChangeStreamsTest {
 
     /** Otherwise the failure would stop the apply thread, and with it the replica. */
     @Test
-    void whatCannotBeSentIsMissedAndStopsNobody() {
+    void aSendFailureIsReportedAsMissedAndDoesNotStopTheReplica() {
         feed.begin(0, 0);
         connection.full = true;
         change(1, 1);

@@ -16,44 +16,44 @@ class AdaptiveTimeoutTest {
         int attempts = 1;
         for (; patience.nanos(bytes) < TimeUnit.MILLISECONDS.toNanos(takesMillis); attempts++) {
             assertThat(attempts).isLessThan(10);
-            patience.late(bytes);
+            patience.onTimeout(bytes);
         }
         return attempts;
     }
 
     @Test
-    void smallMessagesAreNotWaitedForLonger() {
+    void smallMessagesDoNotExtendTheTimeout() {
         assertThat(patience.nanos(1000)).isEqualTo(WORK);
-        patience.late(1000);
+        patience.onTimeout(1000);
         assertThat(patience.networkNanos(LARGE)).isLessThan(TimeUnit.MILLISECONDS.toNanos(2600));
     }
 
     @Test
-    void aLargeOneArrivesHoweverSlowTheNetwork() {
+    void aLargeMessageSucceedsOnASlowNetwork() {
         assertThat(attempts(LARGE, 3000)).isEqualTo(1); // 10 Mbit/s
         assertThat(attempts(LARGE, 5000)).isEqualTo(2); // 5 Mbit/s
         assertThat(attempts(LARGE, 25_000)).isLessThan(5); // 1 Mbit/s
     }
 
     @Test
-    void aNetworkThatIsQuickAgainIsBelievedAgain() {
+    void theEstimateRecoversWithTheNetwork() {
         long before = patience.nanos(LARGE);
         for (int i = 0; i < 10; i++) {
-            patience.late(LARGE);
+            patience.onTimeout(LARGE);
         }
         assertThat(patience.networkNanos(LARGE))
                 .isEqualTo(TimeUnit.MILLISECONDS.toNanos(LARGE / AdaptiveTimeout.SLOWEST));
         for (int i = 0; i < 10; i++) {
-            patience.answered(LARGE, 1000);
+            patience.onResponse(LARGE, 1000);
         }
         assertThat(patience.nanos(LARGE)).isEqualTo(before);
     }
 
     @Test
-    void anAnswerThatCameJustInTimeSaysNothing() {
-        patience.late(LARGE);
+    void aResponseJustWithinTheTimeoutKeepsTheEstimate() {
+        patience.onTimeout(LARGE);
         long now = patience.nanos(LARGE);
-        patience.answered(LARGE, now - 1);
+        patience.onResponse(LARGE, now - 1);
         assertThat(patience.nanos(LARGE)).isEqualTo(now);
     }
 }

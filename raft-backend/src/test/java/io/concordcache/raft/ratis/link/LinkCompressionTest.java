@@ -32,7 +32,7 @@ class LinkCompressionTest {
     }
 
     @Property(tries = 500)
-    void aBodyComesBackOrStaysAsItIs(
+    void aBodyRoundTripsOrStaysUncompressed(
             @ForAll("libraries") Compression how,
             @ForAll @Size(min = 1, max = 3000) byte[] pattern,
             @ForAll @IntRange(max = 20_000) int length,
@@ -57,12 +57,12 @@ class LinkCompressionTest {
     }
 
     @Property(tries = 500)
-    void foreignBytesAreReadOrRefused(@ForAll("libraries") Compression how, @ForAll @Size(max = 200) byte[] bytes) {
+    void arbitraryBytesAreDecodedOrRejected(@ForAll("libraries") Compression how, @ForAll @Size(max = 200) byte[] bytes) {
         readOrRefuse(how, bytes);
     }
 
     @Property(tries = 500)
-    void damagedBytesAreReadOrRefused(
+    void corruptBytesAreDecodedOrRejected(
             @ForAll("libraries") Compression how,
             @ForAll @Size(min = 1, max = 100) byte[] pattern,
             @ForAll @IntRange(max = 1_000_000) int where,

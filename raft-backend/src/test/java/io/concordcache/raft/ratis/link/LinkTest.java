@@ -212,7 +212,7 @@ class LinkTest {
     private static final int COMPRESS_REPLY = Link.Kind.COMPRESS_REPLY.ordinal();
 
     @Test
-    void nothingIsCompressedForOneThatCannot() throws Exception {
+    void sendsUncompressedToAPeerWithoutSupport() throws Exception {
         LinkCompression asking = new LinkCompression(Compression.LZ4);
         try (Link from = Link.connect(address(), "from", timer, asking, null, new Seen());
                 Socket other = accepted()) {
@@ -235,7 +235,7 @@ class LinkTest {
     }
 
     @Test
-    void aCompressionThatIsNotKnownIsRefusedInWords() throws Exception {
+    void anUnknownCompressionIsRejectedWithAReason() throws Exception {
         Seen there = new Seen();
         try (Socket from = new Socket(listener.getInetAddress(), listener.getLocalPort())) {
             DataOutputStream out = new DataOutputStream(from.getOutputStream());
@@ -283,7 +283,7 @@ class LinkTest {
     }
 
     @Test
-    void bothSidesHearOfTheEnd() throws Exception {
+    void bothSidesAreNotifiedOfAClose() throws Exception {
         Seen there = new Seen();
         Seen here = new Seen();
         Link from = Link.connect(address(), "from", timer, LinkCompression.OFF, null, here);
@@ -297,7 +297,7 @@ class LinkTest {
 
     @Test
     @Tag("slow")
-    void whoDoesNotReadHoldsNobodyForLong() throws Exception {
+    void aPeerThatDoesNotReadBlocksSendersOnlyBriefly() throws Exception {
         Seen here = new Seen();
         Link from = Link.connect(address(), "from", timer, LinkCompression.OFF, null, here);
         try (Socket deaf = accepted()) {
@@ -313,7 +313,7 @@ class LinkTest {
     }
 
     @Test
-    void whatIsNoFrameEndsTheLink() throws Exception {
+    void anInvalidFrameClosesTheLink() throws Exception {
         for (byte[] junk : List.of(
                 new byte[] {-1, -1, -1, -1, 0, 0, 0, 0, 0, 0, 0, 0, 0},
                 new byte[] {0x7f, -1, -1, -1, 0, 0, 0, 0, 0, 0, 0, 0, 0},
@@ -341,7 +341,7 @@ class LinkTest {
 
     @Test
     @Tag("slow")
-    void halfAFrameEndsTheLinkAndAWholeOneDoesNot() throws Exception {
+    void onlyAPartialFrameTimesOut() throws Exception {
         Seen there = new Seen();
         try (Socket from = new Socket(listener.getInetAddress(), listener.getLocalPort())) {
             DataOutputStream out = new DataOutputStream(from.getOutputStream());
@@ -360,7 +360,7 @@ class LinkTest {
     }
 
     @Test
-    void aFrameThatIsTooLongIsRefusedInWords() throws Exception {
+    void anOversizedFrameIsRejectedWithAReason() throws Exception {
         try (Socket from = new Socket(listener.getInetAddress(), listener.getLocalPort())) {
             DataOutputStream out = new DataOutputStream(from.getOutputStream());
             out.write(Handshake.MAGIC);

@@ -35,7 +35,7 @@ class OlderMemberTest {
 
     private static final int HEAD_BYTES = 9;
 
-    private static final Response.Here HERE = new Response.Here(
+    private static final Response.ProbeResult HERE = new Response.ProbeResult(
             new ClusterStatus.MemberStatus(Member.parse("m=h:1"), ClusterStatus.Role.LEADER, 1, 1, 1, 1, 1, 1, null),
             1,
             1,
@@ -70,7 +70,7 @@ class OlderMemberTest {
                 if (kind >= KINDS) {
                     return;
                 }
-                RequestCodec.Addressed call = RequestCodec.decode(ByteBuffer.wrap(body));
+                RequestCodec.DecodedRequest call = RequestCodec.decode(ByteBuffer.wrap(body));
                 Response known = call.envelope() == null ? KNOWN.get(call.request()) : null;
                 String why = call.envelope() == null ? "unknown request tag" : "a request of protocol version 129";
                 byte[] answer = RawPeer.bytes(ResponseCodec.encode(
@@ -92,7 +92,7 @@ class OlderMemberTest {
         try (ServerSocket listener = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             CompletableFuture<Void> served = CompletableFuture.runAsync(() -> serve(listener));
             Member member = new Member("m", "127.0.0.1", listener.getLocalPort());
-            try (Channels channels = new Channels("concord", LinkCompression.OFF, null, token, Traces.none())) {
+            try (MemberChannels channels = new MemberChannels("concord", LinkCompression.OFF, null, token, Traces.none())) {
                 for (int i = 0; i < 3; i++) {
                     assertThat(channels.call(member, request, Duration.ofSeconds(10))
                                     .get(10, TimeUnit.SECONDS))
@@ -104,7 +104,7 @@ class OlderMemberTest {
     }
 
     @Test
-    void aClientWithATokenIsServedAllTheSame() throws Exception {
+    void aClientWithATokenIsStillServed() throws Exception {
         expect(new Request.Fence(), new Secret("token-of-the-job-0123456789"), new Response.Done());
     }
 
@@ -114,7 +114,7 @@ class OlderMemberTest {
     }
 
     @Test
-    void oneThatDoesNotTellOfClientsTellsTheRest() throws Exception {
+    void anOlderMemberReportsItsStatusWithoutClients() throws Exception {
         assertThat(HERE.status().clients()).isNull();
         expect(new Request.Probe(null, true), null, HERE);
     }

@@ -3,7 +3,7 @@ package io.concordcache.raft.ratis.link;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.concordcache.raft.tls.Security;
+import io.concordcache.raft.tls.SecuritySettings;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -38,7 +38,7 @@ class SharedPortTest {
                 .bossEventLoopGroup(loops)
                 .workerEventLoopGroup(loops)
                 .channelFactory(() -> new SharedPort(
-                        new SharedPort.Links() {
+                        new SharedPort.LinkAcceptor() {
                             @Override
                             public void accept(SocketChannel link) {
                                 links.add(link);
@@ -50,7 +50,7 @@ class SharedPortTest {
                             }
                         },
                         false,
-                        new Security.Limits(6, 5, 1)))
+                        new SecuritySettings.Limits(6, 5, 1)))
                 .build()
                 .start();
     }
@@ -67,7 +67,7 @@ class SharedPortTest {
     }
 
     @Test
-    void aLinkGoesOnWhereItsFirstBytesEnd() throws Exception {
+    void aLinkContinuesAfterItsMagicBytes() throws Exception {
         try (Socket from = connected()) {
             for (byte one : Handshake.MAGIC) {
                 from.getOutputStream().write(one);
@@ -85,7 +85,7 @@ class SharedPortTest {
     }
 
     @Test
-    void aLinkWithTlsIsRefusedWhereThereIsNone() throws Exception {
+    void aPlaintextPortRefusesATlsLink() throws Exception {
         try (Socket from = connected()) {
             from.getOutputStream().write(Handshake.MAGIC_TLS);
             try (SocketChannel link = refused.poll(10, TimeUnit.SECONDS)) {
@@ -96,7 +96,7 @@ class SharedPortTest {
     }
 
     @Test
-    void whoIsSilentKeepsNobodyWaiting() throws Exception {
+    void aSilentClientBlocksNoOther() throws Exception {
         try (Socket silent = connected();
                 Socket from = connected()) {
             assertThat(silent.isConnected()).isTrue();
@@ -108,7 +108,7 @@ class SharedPortTest {
     }
 
     @Test
-    void whoSpeaksHttp2GetsTheAnswerOfGrpc() throws Exception {
+    void http2GoesToGrpc() throws Exception {
         try (Socket from = connected()) {
             from.getOutputStream().write("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\nand then something else".getBytes());
             // HTTP/2 frames with the reason for closing, then the end of the stream.
@@ -118,7 +118,7 @@ class SharedPortTest {
     }
 
     @Test
-    void whoSpeaksNothingKnownIsCutOff() throws Exception {
+    void anUnknownProtocolIsDisconnected() throws Exception {
         try (Socket from = connected()) {
             from.getOutputStream().write("GET / HTTP/1.1".getBytes());
             assertThat(ended(from)).isTrue();
@@ -141,7 +141,7 @@ class SharedPortTest {
     }
 
     @Test
-    void oneAddressHasSoManyConnectionsAndNoMore() throws Exception {
+    void limitsConnectionsPerAddress() throws Exception {
         List<Socket> open = new ArrayList<>();
         try {
             for (int i = 0; i < 5; i++) {
@@ -161,7 +161,7 @@ class SharedPortTest {
     }
 
     @Test
-    void whoIsGoneMakesRoom() throws Exception {
+    void aClosedConnectionFreesItsSlot() throws Exception {
         for (int i = 0; i < 20; i++) {
             // Sequentially: six at a time would exceed the limit.
             await().until(this::isServed);
@@ -180,7 +180,7 @@ class SharedPortTest {
     }
 
     @Test
-    void whoIsSilentIsCutOff() throws Exception {
+    void aSilentClientIsDisconnected() throws Exception {
         try (Socket silent = connected()) {
             silent.getOutputStream().write(Handshake.MAGIC[0]);
             assertThat(silent.getInputStream().read()).isEqualTo(-1);

@@ -38,7 +38,7 @@ class TracedCallsTest {
 
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
     private final Traces traces = Traces.none();
-    private final Channels channels = new Channels("c", LinkCompression.OFF, null, null, traces);
+    private final MemberChannels channels = new MemberChannels("c", LinkCompression.OFF, null, null, traces);
     private final Told told = new Told();
     private Reason refusal = Reason.NOT_UNDERSTOOD;
     private ServerSocket listener;
@@ -189,7 +189,7 @@ class TracedCallsTest {
     }
 
     @Test
-    void aMemberThatKnowsTracesHearsWhereTheCallerIs() throws Exception {
+    void aMemberWithTracingReceivesTheTraceContext() throws Exception {
         peer = new Peer(true);
         assertThat(ask(new Request.Caches())).isInstanceOf(Response.Done.class);
         assertThat(peer.came).containsExactly(CONTEXT);
@@ -200,7 +200,7 @@ class TracedCallsTest {
     /** The envelope is dropped first, then the trace. Members of 0.1.0 give the second reason. */
     @ParameterizedTest
     @EnumSource(names = {"NOT_UNDERSTOOD", "NO_CLUSTER"})
-    void aMemberThatDoesNotIsAskedAgainWithoutAndNotToldAnyMore(Reason reason) throws Exception {
+    void fallsBackToUntracedCallsForAnOlderMember(Reason reason) throws Exception {
         refusal = reason;
         peer = new Peer(false);
         assertThat(ask(new Request.Caches())).isInstanceOf(Response.Done.class);
@@ -210,7 +210,7 @@ class TracedCallsTest {
     }
 
     @Test
-    void joinedQuestionsBelongToNoTrace() throws Exception {
+    void sharedRequestsBelongToNoTrace() throws Exception {
         peer = new Peer(true);
         assertThat(ask(new Request.Position("a"))).isInstanceOf(Response.Done.class);
         assertThat(ask(new Request.Fence())).isInstanceOf(Response.Done.class);
@@ -219,7 +219,7 @@ class TracedCallsTest {
     }
 
     @Test
-    void aMemberThatTellsNoTermIsAskedAgainForNone() throws Exception {
+    void retriesWithoutTheTermForAnOlderMember() throws Exception {
         traces.set(null);
         peer = new Peer(false);
         Request append = new Request.Append(LogEntry.registration(0), "a", true);

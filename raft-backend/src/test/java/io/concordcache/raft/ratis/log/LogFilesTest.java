@@ -68,7 +68,7 @@ class LogFilesTest {
     }
 
     @Test
-    void wholeFilesPassAndStayAsTheyAre() throws IOException {
+    void intactFilesPassUnchanged() throws IOException {
         write("log_0-2", file(10, 200, 30));
         Path open = write("log_inprogress_3", padded(file(10, 20_000)));
         write("log_inprogress_9", new byte[0]); // left by a crash before the first byte
@@ -77,7 +77,7 @@ class LogFilesTest {
     }
 
     @Test
-    void aFileThatWasLeftOpenBeforeAnotherGetsItsName() throws IOException {
+    void anOpenSegmentBeforeAnotherGetsItsClosedName() throws IOException {
         write("log_inprogress_0", file(10, 200, 30));
         write("log_inprogress_3", file(10));
         passes();
@@ -91,7 +91,7 @@ class LogFilesTest {
     /** Covers each prefix of the last entry, in a file that ends there or continues with zeros. */
     @Test
     @DisplayName("Row 29: a torn last entry is dropped, with or without zeros behind it")
-    void ofATornEntryTheRestIsDropped() throws IOException {
+    void aTornLastEntryIsDropped() throws IOException {
         byte[] whole = file(10, 300, 150);
         int last = file(10, 300).length;
         for (int cut = last + 1; cut < whole.length - 1; cut++) {
@@ -172,7 +172,7 @@ class LogFilesTest {
 
     /** The recorded index may lag after a power loss, so it does not excuse what a torn write cannot explain. */
     @Test
-    void damageBeyondTheRecordedFsyncIsStillRefused() throws IOException {
+    void corruptionBeyondTheRecordedFsyncIsStillRefused() throws IOException {
         syncedUpTo(-1);
         byte[] flipped = file(10, 300, 20);
         flipped[100] ^= 1;
@@ -230,7 +230,7 @@ class LogFilesTest {
     }
 
     @Test
-    void aClosedFileThatIsCutOffIsRefused() throws IOException {
+    void aTruncatedClosedFileIsRefused() throws IOException {
         byte[] whole = file(10, 11, 12);
         for (int length = 0; length < whole.length; length++) {
             write("log_0-2", Arrays.copyOf(whole, length));

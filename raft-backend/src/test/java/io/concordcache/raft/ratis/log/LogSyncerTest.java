@@ -30,7 +30,7 @@ class LogSyncerTest {
         List<String> outcomes = new CopyOnWriteArrayList<>();
         LogSyncer.Target target = new LogSyncer.Target() {
             @Override
-            public LogFile begins() {
+            public LogFile beginSync() {
                 boolean first = begun.complete(null);
                 rolledOver.join();
                 return first ? file : null;
@@ -48,9 +48,9 @@ class LogSyncerTest {
         };
         LogSyncer forcing = new LogSyncer(target, true, movesOpenFiles);
         try {
-            forcing.wrote();
+            forcing.scheduleSync();
             assertThat(begun).succeedsWithin(TIMEOUT);
-            forcing.ended(file);
+            forcing.syncAndClose(file);
         } catch (IOException e) {
             assertThat(movesOpenFiles)
                     .as("only on Windows does the writer fsync")
@@ -59,7 +59,7 @@ class LogSyncerTest {
             rolledOver.complete(null);
             forcing.close();
         }
-        await().atMost(TIMEOUT).until(forcing::hasEnded);
+        await().atMost(TIMEOUT).until(forcing::isTerminated);
         return outcomes;
     }
 

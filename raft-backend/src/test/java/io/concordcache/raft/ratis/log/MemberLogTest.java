@@ -69,7 +69,7 @@ class MemberLogTest {
     private final List<RaftStorage> storages = new ArrayList<>();
 
     /** Records the log's events. */
-    private static final class Heard implements MemberLog.Listener {
+    private static final class RecordingListener implements MemberLog.Listener {
         private final List<Throwable> failures = new ArrayList<>();
         private final AtomicInteger forced = new AtomicInteger();
 
@@ -80,7 +80,7 @@ class MemberLogTest {
         public void configured() {}
 
         @Override
-        public void forced() {
+        public void synced() {
             forced.incrementAndGet();
         }
 
@@ -90,7 +90,7 @@ class MemberLogTest {
         }
     }
 
-    private final Heard heard = new Heard();
+    private final RecordingListener heard = new RecordingListener();
 
     @AfterEach
     void closeStorages() throws IOException {
@@ -157,7 +157,7 @@ class MemberLogTest {
     @ParameterizedTest
     @EnumSource(Durability.class)
     @Tag("sampled")
-    void hasWhatAListHas(Durability durability) throws Exception {
+    void matchesAListModel(Durability durability) throws Exception {
         for (int seed = 0; seed < SampleSize.of("log.seeds", 12); seed++) {
             Random random = new Random(seed);
             List<LogEntryProto> model = new ArrayList<>();
@@ -196,7 +196,7 @@ class MemberLogTest {
                     case 3 -> {
                         if (durability != Durability.MEMORY) {
                             log.close();
-                            assertThat(log.hasEnded()).isTrue();
+                            assertThat(log.isTerminated()).isTrue();
                             assertThat(LogFiles.check(current(), dropped)).isEqualTo(next - 1);
                             log = open(durability, -1);
                         }
@@ -221,7 +221,7 @@ class MemberLogTest {
 
     /** It may be in flight to a follower, and shares its bytes with the log. */
     @Test
-    void anEntryThatWasReadStaysAsItIsWhenAnotherTakesItsPlace() throws Exception {
+    void aReadEntryIsUnchangedWhenItsIndexIsOverwritten() throws Exception {
         try (MemberLog log = open(Durability.DISK, -1)) {
             join(log.append(List.of(entry(1, 0, 10), entry(1, 1, LARGE), entry(1, 2, 10))));
             LogEntryProto read = log.get(1);
@@ -252,7 +252,7 @@ class MemberLogTest {
     /** An older release opens this one's files, and vice versa. */
     @ParameterizedTest
     @EnumSource(value = Durability.class, names = "MEMORY", mode = EnumSource.Mode.EXCLUDE)
-    void ratisReadsItsFilesAndItReadsThoseOfRatis(Durability durability) throws Exception {
+    void filesAreCompatibleWithRatisInBothDirections(Durability durability) throws Exception {
         List<LogEntryProto> model = new ArrayList<>(entries(1, 0, 40));
         for (int i = 0; i < 14; i++) { // three files
             model.add(entry(1, model.size(), LARGE));
@@ -282,7 +282,7 @@ class MemberLogTest {
 
     /** The process may crash at any time; the files must then hold what was appended. */
     @Test
-    void aCopyOfItsFilesIsWholeAtAnyTime() throws Exception {
+    void filesAreIntactAtAnyTime() throws Exception {
         Path copy = directory.resolve("copy");
         try (MemberLog log = open(Durability.DISK, -1)) {
             for (int i = 0; i < 20; i++) {
@@ -367,7 +367,7 @@ class MemberLogTest {
     /** Appends, rollovers, truncations and votes, with a power loss after each acknowledgement. */
     @Test
     @DisabledOnOs(value = OS.WINDOWS, disabledReason = "tracks inodes and the fsync of directories")
-    void whatIsAcknowledgedSurvivesAPowerLoss(@TempDir Path after) throws Exception {
+    void acknowledgedWritesSurviveAPowerLoss(@TempDir Path after) throws Exception {
         Random random = new Random(1);
         List<LogEntryProto> model = new ArrayList<>();
         var unused = storage(); // formats the directory
@@ -394,7 +394,7 @@ class MemberLogTest {
     /** A killed process leaves entries in the page cache, which the next one acknowledges without writing them again. */
     @Test
     @DisabledOnOs(value = OS.WINDOWS, disabledReason = "tracks inodes and the fsync of directories")
-    void whatItFindsAtItsStartIsMadeDurable(@TempDir Path after) throws Exception {
+    void entriesFoundAtStartupAreFsynced(@TempDir Path after) throws Exception {
         try (MemberLog log = open(Durability.DISK, -1)) {
             join(log.append(entries(1, 0, 3)));
         }
@@ -425,7 +425,7 @@ class MemberLogTest {
 
     @ParameterizedTest
     @EnumSource(value = Durability.class, names = "MEMORY", mode = EnumSource.Mode.EXCLUDE)
-    void whatCannotBeWrittenIsNeverSaidToBe(Durability durability) throws Exception {
+    void aFailedWriteIsNeverAcknowledged(Durability durability) throws Exception {
         try (MemberLog log = open(durability, -1)) {
             join(log.append(entries(1, 0, 3)));
             ((Closeable) field(field(log, "files"), "file")).close();
@@ -441,7 +441,7 @@ class MemberLogTest {
 
     /** With {@code fsync} no write is acknowledged before it is durable, and concurrent writes share one fsync. */
     @Test
-    void aForceServesAllThatWait() throws Exception {
+    void oneFsyncServesAllWaiters() throws Exception {
         try (MemberLog log = open(Durability.FSYNC, -1)) {
             List<CompletableFuture<Long>> all = new ArrayList<>();
             for (int i = 0; i < 2_000; i++) {
@@ -456,7 +456,7 @@ class MemberLogTest {
 
     /** Otherwise an older leader would count a replica of an entry that was overwritten before its fsync. */
     @Test
-    void whatIsReplacedBeforeItIsForcedIsNotSaidToBeWritten() throws Exception {
+    void anEntryOverwrittenBeforeItsFsyncIsNotAcknowledged() throws Exception {
         try (MemberLog log = open(Durability.FSYNC, -1)) {
             join(log.append(entries(1, 0, 3)));
             CountDownLatch goOn = new CountDownLatch(1);
@@ -478,7 +478,7 @@ class MemberLogTest {
 
     /** A leader does not commit an entry of an earlier term by counting replicas: it may still be overwritten. */
     @Test
-    void aLeaderCommitsWhatIsOfItsTerm() throws Exception {
+    void aLeaderCommitsOnlyThroughEntriesOfItsTerm() throws Exception {
         try (MemberLog log = open(Durability.DISK, -1)) {
             join(log.append(entries(1, 0, 3)));
             assertThat(log.commit(3, 2)).isFalse();
@@ -507,7 +507,7 @@ class MemberLogTest {
     }
 
     @Test
-    void whatIsKeptNowhereIsDroppedWhenItIsApplied() throws Exception {
+    void aLogWithoutFilesPurgesAppliedEntries() throws Exception {
         try (MemberLog log = open(Durability.MEMORY, -1)) {
             for (int i = 0; i < 100; i++) {
                 join(log.append(List.of(entry(1, i, 20_000))));
@@ -543,18 +543,18 @@ class MemberLogTest {
     }
 
     @Test
-    void aFollowerCommitsWhatItIsToldIfItHasThatVeryEntry() throws Exception {
+    void aFollowerCommitsAReportedEntryOnlyIfItsTermMatches() throws Exception {
         try (MemberLog log = open(Durability.DISK, RaftLog.INVALID_LOG_INDEX)) {
             join(log.append(entries(1, 0, 9)));
-            assertThat(log.commitTold(2, 5)).isFalse();
-            assertThat(log.commitTold(1, 12)).isFalse();
+            assertThat(log.commitReported(2, 5)).isFalse();
+            assertThat(log.commitReported(1, 12)).isFalse();
             assertThat(log.getLastCommittedIndex()).isEqualTo(RaftLog.INVALID_LOG_INDEX);
-            assertThat(log.commitTold(1, 5)).isFalse();
+            assertThat(log.commitReported(1, 5)).isFalse();
             assertThat(log.getLastCommittedIndex()).isEqualTo(5);
-            assertThat(log.commitTold(1, 3)).isFalse();
+            assertThat(log.commitReported(1, 3)).isFalse();
             assertThat(log.getLastCommittedIndex()).isEqualTo(5);
             join(log.append(List.of(entry(1, 10, 0))));
-            assertThat(log.commitTold(1, 10))
+            assertThat(log.commitReported(1, 10))
                     .as("an entry that Ratis has to hear of")
                     .isTrue();
         }
@@ -562,7 +562,7 @@ class MemberLogTest {
 
     /** A partitioned leader has uncommitted entries. It must not send them if it becomes leader again. */
     @Test
-    void nobodyIsSentWhatASnapshotReplaced() throws Exception {
+    void entriesReplacedByASnapshotAreNotServed() throws Exception {
         try (MemberLog log = open(Durability.DISK, -1)) {
             join(log.append(entries(1, 0, 30)));
             log.onSnapshotInstalled(20).join();
@@ -675,7 +675,7 @@ class MemberLogTest {
 
     /** The entries that a snapshot replaces are gone, and the log continues after it. */
     @Test
-    void aSnapshotTakesThePlaceOfTheLog() throws Exception {
+    void aSnapshotReplacesTheLog() throws Exception {
         try (MemberLog log = open(Durability.DISK, -1)) {
             join(log.append(entries(1, 0, 9)));
             log.onSnapshotInstalled(20).join();

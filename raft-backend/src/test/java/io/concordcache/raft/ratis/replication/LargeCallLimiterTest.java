@@ -31,7 +31,7 @@ class LargeCallLimiterTest {
     }
 
     @Test
-    void aStalledRequestStopsCounting() throws Exception {
+    void aStalledPermitExpires() throws Exception {
         LargeCallLimiter limiter = new LargeCallLimiter(() -> 10, SHORT, LONG);
         var unused = limiter.acquire(10);
 

@@ -128,7 +128,7 @@ class LinkAppenderTest {
 
     /** The log may delete a file while it is being read. */
     @Test
-    void anEntryThatCannotBeReadHoldsUpNoLaterOnes() throws Exception {
+    void anUnreadableEntryDoesNotBlockLaterOnes() throws Exception {
         missing = 7;
         assertThatThrownBy(this::sent).isInstanceOf(RaftLogIOException.class);
         next = 8;
@@ -150,7 +150,7 @@ class LinkAppenderTest {
 
     /** Otherwise each write would wake each learner. */
     @Test
-    void entriesThatNobodyWaitsForLeaveTogether() {
+    void lowPriorityEntriesAreBatched() {
         CountDownLatch test = new CountDownLatch(1);
         var unused = timer.submit(() -> test.await(1, TimeUnit.MINUTES)); // nothing else runs meanwhile
         await().until(() -> timer.getQueue().isEmpty());

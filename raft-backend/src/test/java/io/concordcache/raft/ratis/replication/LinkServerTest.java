@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.concordcache.raft.ratis.link.Link;
 import io.concordcache.raft.ratis.link.LinkCompression;
-import io.concordcache.raft.ratis.link.MemberCheck;
+import io.concordcache.raft.ratis.link.MemberAuthenticator;
 import io.concordcache.raft.ratis.link.ReplyBuffers;
 import io.concordcache.raft.ratis.link.RpcService;
 import io.concordcache.raft.ratis.log.LogMemory;
@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Timeout;
 class LinkServerTest {
     private static final String CLOSED = "the log is expected to be open, but it is closed";
 
-    private record Failing(boolean isEnding) implements LinkServer.Raft {
+    private record Failing(boolean isEnding) implements LinkServer.FollowerHandler {
         @Override
         public CompletableFuture<AppendEntriesReplyProto> append(AppendEntriesRequestProto request) {
             throw new IllegalStateException(CLOSED);
@@ -84,7 +84,7 @@ class LinkServerTest {
                         noCalls(),
                         LinkCompression.OFF,
                         null,
-                        MemberCheck.none(),
+                        MemberAuthenticator.none(),
                         new LogMemory(MemoryBudget.unshared()));
                 ServerSocketChannel listener =
                         ServerSocketChannel.open().bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))) {
@@ -102,14 +102,14 @@ class LinkServerTest {
     }
 
     @Test
-    void theCauseWhileItServes() throws Exception {
+    void reportsTheCauseWhileRunning() throws Exception {
         assertThat(hears(Link.Kind.APPEND_ENTRIES, false)).isEqualTo("FAILURE " + CLOSED);
         assertThat(hears(Link.Kind.INSTALL_SNAPSHOT, false)).isEqualTo("FAILURE " + CLOSED);
     }
 
     /** The leader would log it as a failure, which a graceful shutdown is not. */
     @Test
-    void nothingOnceItCloses() throws Exception {
+    void reportsNoFailureWhileClosing() throws Exception {
         assertThat(hears(Link.Kind.APPEND_ENTRIES, true)).isEqualTo("closed");
         assertThat(hears(Link.Kind.INSTALL_SNAPSHOT, true)).isEqualTo("closed");
     }

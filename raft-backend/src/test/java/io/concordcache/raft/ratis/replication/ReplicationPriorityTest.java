@@ -22,18 +22,18 @@ class ReplicationPriorityTest {
     }
 
     @Test
-    void aSpareOneTakesOverFromOneThatStalls() {
+    void aSpareFollowerTakesOverFromAStalledOne() {
         assertThat(ReplicationPriority.ofVoter(at(10, 2), 0, List.of(at(9, 1)))).isEqualTo(ReplicationPriority.AT_ONCE);
     }
 
     @Test
-    void oneThatIsAwaitedAnywayMakesTheMajority() {
+    void anAwaitedFollowerIsPreferredForTheQuorum() {
         Progress awaited = new Progress(9, true, Timestamp.valueOf(2));
         assertThat(ReplicationPriority.ofVoter(at(9, 1), 0, List.of(awaited))).isEqualTo(ReplicationPriority.SPARE);
     }
 
     @Test
-    void seldomEntriesGoToAllAtOnce() {
+    void infrequentEntriesAreSentImmediately() {
         assertThat(ReplicationPriority.ofVoter(at(9, 2), 10, List.of(at(9, 1)))).isEqualTo(ReplicationPriority.AT_ONCE);
     }
 

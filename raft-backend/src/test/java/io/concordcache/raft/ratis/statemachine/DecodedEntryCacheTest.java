@@ -17,12 +17,12 @@ class DecodedEntryCacheTest {
 
     @Test
     void aFollowerThatLagsKeepsOnlyWhatFitsItsBudget() {
-        assertThat(incoming.sent(TermIndex.valueOf(3, 7), ENTRY, 3 << 20, 6)).isTrue();
-        assertThat(incoming.sent(TermIndex.valueOf(3, 7), ENTRY, 3 << 20, 6))
+        assertThat(incoming.received(TermIndex.valueOf(3, 7), ENTRY, 3 << 20, 6)).isTrue();
+        assertThat(incoming.received(TermIndex.valueOf(3, 7), ENTRY, 3 << 20, 6))
                 .as("a second copy")
                 .isFalse();
-        assertThat(incoming.sent(TermIndex.valueOf(3, 8), ENTRY, 3 << 20, 6)).isTrue();
-        assertThat(incoming.sent(TermIndex.valueOf(3, 9), ENTRY, 3 << 20, 6)).isFalse();
+        assertThat(incoming.received(TermIndex.valueOf(3, 8), ENTRY, 3 << 20, 6)).isTrue();
+        assertThat(incoming.received(TermIndex.valueOf(3, 9), ENTRY, 3 << 20, 6)).isFalse();
         assertThat(budget.use().bufferBytes()).isBetween(12L << 20, 13L << 20);
 
         assertThat(incoming.take(TermIndex.valueOf(3, 7))).isNotNull();
@@ -33,31 +33,31 @@ class DecodedEntryCacheTest {
 
     /** Happens if it is resent while being applied, or while a snapshot that covers it is loaded. */
     @Test
-    void anEntryThatNobodyTookGoesWithALaterOne() {
-        incoming.sent(TermIndex.valueOf(3, 7), ENTRY, 3 << 20, 6);
+    void aSkippedEntryIsEvictedByALaterOne() {
+        incoming.received(TermIndex.valueOf(3, 7), ENTRY, 3 << 20, 6);
         assertThat(incoming.take(TermIndex.valueOf(3, 8))).isNull();
         assertThat(budget.use().bufferBytes()).isZero();
     }
 
     @Test
     void anEntryIsTakenOnce() {
-        incoming.sent(TermIndex.valueOf(3, 7), ENTRY, 30, 6);
+        incoming.received(TermIndex.valueOf(3, 7), ENTRY, 30, 6);
         assertThat(incoming.take(TermIndex.valueOf(3, 7))).isEqualTo(new DecodedEntryCache.Written(ENTRY, null));
         assertThat(incoming.take(TermIndex.valueOf(3, 7))).isNull();
     }
 
     @Test
-    void anotherInItsPlaceIsNotTakenForIt() {
-        incoming.sent(TermIndex.valueOf(3, 7), ENTRY, 30, 6);
+    void anEntryOfAnotherTermIsNotReturned() {
+        incoming.received(TermIndex.valueOf(3, 7), ENTRY, 30, 6);
         assertThat(incoming.take(TermIndex.valueOf(4, 7))).isNull();
         assertThat(incoming.take(TermIndex.valueOf(3, 7))).isNull();
     }
 
     /** A leader resends entries whose reply was lost. Caching them would leak memory. */
     @Test
-    void whatWasAppliedBeforeIsNotKept() {
+    void anAppliedEntryIsNotCached() {
         for (long index = 6; index <= 8; index++) {
-            incoming.sent(TermIndex.valueOf(3, index), ENTRY, 30, 7);
+            incoming.received(TermIndex.valueOf(3, index), ENTRY, 30, 7);
         }
         assertThat(incoming.take(TermIndex.valueOf(3, 6))).isNull();
         assertThat(incoming.take(TermIndex.valueOf(3, 7))).isNull();

@@ -62,7 +62,7 @@ class LogApplierTest {
             public void configured() {}
 
             @Override
-            public void forced() {}
+            public void synced() {}
 
             @Override
             public void failed(IOException cause, @Nullable LogEntryProto entry) {}
@@ -93,7 +93,7 @@ class LogApplierTest {
             throw new IllegalStateException("unlucky");
         }
         done.add(entry.getIndex());
-        applied.reached(entry.getIndex());
+        applied.advanceTo(entry.getIndex());
         return applier::advance; // like a caller that appends again on completion
     }
 
@@ -168,13 +168,13 @@ class LogApplierTest {
         var unused = log.updateCommitIndex(4, 1, false);
         applier.advance();
         assertThat(done).isEqualTo(indexes(0, 1));
-        applier.exclusively(() -> applied.reached(2));
+        applier.exclusively(() -> applied.advanceTo(2));
         assertThat(done).containsExactly(0L, 1L, 3L, 4L);
     }
 
     /** Otherwise it would wait for the applying thread, which may be waiting for that lock. */
     @Test
-    void whoHoldsTheLockOfTheServerLeavesItToRatis() {
+    void aThreadHoldingTheServerLockDefersToRatis() {
         append(0, 3);
         var unused = log.updateCommitIndex(3, 1, false);
         synchronized (serverLock) {
@@ -193,14 +193,14 @@ class LogApplierTest {
         log.onSnapshotInstalled(7).join(); // the file extends beyond the snapshot, so it stays
         applier.advance();
         assertThat(done).isEqualTo(indexes(0, 3));
-        applier.exclusively(() -> applied.reached(7)); // it is loaded
+        applier.exclusively(() -> applied.advanceTo(7)); // it is loaded
         unused = log.updateCommitIndex(9, 1, false);
         applier.advance();
         assertThat(done).containsExactly(0L, 1L, 2L, 3L, 8L, 9L);
     }
 
     @Test
-    void nothingFollowsWhatCannotBeApplied() {
+    void stopsAfterAFailedEntry() {
         append(0, 20);
         var unused = log.updateCommitIndex(20, 1, false);
         applier.advance();

@@ -25,7 +25,7 @@ class RatisStateMachineTest {
                     Durability.DISK, Path.of("unused"), new ClusterSettings(MEMBERS.get(0), MEMBERS, false)),
             MemoryBudget.unshared(),
             new LeaderClock(System::currentTimeMillis, System::nanoTime),
-            new RatisStateMachine.LogWatch() {},
+            new RatisStateMachine.LogObserver() {},
             new RatisStateMachine.Listener() {},
             Runnable::run,
             () -> {});
@@ -39,7 +39,7 @@ class RatisStateMachineTest {
         long now = System.nanoTime();
         leases.asked(1, now);
         leases.applied(7, List.of(new Command.RenewLease("m1", 1, 3_600_000)), now);
-        machine.commits().told(7);
+        machine.commits().onLeaderCommit(7);
         assertThat(leases.isHeld(now)).isTrue();
         machine.pause();
         assertThat(leases.isHeld(now)).isFalse();

@@ -96,15 +96,15 @@ class SnapshotTakerTest {
 
     /** A machine supports one view at a time, so the next must not open before the previous one is closed. */
     @Test
-    void aSnapshotThatIsWantedWhenOneIsTakenIsOfItsOwnMoment() throws Exception {
+    void aSnapshotRequestedDuringAnotherGetsItsOwnView() throws Exception {
         SnapshotTaker[] of = new SnapshotTaker[1];
         of[0] = snapshots(() -> {
             put("second");
-            of[0].want();
+            of[0].request();
             of[0].applied(machine, TermIndex.valueOf(1, 2), 1, true);
         });
         put("first");
-        of[0].want();
+        of[0].request();
         of[0].applied(machine, TermIndex.valueOf(1, 1), 1, true);
         toWrite.remove().run();
         put("third");
@@ -115,11 +115,11 @@ class SnapshotTakerTest {
 
     /** A member that starts from it would wait for one that was removed long ago. */
     @Test
-    void aSnapshotTellsOfNoLeaseThatHasEnded() throws Exception {
+    void aSnapshotOmitsExpiredLeases() throws Exception {
         SnapshotTaker snapshots = snapshots(() -> {});
         long unused = apply(new Command.RenewLease("m1", 1, 15_000));
         unused = apply(new Command.RenewLease("removed", 1, 15_000));
-        snapshots.want();
+        snapshots.request();
         snapshots.applied(machine, TermIndex.valueOf(1, 1), 1, true);
         toWrite.remove().run();
         assertThat(SnapshotCodec.read(file(1), "concord").state().leases()).containsOnlyKeys("m1");
@@ -127,12 +127,12 @@ class SnapshotTakerTest {
 
     /** A partial checksum file would hide all snapshots from Ratis. */
     @Test
-    void nothingIsLeftOfAChecksumThatCannotBeWritten() throws Exception {
+    void aFailedChecksumFileIsDeleted() throws Exception {
         SnapshotTaker snapshots = snapshots(() -> {});
         put("first");
         Files.createDirectories(directory.resolve("snapshot1.md5.tmp/in the way")); // the file that Ratis writes first
         Files.createFile(directory.resolve("snapshot1.md5"));
-        snapshots.want();
+        snapshots.request();
         snapshots.applied(machine, TermIndex.valueOf(1, 1), 1, true);
         toWrite.remove().run();
         assertThat(directory.resolve("snapshot1.md5")).doesNotExist();
@@ -140,12 +140,12 @@ class SnapshotTakerTest {
     }
 
     @Test
-    void aCopyIsOfTheEntryThatBeganItAndWaitsForASnapshot() throws Exception {
+    void aBackupWaitsForARunningSnapshotAndIsConsistent() throws Exception {
         SnapshotTaker snapshots = snapshots(() -> {});
         put("first");
-        snapshots.want();
+        snapshots.request();
         snapshots.applied(machine, TermIndex.valueOf(1, 1), 1, true);
-        CompletableFuture<Void> copied = snapshots.copy(file(9));
+        CompletableFuture<Void> copied = snapshots.writeBackup(file(9));
         put("second");
         snapshots.applied(machine, TermIndex.valueOf(1, 2), 1, true);
         toWrite.remove().run();
@@ -160,14 +160,14 @@ class SnapshotTakerTest {
     }
 
     @Test
-    void aCopyThatCannotBeWrittenSaysSoAndTheNextCan() {
+    void aFailedBackupIsReportedAndTheNextSucceeds() {
         SnapshotTaker snapshots = snapshots(() -> {});
         put("first");
-        CompletableFuture<Void> nowhere = snapshots.copy(directory.resolve("none/x"));
+        CompletableFuture<Void> nowhere = snapshots.writeBackup(directory.resolve("none/x"));
         snapshots.applied(machine, TermIndex.valueOf(1, 1), 1, true);
         toWrite.remove().run();
         assertThat(nowhere).isCompletedExceptionally();
-        CompletableFuture<Void> copied = snapshots.copy(file(9));
+        CompletableFuture<Void> copied = snapshots.writeBackup(file(9));
         snapshots.applied(machine, TermIndex.valueOf(1, 2), 1, true);
         toWrite.remove().run();
         assertThat(copied).isCompleted();

@@ -56,7 +56,7 @@ class MembersFileTest {
     }
 
     @Test
-    void theCopyTakesThePlaceOfADamagedFile() throws IOException {
+    void restoresACorruptFileFromTheCopy() throws IOException {
         started(7);
         damage();
         new MembersFile(current).restore(8);
@@ -64,7 +64,7 @@ class MembersFileTest {
     }
 
     @Test
-    void theCopyTakesThePlaceOfALostFile() throws IOException {
+    void restoresAMissingFileFromTheCopy() throws IOException {
         started(7);
         Files.delete(file);
         new MembersFile(current).restore(0);
@@ -80,7 +80,7 @@ class MembersFileTest {
     }
 
     @Test
-    void aCopyThatTheLogDoesNotGoOnFromIsNotTaken() throws IOException {
+    void ignoresACopyWithAGapBeforeTheLog() throws IOException {
         started(7);
         damage();
         byte[] damaged = Files.readAllBytes(file);
@@ -89,7 +89,7 @@ class MembersFileTest {
     }
 
     @Test
-    void aDamagedCopyIsNotTaken() throws IOException {
+    void ignoresACorruptCopy() throws IOException {
         started(7);
         damage();
         byte[] damaged = Files.readAllBytes(file);
@@ -104,7 +104,7 @@ class MembersFileTest {
     }
 
     @Test
-    void whatCouldNotBeWrittenIsWrittenAnew() throws IOException {
+    void rewritesTheFileAfterAFailedWrite() throws IOException {
         MembersFile members = started(7);
         damage();
         members.changed(list(12));
@@ -112,51 +112,51 @@ class MembersFileTest {
     }
 
     @Test
-    void anOlderFileIsWrittenAnew() throws IOException {
+    void rewritesAnOutdatedFile() throws IOException {
         MembersFile members = started(7);
         members.changed(list(12));
         assertThat(read()).isEqualTo(list(12));
     }
 
     @Test
-    void theCopyGoesAsFarAsTheLogMayBeDropped() throws IOException {
+    void theCopyCoversThePurgeableLog() throws IOException {
         MembersFile members = started(7);
-        assertThat(members.forgettable(40)).isEqualTo(40);
+        assertThat(members.purgeableIndex(40)).isEqualTo(40);
         damage();
         new MembersFile(current).restore(41);
         assertThat(read()).isEqualTo(list(7));
     }
 
     @Test
-    void nothingMayBeDroppedWithoutACopy() throws IOException {
+    void nothingIsPurgeableWithoutACopy() throws IOException {
         MembersFile members = started(7);
         Path obstacle = Files.createDirectory(copy.resolveSibling("raft-meta.conf.kept.next"));
-        assertThat(members.forgettable(40)).isEqualTo(-1);
+        assertThat(members.purgeableIndex(40)).isEqualTo(-1);
         Files.delete(obstacle);
-        assertThat(members.forgettable(41)).isEqualTo(41);
+        assertThat(members.purgeableIndex(41)).isEqualTo(41);
     }
 
     /** A snapshot's configuration is unknown until the leader reports it; until then the copy does not advance. */
     @Test
-    void afterASnapshotOfTheLeaderTheCopyWaitsForItsList() throws IOException {
+    void theCopyWaitsForTheConfigurationOfAnInstalledSnapshot() throws IOException {
         MembersFile members = started(7);
         members.replacing();
         members.replaced(8);
-        assertThat(members.forgettable(40)).isEqualTo(40);
+        assertThat(members.purgeableIndex(40)).isEqualTo(40);
         damage();
         byte[] damaged = Files.readAllBytes(file);
         new MembersFile(current).restore(41);
         assertThat(Files.readAllBytes(file)).isEqualTo(damaged);
 
         members.changed(list(30));
-        assertThat(members.forgettable(50)).isEqualTo(50);
+        assertThat(members.purgeableIndex(50)).isEqualTo(50);
         damage();
         new MembersFile(current).restore(51);
         assertThat(read()).isEqualTo(list(30));
     }
 
     @Test
-    void aNewMemberHasNoListYet() throws IOException {
+    void aNewMemberHasNoConfiguration() throws IOException {
         MembersFile members = new MembersFile(current);
         members.started(-1);
         assertThat(copy).doesNotExist();
@@ -167,13 +167,13 @@ class MembersFileTest {
 
     /** Ratis closes the server if the index decreases. */
     @Test
-    void theLogThatASnapshotReplacedStaysForgettable() throws IOException {
+    void theLogThatASnapshotReplacedStaysPurgeable() throws IOException {
         MembersFile members = started(7);
         Files.createDirectory(current.resolve("raft-meta.conf.kept.next")); // so the copy cannot be written
         members.replaced(200);
         members.changed(list(150));
-        assertThat(members.forgettable(200)).isEqualTo(200);
-        assertThat(members.forgettable(300)).isEqualTo(200);
+        assertThat(members.purgeableIndex(200)).isEqualTo(200);
+        assertThat(members.purgeableIndex(300)).isEqualTo(200);
     }
 
     @Test
@@ -181,7 +181,7 @@ class MembersFileTest {
         MembersFile members = started(7);
         members.replaced(200);
         members.changed(list(150));
-        assertThat(members.forgettable(200)).isEqualTo(200);
+        assertThat(members.purgeableIndex(200)).isEqualTo(200);
         Files.delete(file);
         new MembersFile(current).restore(201);
         assertThat(read()).isEqualTo(list(150));
@@ -189,12 +189,12 @@ class MembersFileTest {
 
     /** Happens when loading the snapshot takes longer than writing the configuration. */
     @Test
-    void theListMayBeToldBeforeTheSnapshotIsLoaded() throws IOException {
+    void theConfigurationMayArriveBeforeTheSnapshotIsLoaded() throws IOException {
         MembersFile members = started(7);
         members.replacing();
         members.changed(list(150));
         members.replaced(200);
-        assertThat(members.forgettable(300)).isEqualTo(300);
+        assertThat(members.purgeableIndex(300)).isEqualTo(300);
         damage();
         new MembersFile(current).restore(301);
         assertThat(read()).isEqualTo(list(150));

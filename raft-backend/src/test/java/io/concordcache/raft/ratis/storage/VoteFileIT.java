@@ -78,7 +78,7 @@ class VoteFileIT {
     }
 
     @Test
-    void staysWhenTheNextCannotBeWritten() throws Exception {
+    void survivesAFailedUpdate() throws Exception {
         try (RaftStorage storage = guarded()) {
             storage.getMetadataFile().persist(FIRST);
             fillButOnePage(disk.resolve("ballast"));

@@ -2,8 +2,8 @@ package io.concordcache.raft.ratis.transport;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.concordcache.raft.ratis.Turns;
-import io.concordcache.raft.ratis.Turns.Turn;
+import io.concordcache.raft.ratis.ThreadInterleaver;
+import io.concordcache.raft.ratis.ThreadInterleaver.ScheduledThread;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -56,7 +56,7 @@ class FollowerLogSimulationTest {
     private static final class Simulation {
         private final Random random;
         private final Disk disk;
-        private final Turns turns = new Turns();
+        private final ThreadInterleaver turns = new ThreadInterleaver();
         private final ModelFollower follower = new ModelFollower(turns::pause);
         private final Log log;
         private final List<Peer> peers = List.of(new Peer(), new Peer());
@@ -90,7 +90,7 @@ class FollowerLogSimulationTest {
         }
 
         private void step() {
-            List<Turn> waiting = turns.waiting();
+            List<ScheduledThread> waiting = turns.waiting();
             int what = random.nextInt(20);
             if (what == 0 && term < TERMS) {
                 elect();
@@ -174,7 +174,7 @@ class FollowerLogSimulationTest {
 
     @ParameterizedTest
     @EnumSource
-    void whatIsCommittedStaysOnTheDiskOfTheFollower(Disk disk) {
+    void committedEntriesStayOnTheFollowersDisk(Disk disk) {
         assertThat(broken(follower -> new FollowerLog(follower)::append, disk)).isEmpty();
     }
 
@@ -184,7 +184,7 @@ class FollowerLogSimulationTest {
      */
     @ParameterizedTest
     @EnumSource
-    void withoutTheGuardItIsLost(Disk disk) {
+    void committedEntriesAreLostWithoutTheGuard(Disk disk) {
         assertThat(broken(follower -> follower::append, disk)).isNotEmpty();
     }
 }

@@ -101,7 +101,7 @@ class FollowerLogTest {
 
     /** Ratis acknowledges it immediately, from its cache. */
     @Test
-    void whatIsSentAgainIsThereWhenTheFirstIsWritten() throws Exception {
+    void aResentEntryIsAcknowledgedOnlyOnceWritten() throws Exception {
         CompletableFuture<AppendEntriesReplyProto> first = log.append(request(5, 1, 1));
         CompletableFuture<AppendEntriesReplyProto> again = log.append(request(5, 1, 1));
         server.answers.get(1).complete(SUCCESS);
@@ -112,7 +112,7 @@ class FollowerLogTest {
     }
 
     @Test
-    void whatCouldNotBeWrittenIsNotSaidToBeThere() throws Exception {
+    void aFailedWriteIsNotAcknowledged() throws Exception {
         server.written = false;
         CompletableFuture<AppendEntriesReplyProto> first = log.append(request(5, 1, 1));
         CompletableFuture<AppendEntriesReplyProto> again = log.append(request(5, 1, 1));
@@ -162,7 +162,7 @@ class FollowerLogTest {
 
     /** Ratis fails at the next entry if a write finishes after the snapshot is installed. */
     @Test
-    void aSnapshotComesWhenAllIsWritten() throws Exception {
+    void aSnapshotWaitsForPendingWrites() throws Exception {
         List<Boolean> whenAllIsWritten = new ArrayList<>();
         FollowerLog careful = new FollowerLog(new Server() {
             @Override
@@ -193,7 +193,7 @@ class FollowerLogTest {
 
     /** Ratis discards the pending writes, and never completes them. */
     @Test
-    void aSnapshotEndsTheWaitForWhatCameBefore() throws Exception {
+    void aSnapshotEndsTheWaitForEarlierWrites() throws Exception {
         FollowerLog log = new FollowerLog(server, Duration.ZERO);
         append(log, request(5, 1, 1));
         var unused = log.installSnapshot(LAST_PIECE);
@@ -204,7 +204,7 @@ class FollowerLogTest {
 
     /** The follower may have voted for a newer leader before the entries were appended. */
     @Test
-    void whatCameAfterTheVoteForAnotherIsNotSaidToBeThere() throws Exception {
+    void entriesAfterAVoteForANewerLeaderAreNotAcknowledged() throws Exception {
         server.follows = false;
         CompletableFuture<AppendEntriesReplyProto> late = log.append(request(5, 1, 1));
         server.answers.get(0).complete(SUCCESS);
@@ -212,7 +212,7 @@ class FollowerLogTest {
     }
 
     @Test
-    void ratisIsAskedForItsTermAndForWhatItHasWritten() throws Exception {
+    void readsTheTermAndFlushIndexFromRatis() throws Exception {
         assertThat(ratis(5, 3).follows(request(5, 1, 3))).isTrue();
         assertThat(ratis(6, 3).follows(request(5, 1, 3))).isFalse();
         assertThat(ratis(5, 3).hasWritten(request(5, 1, 3))).isTrue();

@@ -1,0 +1,224 @@
+package io.concordcache.hibernate.access;
+
+import io.concordcache.hibernate.codec.RegionKey;
+import io.concordcache.hibernate.region.BaseRegion;
+import io.concordcache.hibernate.region.RegionContext;
+import io.concordcache.hibernate.transaction.TransactionSync;
+import io.concordcache.raft.core.Bytes;
+import jakarta.persistence.CacheStoreMode;
+import java.io.Serializable;
+import java.util.Arrays;
+import org.hibernate.cache.spi.DomainDataRegion;
+import org.hibernate.cache.spi.access.AccessType;
+import org.hibernate.cache.spi.access.CachedDomainDataAccess;
+import org.hibernate.cache.spi.access.SoftLock;
+import org.hibernate.engine.spi.SharedSessionContractImplementor;
+import org.hibernate.metamodel.model.domain.NavigableRole;
+import org.hibernate.metamodel.spi.MappingMetamodelImplementor;
+import org.jspecify.annotations.Nullable;
+
+/** Base class of the access strategies for entities, collections and natural ids. Keys are {@link RegionKey}s. */
+public abstract class DomainAccess implements CachedDomainDataAccess {
+    private final BaseRegion region;
+    /** The same object as {@link #region}, with the type that Hibernate expects. */
+    private final DomainDataRegion hibernateRegion;
+
+    private final NavigableRole role;
+    private final AccessType type;
+    private volatile @Nullable Integer tag;
+
+    <R extends BaseRegion & DomainDataRegion> DomainAccess(R region, NavigableRole role, AccessType type) {
+        this.region = region;
+        this.hibernateRegion = region;
+        this.role = role;
+        this.type = type;
+    }
+
+    /** Returns the signature of the role's cached state; see {@link io.concordcache.hibernate.codec.MappingSignatures}. */
+    abstract String signature(MappingMetamodelImplementor model, String roleName);
+
+    /** Returns the role's query spaces, that is, its tables. */
+    abstract Serializable[] querySpaces(MappingMetamodelImplementor model, String roleName);
+
+    /** Returns the tag of this role's values. Computed on first use, when all entities are known. */
+    private int tag() {
+        Integer known = tag;
+        if (known == null) {
+            known = context().values().tag(signature(context().model(), role.getFullPath()));
+            tag = known;
+        }
+        return known;
+    }
+
+    private @Nullable Object value(Object key) {
+        return storesValues() ? region.value(bytes(key), tag()) : null;
+    }
+
+    private boolean storesValues() {
+        return !context().settings().invalidateOnly();
+    }
+
+    /** Locks the regions that a bulk statement on the role also changes, but that Hibernate does not report. */
+    void lockOwned(SharedSessionContractImplementor session, String roleName) {}
+
+    static Bytes bytes(Object key) {
+        return ((RegionKey) key).bytes();
+    }
+
+    @Override
+    public final DomainDataRegion getRegion() {
+        return hibernateRegion;
+    }
+
+    @Override
+    public final AccessType getAccessType() {
+        return type;
+    }
+
+    final RegionContext context() {
+        return region.context();
+    }
+
+    final boolean isReadOnly() {
+        return type == AccessType.READ_ONLY;
+    }
+
+    /** Returns whether a writer caches the state that it wrote. */
+    final boolean cachesWrites() {
+        return storesValues() && type != AccessType.NONSTRICT_READ_WRITE;
+    }
+
+    @Override
+    public final @Nullable Object get(SharedSessionContractImplementor session, Object key) {
+        TransactionSync transaction = TransactionSync.of(session);
+        return transaction.isRootTenant() || transaction.isPending(region, bytes(key)) ? null : value(key);
+    }
+
+    @Override
+    public final boolean contains(Object key) {
+        return value(key) != null;
+    }
+
+    @Override
+    public final boolean putFromLoad(
+            SharedSessionContractImplementor session, Object key, Object value, @Nullable Object version) {
+        return putFromLoad(session, key, value, version, false);
+    }
+
+    /**
+     * Returns whether the value was sent, without waiting for the outcome. The store rejects a value that may be stale.
+     */
+    @Override
+    public final boolean putFromLoad(
+            SharedSessionContractImplementor session,
+            Object key,
+            Object value,
+            @Nullable Object version,
+            boolean minimalPutOverride) {
+        TransactionSync transaction = TransactionSync.of(session);
+        if (!storesValues() || !region.isUsable() || transaction.isRootTenant()) {
+            return false;
+        }
+        // Hibernate 6.6 has no CacheMode.isRefreshEnabled.
+        if (session.getCacheMode().getJpaStoreMode() == CacheStoreMode.REFRESH) {
+            return refresh(transaction, bytes(key), value);
+        }
+        // Hibernate 6.6 does not pass the minimal-puts setting when it loads entities.
+        boolean isMinimal = minimalPutOverride
+                || session.getFactory().getSessionFactoryOptions().isMinimalPutsEnabled();
+        if (transaction.hasPending() || (isMinimal && region.containsLocally(bytes(key), tag()))) {
+            return false;
+        }
+        Bytes state = context().values().write(region.getName(), tag(), value);
+        return state != null
+                && !(isMinimal && region.wasSent(bytes(key), state, transaction))
+                && region.offerLoad(bytes(key), state, transaction.getCachingTimestamp());
+    }
+
+    /** Replaces the entry, or evicts it if the loaded state cannot be stored or may be uncommitted. */
+    private boolean refresh(TransactionSync transaction, Bytes key, Object value) {
+        Bytes state = transaction.hasPending() ? null : context().values().write(region.getName(), tag(), value);
+        if (state == null) {
+            region.discard(key);
+            return false;
+        }
+        return region.refresh(key, state, transaction.getCachingTimestamp());
+    }
+
+    @Override
+    public final SoftLock lockItem(SharedSessionContractImplementor session, Object key, @Nullable Object version) {
+        lock(session, key);
+        return SoftLockPlaceholder.OF_TRANSACTION;
+    }
+
+    public final void lock(SharedSessionContractImplementor session, Object key) {
+        TransactionSync transaction = TransactionSync.of(session);
+        if (transaction.isRootTenant()) {
+            transaction.lockAll(region);
+        } else {
+            transaction.lock(region, bytes(key));
+        }
+    }
+
+    public final void lockAll(SharedSessionContractImplementor session) {
+        TransactionSync.of(session).lockAll(region);
+    }
+
+    /** Records the value that the transaction wrote. Returns whether it will be cached, barring a concurrent write. */
+    final boolean fill(SharedSessionContractImplementor session, Object key, @Nullable Object value) {
+        Bytes bytes = value == null || !cachesWrites() ? null : context().values().write(region.getName(), tag(), value);
+        return TransactionSync.of(session).fill(region, bytes(key), bytes);
+    }
+
+    /** Records the refreshed state of a row that the transaction inserted. */
+    public final void recordRefresh(SharedSessionContractImplementor session, Object key, Object value) {
+        Bytes bytes = cachesWrites() ? context().values().write(region.getName(), tag(), value) : null;
+        if (bytes != null) {
+            TransactionSync.of(session).recordRefresh(region, bytes(key), bytes);
+        }
+    }
+
+    @Override
+    public final void unlockItem(SharedSessionContractImplementor session, Object key, @Nullable SoftLock lock) {
+        TransactionSync.of(session).release(region, bytes(key));
+    }
+
+    @Override
+    public final void remove(SharedSessionContractImplementor session, Object key) {
+        lock(session, key); // usually already locked
+    }
+
+    @Override
+    public final void removeAll(SharedSessionContractImplementor session) {
+        lockAll(session);
+        lockOwned(session, role.getFullPath());
+        if (!session.isEventSource()) {
+            // A stateless session does not report the tables that a bulk statement changes.
+            String[] tables = Arrays.stream(querySpaces(session.getFactory().getMappingMetamodel(), role.getFullPath()))
+                    .map(String::valueOf)
+                    .toArray(String[]::new);
+            session.getFactory().getCache().getTimestampsCache().preInvalidate(tables, session);
+        }
+    }
+
+    /** Does not lock. Hibernate calls {@link #removeAll} next, which has the session and takes the lock. */
+    @Override
+    public final SoftLock lockRegion() {
+        return SoftLockPlaceholder.OF_TRANSACTION;
+    }
+
+    @Override
+    public final void unlockRegion(@Nullable SoftLock lock) {
+        // released when the transaction completes
+    }
+
+    @Override
+    public void evict(Object key) {
+        region.invalidate(bytes(key));
+    }
+
+    @Override
+    public final void evictAll() {
+        region.clear();
+    }
+}

@@ -1,0 +1,89 @@
+package io.concordcache.hibernate.access;
+
+import io.concordcache.hibernate.codec.MappingSignatures;
+import io.concordcache.hibernate.codec.RegionKey;
+import io.concordcache.hibernate.config.FailurePolicy;
+import io.concordcache.hibernate.region.BaseRegion;
+import org.hibernate.cache.spi.DomainDataRegion;
+import io.concordcache.raft.log.Log;
+import java.io.Serializable;
+import org.hibernate.cache.CacheException;
+import org.hibernate.cache.spi.access.AccessType;
+import org.hibernate.cache.spi.access.NaturalIdDataAccess;
+import org.hibernate.cache.spi.access.SoftLock;
+import org.hibernate.engine.spi.SharedSessionContractImplementor;
+import org.hibernate.metamodel.model.domain.NavigableRole;
+import org.hibernate.metamodel.spi.MappingMetamodelImplementor;
+import org.hibernate.persister.entity.EntityPersister;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/** Caches the mapping from natural ids to entity identifiers. */
+public final class NaturalIdAccess extends DomainAccess implements NaturalIdDataAccess {
+    private static final Logger LOG = Log.of(NaturalIdAccess.class);
+
+    <R extends BaseRegion & DomainDataRegion> NaturalIdAccess(R region, NavigableRole role, AccessType type) {
+        super(region, role, type);
+    }
+
+    @Override
+    String signature(MappingMetamodelImplementor model, String roleName) {
+        return MappingSignatures.ofNaturalId(model, roleName);
+    }
+
+    @Override
+    Serializable[] querySpaces(MappingMetamodelImplementor model, String roleName) {
+        return model.getEntityDescriptor(roleName).getQuerySpaces();
+    }
+
+    @Override
+    public Object generateCacheKey(
+            Object naturalIdValues, EntityPersister rootEntityDescriptor, SharedSessionContractImplementor session) {
+        return context().keys().ofNaturalId(naturalIdValues, rootEntityDescriptor, session);
+    }
+
+    @Override
+    public Object getNaturalIdValues(Object cacheKey) {
+        return ((RegionKey) cacheKey).id();
+    }
+
+    @Override
+    public boolean insert(SharedSessionContractImplementor session, Object key, Object value) {
+        if (cachesWrites()) {
+            lock(session, key);
+        }
+        return false;
+    }
+
+    @Override
+    public boolean afterInsert(SharedSessionContractImplementor session, Object key, Object value) {
+        return cachesWrites() && fill(session, key, value);
+    }
+
+    @Override
+    public boolean update(SharedSessionContractImplementor session, Object key, Object value) {
+        return false;
+    }
+
+    @Override
+    public boolean afterUpdate(
+            SharedSessionContractImplementor session, Object key, Object value, @Nullable SoftLock lock) {
+        return fill(session, key, value);
+    }
+
+    /**
+     * Evicts the entry. Hibernate calls this internally before a delete. The delete listener also locks the key,
+     * so a failure is ignored unless the policy is {@link FailurePolicy#FAIL}.
+     */
+    @Override
+    public void evict(Object key) {
+        try {
+            super.evict(key);
+        } catch (CacheException e) {
+            if (context().settings().onUnavailable() == FailurePolicy.FAIL) {
+                throw e;
+            }
+            LOG.debug("Evicting a natural id failed; relying on the transaction's soft lock", e);
+        }
+    }
+}

@@ -1,0 +1,183 @@
+package io.concordcache.hibernate.codec;
+
+import io.concordcache.raft.core.Bytes;
+import io.concordcache.raft.marshal.EncodingWriter;
+import io.concordcache.raft.marshal.MarshalException;
+import io.concordcache.raft.marshal.Marshaller;
+import java.io.Serializable;
+import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.function.Supplier;
+import org.hibernate.cache.CacheException;
+import org.hibernate.cache.MutableCacheKeyBuilder;
+import org.hibernate.cache.spi.QueryKey;
+import org.hibernate.engine.spi.SessionFactoryImplementor;
+import org.hibernate.engine.spi.SharedSessionContractImplementor;
+import org.hibernate.persister.collection.CollectionPersister;
+import org.hibernate.persister.entity.EntityPersister;
+import org.hibernate.type.BasicType;
+import org.hibernate.type.Type;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Encodes cache keys: the kind of data, the role, the tenant and the disassembled identifier. Hash codes are omitted,
+ * because they differ between JVMs and would give equal keys different bytes.
+ */
+public final class KeyCodec {
+    private final Supplier<Marshaller> marshaller;
+
+    public KeyCodec(Supplier<Marshaller> marshaller) {
+        this.marshaller = marshaller;
+    }
+
+    public RegionKey ofEntity(
+            Object id, EntityPersister persister, SessionFactoryImplementor factory, @Nullable String tenant) {
+        return ofIdentifier('E', persister.getRootEntityName(), id, persister.getIdentifierType(), factory, tenant);
+    }
+
+    @SuppressWarnings("removal") // Hibernate 6.6 has no alternative
+    public RegionKey ofCollection(
+            Object id, CollectionPersister persister, SessionFactoryImplementor factory, @Nullable String tenant) {
+        return ofIdentifier('C', persister.getRole(), id, persister.getKeyType(), factory, tenant);
+    }
+
+    private RegionKey ofIdentifier(
+            char kind, String role, Object id, Type type, SessionFactoryImplementor factory, @Nullable String tenant) {
+        Object typed = coerceId(id, type, factory);
+        return new RegionKey(encode(kind, role, tenant, type.disassemble(typed, factory)), typed);
+    }
+
+    /**
+     * Converts the id to the identifier's type; callers may pass an {@code Integer} for a {@code Long}, for example.
+     */
+    private static Object coerceId(Object id, Type type, SessionFactoryImplementor factory) {
+        if (!(type instanceof BasicType<?> basic)
+                || basic.getJavaTypeDescriptor().getJavaTypeClass().isInstance(id)) {
+            return id;
+        }
+        return basic.getJavaTypeDescriptor().wrap(id, factory.getWrapperOptions());
+    }
+
+    public RegionKey ofNaturalId(Object values, EntityPersister persister, SharedSessionContractImplementor session) {
+        NaturalIdCollector parts = new NaturalIdCollector();
+        persister.getNaturalIdMapping().addToCacheKey(parts, values, session);
+        return new RegionKey(
+                encode('N', persister.getRootEntityName(), session.getTenantIdentifier(), parts.values.toArray()),
+                values);
+    }
+
+    /** Returns the key of a table's timestamp. */
+    public static Bytes ofQuerySpace(Object space) {
+        return Bytes.wrap(String.valueOf(space).getBytes(StandardCharsets.UTF_8));
+    }
+
+    /**
+     * Returns the key of a query and its parameters. Reads the fields of {@link QueryKey} by reflection, because it has
+     * no accessors and its serialized form contains hash codes.
+     */
+    public Bytes ofQuery(Object key, String namespace, SharedSessionContractImplementor session) {
+        EncodingWriter out = new EncodingWriter(256);
+        out.writeByte('Q');
+        writeElement(out, namespace);
+        writeElement(out, session.getTenantIdentifier());
+        if (key instanceof QueryKey query) {
+            writeFields(out, query);
+        } else {
+            writeElement(out, key);
+        }
+        return Bytes.wrap(out.toBytes());
+    }
+
+    private void writeFields(EncodingWriter out, Object owner) {
+        for (Field field : ownFields(owner.getClass())) {
+            try {
+                Object value = field.get(owner);
+                if (value instanceof QueryKey.ParameterBindingsMemento) {
+                    writeFields(out, value);
+                } else if (field.getName().equals("enabledFilterNames") && value instanceof String[] names) {
+                    String[] sorted = names.clone();
+                    Arrays.sort(sorted);
+                    writeElement(out, sorted);
+                } else if (!field.getName().equals("hashCode")) {
+                    writeElement(out, value);
+                }
+            } catch (IllegalAccessException e) {
+                throw new IllegalStateException("cannot read " + field + " although it was made accessible", e);
+            }
+        }
+    }
+
+    private static final ClassValue<Field[]> FIELDS = new ClassValue<>() {
+        @Override
+        protected Field[] computeValue(Class<?> type) {
+            return Arrays.stream(type.getDeclaredFields())
+                    .filter(field -> !Modifier.isStatic(field.getModifiers()))
+                    .sorted(Comparator.comparing(Field::getName))
+                    .peek(field -> field.setAccessible(true))
+                    .toArray(Field[]::new);
+        }
+    };
+
+    private static Field[] ownFields(Class<?> type) {
+        try {
+            return FIELDS.get(type);
+        } catch (RuntimeException e) {
+            throw new CacheException(
+                    "cannot read the fields of " + type.getName() + ", which the query cache needs for its keys;" + " open Hibernate's module, or disable hibernate.cache.use_query_cache",
+                    e);
+        }
+    }
+
+    private Bytes encode(char kind, String role, @Nullable String tenant, @Nullable Object parts) {
+        EncodingWriter out = new EncodingWriter(96);
+        out.writeByte(kind);
+        writeElement(out, role);
+        writeElement(out, tenant);
+        writeElement(out, parts);
+        return Bytes.wrap(out.toBytes());
+    }
+
+    private void writeElement(EncodingWriter out, @Nullable Object part) {
+        try {
+            TupleCodec.write(out, marshaller.get(), normalizeArrays(part));
+        } catch (MarshalException e) {
+            throw new CacheException(
+                    "an id, natural id or query parameter cannot be used in a second-level cache key: "
+                            + e.getMessage(),
+                    e);
+        }
+    }
+
+    /** Converts reference arrays to {@code Object[]}, so that the component type does not affect the key's bytes. */
+    private static @Nullable Object normalizeArrays(@Nullable Object part) {
+        return part instanceof Object[] elements
+                ? Arrays.stream(elements).map(KeyCodec::normalizeArrays).toArray()
+                : part;
+    }
+
+    /** Collects the values of a natural id and ignores its hash code. */
+    private static final class NaturalIdCollector implements MutableCacheKeyBuilder {
+        private static final long serialVersionUID = 1;
+
+        private final ArrayList<@Nullable Object> values = new ArrayList<>();
+
+        @Override
+        public void addValue(@Nullable Object value) {
+            values.add(value);
+        }
+
+        @Override
+        public void addHashCode(int hashCode) {
+            // not part of the key
+        }
+
+        @Override
+        public Serializable build() {
+            return values;
+        }
+    }
+}

@@ -1,0 +1,63 @@
+package io.concordcache.hibernate.config;
+
+import io.concordcache.raft.config.CacheResolver;
+import io.concordcache.raft.config.CacheSettings;
+import io.concordcache.raft.config.ConcordSettings;
+import io.concordcache.raft.config.DefinitionRequest;
+import io.concordcache.raft.core.CacheDefinition;
+import io.concordcache.raft.core.ExpiryRule;
+import io.concordcache.raft.store.CacheProperty;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.hibernate.cache.CacheException;
+
+/**
+ * The settings of one region on this node. Hibernate properties take precedence over the store's {@code caches.*}.
+ *
+ * @param nearEntries the maximum number of decoded values that this node keeps; 0 for none
+ * @param ignoredKeys keys under {@code caches} that match the region's name but do not apply to it
+ */
+public record RegionConfiguration(DefinitionRequest request, long nearEntries, List<String> ignoredKeys) {
+    private static final List<String> NEAR_CACHE_KEYS = List.of(".near-cache", ".near-cache-max-entries");
+
+    /**
+     * Resolves the settings of a region.
+     *
+     * @param name the region's name without {@code hibernate.cache.region_prefix}
+     * @throws CacheException if the failure policy needs a TTL and the region has none
+     */
+    public static RegionConfiguration resolve(
+            RegionSettings hibernate, ConcordSettings store, String qualified, String name, RegionSettings.Kind kind) {
+        boolean isTimestamps = kind == RegionSettings.Kind.TIMESTAMPS;
+        String cacheName = CacheDefinition.nameOfRegion(qualified);
+        String alias = CacheDefinition.nameOfRegion(name);
+        CacheDefinition definition = CacheResolver.merge(
+                hibernate.definition(qualified, name, kind),
+                CacheResolver.specifiedBy(CacheResolver.Source.APPLICATION, store, cacheName, alias));
+        if (hibernate.onUnavailable() == FailurePolicy.DEGRADE
+                && !isTimestamps
+                && definition.expiry().equals(ExpiryRule.ETERNAL)) {
+            throw new CacheException("region " + qualified + " has no time to live, but with " + RegionSettings.PREFIX
+                    + "on-unavailable=degrade stale entries may remain until they expire; set " + RegionSettings.PREFIX
+                    + qualified + ".time-to-live, or " + RegionSettings.PREFIX + "time-to-live for all regions");
+        }
+
+        CacheSettings.Near near = store.cacheSettings(cacheName, alias).near();
+        Long nearEntries = hibernate.nearEntries(qualified, name, kind);
+        return new RegionConfiguration(
+                new DefinitionRequest(definition, false, Set.of()),
+                nearEntries != null ? nearEntries : near.on() ? near.maxEntries() : 0,
+                CacheResolver.specificKeys(store, cacheName, alias).stream()
+                        .filter(key -> !isNearCacheKey(key) && (isTimestamps || !isSharedKey(key)))
+                        .toList());
+    }
+
+    private static boolean isNearCacheKey(String key) {
+        return NEAR_CACHE_KEYS.stream().anyMatch(key::endsWith);
+    }
+
+    private static boolean isSharedKey(String key) {
+        return Stream.of(CacheProperty.values()).anyMatch(property -> key.endsWith("." + property.key()));
+    }
+}

@@ -1,0 +1,330 @@
+package io.concordcache.hibernate.config;
+
+import io.concordcache.raft.config.CacheResolver.Source;
+import io.concordcache.raft.config.ConcordSettings;
+import io.concordcache.raft.config.Durations;
+import io.concordcache.raft.config.SettingsHolder;
+import io.concordcache.raft.core.CacheDefinition;
+import io.concordcache.raft.core.Expiry;
+import io.concordcache.raft.core.ExpiryRule;
+import io.concordcache.raft.marshal.FilterMode;
+import io.concordcache.raft.store.CacheProperty;
+import io.concordcache.raft.store.CacheStore;
+import io.concordcache.raft.store.StoreHolder;
+import java.net.URI;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.hibernate.cache.CacheException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The parsed {@code hibernate.cache.concord.*} settings of one session factory. Unknown settings are rejected.
+ *
+ * @param uri the store's URI: {@code concord:local} (the default) for a single node, {@code concord:local?members=…}
+ *     for a cluster member, {@code concord://host:port,…} for a client, or {@code concord:file:…}. A JCache manager
+ *     with the same URI shares the store
+ * @param hasExplicitUri false if the URI is the default. The store is then private to this session factory, unless the
+ *     environment makes it a cluster member or gives it a directory
+ * @param store a running store to use instead of the URI, given directly or as a {@link StoreHolder}; it is not closed
+ * @param storeSettings the settings of the cache manager that was given as the store; null for any other store
+ * @param missingRegion what to do if a region does not exist in the store
+ * @param onUnavailable what happens to a transaction whose locks are not acknowledged
+ * @param lockTimeout the time after which a soft lock expires, in case its holder has crashed; loads are rejected for
+ *     the same time again. If too short, a transaction that takes longer from flush to commit is rolled back. If too
+ *     long, a crashed transaction's rows stay uncached for that long. 1 s to 1 h, default 60 s
+ * @param outboxPoll how often a node polls the outbox under {@link FailurePolicy#OUTBOX}. 50 ms to 1 m, default 1 s
+ * @param namespace separates application versions that run side by side: values from another namespace are misses, but
+ *     its writes still invalidate. Empty by default
+ * @param invalidateOnly true to invalidate on writes, but neither read nor store values. For the first phase of a
+ *     rolling upgrade that enables caching for existing entities
+ * @param transactional how to treat the access type {@code TRANSACTIONAL}, which a replicated cache cannot provide
+ * @param filter the deserialization filter mode; null to use that of the store's settings
+ * @param allowedClasses patterns of classes allowed in values, in addition to the entities' attribute types
+ * @param perRegion the unparsed per-region settings, without the prefix
+ */
+public record RegionSettings(
+        URI uri,
+        boolean hasExplicitUri,
+        @Nullable CacheStore store,
+        @Nullable ConcordSettings storeSettings,
+        MissingRegion missingRegion,
+        FailurePolicy onUnavailable,
+        Duration lockTimeout,
+        Duration outboxPoll,
+        String namespace,
+        boolean invalidateOnly,
+        Transactional transactional,
+        @Nullable FilterMode filter,
+        List<String> allowedClasses,
+        Map<String, String> perRegion) {
+
+    /** The values of {@code missing-region}. */
+    public enum MissingRegion {
+        CREATE,
+        CREATE_WARN,
+        FAIL
+    }
+
+    /** The values of {@code transactional}. */
+    public enum Transactional {
+        /** Uses {@code READ_WRITE} instead, and logs a warning. */
+        READ_WRITE,
+        REJECT
+    }
+
+    /** The kind of data in a region. A setting can apply to all regions of a kind. */
+    public enum Kind {
+        ENTITY,
+        COLLECTION,
+        NATURAL_ID,
+        QUERY,
+        TIMESTAMPS;
+
+        String settingName() {
+            return name().toLowerCase(Locale.ROOT).replace('_', '-');
+        }
+    }
+
+    public static final String PREFIX = "hibernate.cache.concord.";
+
+    private static final String URI_KEY = "uri";
+    private static final String STORE = "store";
+    private static final String MISSING_REGION = "missing-region";
+    private static final String ON_UNAVAILABLE = "on-unavailable";
+    private static final String LOCK_TIMEOUT = "lock-timeout";
+    private static final String OUTBOX_POLL = "outbox-poll";
+    private static final String NAMESPACE = "namespace";
+    private static final String INVALIDATE_ONLY = "invalidate-only";
+    private static final String TRANSACTIONAL = "transactional";
+    private static final String FILTER = "serialization-filter";
+    private static final String ALLOW = "serialization-allow";
+    private static final String TIME_TO_LIVE = "time-to-live";
+    private static final String MAX_ENTRIES = "max-entries";
+    private static final String NEAR_CACHE = "near-cache-max-entries";
+    private static final List<String> GLOBAL = List.of(
+            URI_KEY,
+            STORE,
+            MISSING_REGION,
+            ON_UNAVAILABLE,
+            LOCK_TIMEOUT,
+            OUTBOX_POLL,
+            NAMESPACE,
+            INVALIDATE_ONLY,
+            TRANSACTIONAL,
+            FILTER,
+            ALLOW);
+    private static final List<String> PER_REGION = List.of(TIME_TO_LIVE, MAX_ENTRIES, NEAR_CACHE);
+
+    private static final long DEFAULT_ENTRIES = 10_000;
+    private static final Duration SHORTEST_LOCK = Duration.ofSeconds(1);
+    private static final Duration LONGEST_LOCK = Duration.ofHours(1);
+    private static final Duration SHORTEST_POLL = Duration.ofMillis(50);
+    private static final Duration LONGEST_POLL = Duration.ofMinutes(1);
+
+    /**
+     * Parses the settings from Hibernate's properties.
+     *
+     * @throws CacheException if a setting is unknown or invalid; the message names it and the allowed values
+     */
+    public static RegionSettings of(Map<String, Object> all) {
+        Map<String, Object> ours = new TreeMap<>();
+        all.forEach((key, value) -> {
+            if (key.startsWith(PREFIX)) {
+                ours.put(key.substring(PREFIX.length()), value);
+            }
+        });
+        Map<String, String> ofRegions = new TreeMap<>();
+        ours.forEach((key, value) -> {
+            String last = key.substring(key.lastIndexOf('.') + 1);
+            if (!GLOBAL.contains(key)) {
+                if (!PER_REGION.contains(last)) {
+                    throw new CacheException("unknown setting " + PREFIX + key + "; known settings are "
+                            + String.join(", ", GLOBAL) + ", and for regions " + String.join(", ", PER_REGION)
+                            + " (" + PREFIX + "<region>.time-to-live)");
+                }
+                ofRegions.put(key, String.valueOf(value));
+            }
+        });
+        RegionSettings settings = new RegionSettings(
+                parse(ours, URI_KEY, URI.create("concord:local"), URI::create, "a URI such as concord:local"),
+                ours.get(URI_KEY) != null,
+                store(ours.get(STORE)),
+                ours.get(STORE) instanceof SettingsHolder holder ? holder.settings() : null,
+                parseEnum(ours, MISSING_REGION, MissingRegion.CREATE),
+                parseEnum(ours, ON_UNAVAILABLE, FailurePolicy.FAIL),
+                parse(ours, LOCK_TIMEOUT, Duration.ofSeconds(60), between(SHORTEST_LOCK, LONGEST_LOCK), "1s to 1h"),
+                parse(ours, OUTBOX_POLL, Duration.ofSeconds(1), between(SHORTEST_POLL, LONGEST_POLL), "50ms to 1m"),
+                parse(ours, NAMESPACE, "", Function.identity(), "a word"),
+                parse(ours, INVALIDATE_ONLY, false, RegionSettings::parseBoolean, "true or false"),
+                parseEnum(ours, TRANSACTIONAL, Transactional.READ_WRITE),
+                ours.get(FILTER) == null ? null : parseEnum(ours, FILTER, FilterMode.DEFAULT),
+                parse(
+                        ours,
+                        ALLOW,
+                        List.of(),
+                        RegionSettings::list,
+                        "class names, com.acme.* or com.acme.**, separated by commas"),
+                ofRegions);
+        ofRegions.keySet().forEach(key -> settings.check(key));
+        return settings;
+    }
+
+    private void check(String key) {
+        String last = key.substring(key.lastIndexOf('.') + 1);
+        if (last.equals(TIME_TO_LIVE)) {
+            parse(perRegion, key, Duration.ZERO, RegionSettings::duration, "a time such as 30m");
+        } else {
+            parse(perRegion, key, 0L, text -> number(last, text), "a number from " + minimum(last));
+        }
+    }
+
+    private static long minimum(String last) {
+        return last.equals(NEAR_CACHE) ? 0 : 1;
+    }
+
+    private static long number(String last, String text) {
+        if (last.equals(MAX_ENTRIES) && text.equals("unlimited")) {
+            return CacheDefinition.UNBOUNDED;
+        }
+        long number = Long.parseLong(text);
+        if (number < minimum(last)) {
+            throw new IllegalArgumentException();
+        }
+        return number;
+    }
+
+    private static @Nullable CacheStore store(@Nullable Object value) {
+        if (value == null || value instanceof CacheStore) {
+            return (CacheStore) value;
+        }
+        if (value instanceof StoreHolder holder) {
+            try {
+                return holder.store();
+            } catch (IllegalStateException e) {
+                throw new CacheException(PREFIX + STORE + ": " + e.getMessage(), e);
+            }
+        }
+        throw new CacheException(PREFIX + STORE + " is a " + value.getClass().getName() + "; it must be a Concord cache manager (unwrap it if it is wrapped) or a running " + CacheStore.class.getName() + ". Alternatively, set "
+                + PREFIX + URI_KEY);
+    }
+
+    private static Function<String, Duration> between(Duration shortest, Duration longest) {
+        return text -> {
+            Duration time = duration(text);
+            if (time.compareTo(shortest) < 0 || time.compareTo(longest) > 0) {
+                throw new IllegalArgumentException();
+            }
+            return time;
+        };
+    }
+
+    /** Returns whether the properties select {@link FailurePolicy#OUTBOX}. Does not validate them. */
+    public static boolean usesOutbox(Map<String, Object> all) {
+        Object policy = all.get(PREFIX + ON_UNAVAILABLE);
+        return policy != null && String.valueOf(policy).strip().equalsIgnoreCase(FailurePolicy.OUTBOX.name());
+    }
+
+    private static Duration duration(String text) {
+        return Durations.parse(text.strip());
+    }
+
+    private static boolean parseBoolean(String text) {
+        return switch (text.strip()) {
+            case "true" -> true;
+            case "false" -> false;
+            default -> throw new IllegalArgumentException();
+        };
+    }
+
+    private static List<String> list(String text) {
+        return Arrays.stream(text.split(","))
+                .map(String::strip)
+                .filter(each -> !each.isEmpty())
+                .toList();
+    }
+
+    private static <E extends Enum<E>> E parseEnum(Map<String, ?> from, String key, E unset) {
+        List<String> words = new ArrayList<>();
+        for (E each : unset.getDeclaringClass().getEnumConstants()) {
+            words.add(each.name().toLowerCase(Locale.ROOT).replace('_', '-'));
+        }
+        return parse(
+                from,
+                key,
+                unset,
+                text -> Enum.valueOf(
+                        unset.getDeclaringClass(),
+                        text.strip().toUpperCase(Locale.ROOT).replace('-', '_')),
+                String.join(" or ", words));
+    }
+
+    private static <T> T parse(Map<String, ?> from, String key, T unset, Function<String, T> parser, String what) {
+        Object value = from.get(key);
+        if (value == null) {
+            return unset;
+        }
+        try {
+            return Objects.requireNonNull(parser.apply(String.valueOf(value)));
+        } catch (IllegalArgumentException e) {
+            throw new CacheException(PREFIX + key + " is '" + value + "'; expected " + what, e);
+        }
+    }
+
+    /**
+     * Returns the most specific key that is set for a region, or null: by qualified name, by unprefixed name, by kind,
+     * then global.
+     */
+    private @Nullable String keyOf(String qualified, String name, Kind kind, String last) {
+        return Stream.of(qualified + ".", name + ".", kind.settingName() + ".", "")
+                .map(prefix -> prefix + last)
+                .filter(perRegion::containsKey)
+                .findFirst()
+                .orElse(null);
+    }
+
+    /** Returns the region's value of a setting, or null if no Hibernate property sets it. */
+    private @Nullable String valueOf(String qualified, String name, Kind kind, String last) {
+        String key = keyOf(qualified, name, kind, last);
+        return key == null ? null : perRegion.get(key);
+    }
+
+    /**
+     * Returns the cache definition that the Hibernate properties give a region, with the origin of each value.
+     * Timestamps never expire and are never evicted.
+     */
+    CacheDefinition definition(String qualified, String name, Kind kind) {
+        boolean isTimestamps = kind == Kind.TIMESTAMPS;
+        String timeToLive = isTimestamps ? null : valueOf(qualified, name, kind, TIME_TO_LIVE);
+        String maxEntries = isTimestamps ? "unlimited" : valueOf(qualified, name, kind, MAX_ENTRIES);
+        Expiry expiry =
+                timeToLive == null ? null : Expiry.after(duration(timeToLive).toMillis());
+        CacheDefinition definition = new CacheDefinition(
+                CacheDefinition.nameOfRegion(qualified),
+                expiry == null ? ExpiryRule.ETERNAL : new ExpiryRule(expiry, Expiry.UNCHANGED, expiry),
+                maxEntries == null ? DEFAULT_ENTRIES : number(MAX_ENTRIES, maxEntries),
+                CacheDefinition.UNBOUNDED,
+                new TreeMap<>(Map.of("kind", "hibernate")));
+        for (CacheProperty property : CacheProperty.values()) {
+            String key = isTimestamps ? null : keyOf(qualified, name, kind, property.key());
+            definition = key == null
+                    ? Source.DEFAULT.mark(property, definition)
+                    : Source.HIBERNATE.mark(property, definition, PREFIX + key);
+        }
+        return definition;
+    }
+
+    /** Returns the near-cache size, 0 if disabled, or null if no Hibernate property sets it. */
+    @Nullable
+    Long nearEntries(String qualified, String name, Kind kind) {
+        String entries = valueOf(qualified, name, kind, NEAR_CACHE);
+        return entries == null ? null : number(NEAR_CACHE, entries);
+    }
+}

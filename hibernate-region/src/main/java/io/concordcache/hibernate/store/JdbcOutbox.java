@@ -1,0 +1,229 @@
+package io.concordcache.hibernate.store;
+
+import io.concordcache.hibernate.config.RegionSettings;
+import io.concordcache.raft.log.DaemonThreads;
+import io.concordcache.raft.core.Bytes;
+import io.concordcache.raft.core.CacheInfo;
+import io.concordcache.raft.core.Command;
+import io.concordcache.raft.core.LockId;
+import io.concordcache.raft.core.Slot;
+import io.concordcache.raft.log.Log;
+import io.concordcache.raft.store.CacheStore;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeSet;
+import java.util.UUID;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import org.hibernate.cache.CacheException;
+import org.hibernate.engine.jdbc.connections.spi.JdbcConnectionAccess;
+import org.hibernate.engine.spi.SessionFactoryImplementor;
+import org.hibernate.engine.spi.SharedSessionContractImplementor;
+import org.hibernate.persister.entity.AbstractEntityPersister;
+import org.slf4j.Logger;
+
+/**
+ * A transactional outbox for changes whose soft locks the store did not acknowledge. The rows are written in the
+ * transaction that makes the changes, so they exist if and only if it committed. Every node that can reach the store
+ * polls the table, locks and unlocks the listed keys to invalidate them, and deletes the rows. Replaying a row twice
+ * only costs a miss.
+ *
+ * <p>Uses plain JDBC, so that nothing goes through a session and hence the cache.
+ */
+public final class JdbcOutbox implements Outbox {
+    private static final Logger LOG = Log.of(JdbcOutbox.class);
+    private static final int BATCH_SIZE = 500;
+    private static final int QUERY_TIMEOUT_SECONDS = 10;
+
+    private record Row(String id, Item item) {}
+
+    private final SessionFactoryImplementor factory;
+    private final StoreConnection store;
+    private final long lockMillis;
+    private final String insert;
+    private final String select;
+    private final String delete;
+    private final ScheduledThreadPoolExecutor timer;
+    /** Whether the last poll failed, so that a failure is logged once. Confined to the timer thread. */
+    private boolean failing;
+
+    private JdbcOutbox(SessionFactoryImplementor factory, Class<?> entity, StoreConnection store, RegionSettings settings) {
+        this.factory = factory;
+        this.store = store;
+        this.lockMillis = settings.lockTimeout().toMillis();
+        AbstractEntityPersister row =
+                (AbstractEntityPersister) factory.getMappingMetamodel().getEntityDescriptor(entity.getName());
+        String table = row.getIdentifierTableName();
+        String id = row.getIdentifierColumnNames()[0];
+        String columns =
+                id + ", " + column(row, "cacheName") + ", " + column(row, "itemKey") + ", " + column(row, "querySpace");
+        insert = "insert into " + table + " (" + columns + ") values (?, ?, ?, ?)";
+        select = "select " + columns + " from " + table;
+        delete = "delete from " + table + " where " + id + " = ?";
+        timer = new ScheduledThreadPoolExecutor(1, DaemonThreads.named("concord-hibernate-outbox"));
+    }
+
+    private static String column(AbstractEntityPersister row, String property) {
+        return row.getPropertyColumnNames(property)[0];
+    }
+
+    /**
+     * Starts polling the table.
+     *
+     * @param entity the entity class that maps the table
+     * @throws CacheException if the table cannot be read
+     */
+    public static Outbox start(SessionFactoryImplementor factory, Class<?> entity, StoreConnection store, RegionSettings settings) {
+        JdbcOutbox outbox = new JdbcOutbox(factory, entity, store, settings);
+        try {
+            outbox.read();
+        } catch (SQLException e) {
+            outbox.close();
+            throw new CacheException(
+                    RegionSettings.PREFIX + "on-unavailable=outbox needs its table in the database; create it with " + "hibernate.hbm2ddl.auto or as shown in docs/hibernate.md: " + e.getMessage(),
+                    e);
+        }
+        long poll = settings.outboxPoll().toMillis();
+        var unused = outbox.timer.scheduleWithFixedDelay(outbox::poll, poll, poll, TimeUnit.MILLISECONDS);
+        return outbox;
+    }
+
+    @Override
+    public void write(SharedSessionContractImplementor session, List<Item> items) {
+        Connection connection =
+                session.getJdbcCoordinator().getLogicalConnection().getPhysicalConnection();
+        try (PreparedStatement statement = connection.prepareStatement(insert)) {
+            for (Item item : items) {
+                statement.setString(1, UUID.randomUUID().toString());
+                statement.setString(2, item.cacheName());
+                statement.setBytes(3, item.key() == null ? null : item.key().unwrap());
+                statement.setInt(4, item.isSpace() ? 1 : 0);
+                statement.addBatch();
+            }
+            var unused = statement.executeBatch();
+        } catch (SQLException e) {
+            throw new CacheException(
+                    "the second-level cache did not acknowledge this transaction's changes, and writing them to the outbox" + " table failed, so it must be rolled back: " + e.getMessage(),
+                    e);
+        }
+    }
+
+    private void poll() {
+        try {
+            if (store.store().outage() == null) {
+                replay();
+                failing = false;
+            }
+        } catch (SQLException | RuntimeException e) {
+            if (!failing) {
+                LOG.warn(
+                        "Replaying the outbox failed, so other nodes may read stale entries; retrying until it succeeds: {}",
+                        e.getMessage());
+                LOG.debug("Replaying the outbox failed", e);
+            }
+            failing = true;
+        }
+    }
+
+    @Override
+    public synchronized void replay() throws SQLException {
+        List<Row> rows;
+        do {
+            rows = read();
+            if (!rows.isEmpty()) {
+                invalidate(rows.stream().map(Row::item).toList());
+                delete(rows);
+                LOG.info("Replayed {} changes from the outbox", rows.size());
+            }
+        } while (rows.size() == BATCH_SIZE);
+    }
+
+    private void invalidate(List<Item> items) {
+        TreeSet<Slot> slots = new TreeSet<>();
+        TreeSet<Slot> spaces = new TreeSet<>();
+        TreeSet<Long> caches = new TreeSet<>();
+        CacheStore all = store.store();
+        for (Item item : items) {
+            CacheInfo cache = all.cache(item.cacheName());
+            if (cache == null) {
+                continue; // nothing is cached there
+            }
+            if (item.key() == null) {
+                caches.add(cache.id());
+            } else {
+                (item.isSpace() ? spaces : slots).add(new Slot(cache.id(), item.key()));
+            }
+        }
+        slots.addAll(spaces);
+        LockId lock = store.newLockId();
+        StoreConnection.LockResult locked =
+                store.lock(new Command.SoftLock(lock, lockMillis, List.copyOf(slots), List.copyOf(caches)));
+        if (locked == StoreConnection.LockResult.TOO_LARGE) {
+            slots.forEach(slot -> caches.add(slot.cacheId()));
+            spaces.clear(); // a query space without an entry is treated as changed
+            locked = store.lock(new Command.SoftLock(lock, lockMillis, List.of(), List.copyOf(caches)));
+        }
+        if (locked != StoreConnection.LockResult.YES) {
+            throw new CacheException("a region was destroyed during the outbox replay");
+        }
+        store.unlock(lock, List.of(), List.copyOf(spaces));
+    }
+
+    private List<Row> read() throws SQLException {
+        return withConnection(connection -> {
+            try (PreparedStatement statement = connection.prepareStatement(select)) {
+                statement.setMaxRows(BATCH_SIZE);
+                statement.setQueryTimeout(QUERY_TIMEOUT_SECONDS);
+                List<Row> rows = new ArrayList<>();
+                try (ResultSet found = statement.executeQuery()) {
+                    while (found.next()) {
+                        byte[] key = found.getBytes(3);
+                        Bytes item = key == null ? null : Bytes.wrap(key);
+                        rows.add(new Row(found.getString(1), new Item(found.getString(2), item, found.getInt(4) == 1)));
+                    }
+                }
+                return rows;
+            }
+        });
+    }
+
+    private void delete(List<Row> rows) throws SQLException {
+        var unused = withConnection(connection -> {
+            try (PreparedStatement statement = connection.prepareStatement(delete)) {
+                statement.setQueryTimeout(QUERY_TIMEOUT_SECONDS);
+                for (Row row : rows) {
+                    statement.setString(1, row.id());
+                    statement.addBatch();
+                }
+                return statement.executeBatch();
+            }
+        });
+    }
+
+    private interface Work<T> {
+        T execute(Connection connection) throws SQLException;
+    }
+
+    private <T> T withConnection(Work<T> work) throws SQLException {
+        JdbcConnectionAccess access = factory.getJdbcServices().getBootstrapJdbcConnectionAccess();
+        Connection connection = access.obtainConnection();
+        try {
+            T result = work.execute(connection);
+            if (!connection.getAutoCommit()) {
+                connection.commit();
+            }
+            return result;
+        } finally {
+            access.releaseConnection(connection);
+        }
+    }
+
+    @Override
+    public void close() {
+        timer.shutdownNow();
+    }
+}

@@ -1,0 +1,31 @@
+package io.concordcache.hibernate.store;
+
+import io.concordcache.raft.core.Bytes;
+import io.concordcache.raft.store.StoreException;
+import java.sql.SQLException;
+import java.util.List;
+import org.hibernate.engine.spi.SharedSessionContractImplementor;
+import org.jspecify.annotations.Nullable;
+
+/** Records changes that are committed without a soft lock, so that they can be invalidated later. */
+public interface Outbox extends AutoCloseable {
+    /**
+     * A changed key or query space.
+     *
+     * @param key null for the whole cache
+     */
+    record Item(String cacheName, @Nullable Bytes key, boolean isSpace) {}
+
+    /** Inserts the items within the session's transaction. */
+    void write(SharedSessionContractImplementor session, List<Item> items);
+
+    /**
+     * Invalidates and deletes all items committed so far.
+     *
+     * @throws StoreException if the store does not acknowledge the invalidation; the items are kept
+     */
+    void replay() throws SQLException;
+
+    @Override
+    void close();
+}

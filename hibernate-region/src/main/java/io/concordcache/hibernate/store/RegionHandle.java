@@ -1,0 +1,39 @@
+package io.concordcache.hibernate.store;
+
+import io.concordcache.raft.core.Bytes;
+import io.concordcache.raft.core.Slot;
+import io.concordcache.raft.store.StoreException;
+import org.hibernate.cache.CacheException;
+
+/** The operations on a region that the store connection and transactions need. Compared by identity. */
+public interface RegionHandle {
+    /** Returns the region's name in Hibernate. */
+    String getName();
+
+    /** Returns the name of the region's cache in the store. */
+    String cacheName();
+
+    /** Returns whether this is the region of query space timestamps. */
+    boolean isTimestamps();
+
+    /**
+     * Returns whether the region is open; once true, stays true. Until then, {@link #cacheId} and {@link #slot} open the region and
+     * may throw a {@link StoreException}.
+     */
+    boolean isOpen();
+
+    /**
+     * Opens the cache that currently has the region's name, creating it if needed.
+     *
+     * @throws StoreException if the store is unavailable or rejects the request
+     * @throws CacheException if the region is missing and must not be created
+     */
+    void reopen();
+
+    long cacheId();
+
+    Slot slot(Bytes key);
+
+    /** Removes an entry on all nodes. Loads of it by transactions that are already running are rejected. */
+    void invalidate(Bytes key);
+}

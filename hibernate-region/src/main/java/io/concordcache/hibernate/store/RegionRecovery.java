@@ -1,0 +1,178 @@
+package io.concordcache.hibernate.store;
+
+import io.concordcache.raft.core.CacheInfo;
+import io.concordcache.raft.core.Command;
+import io.concordcache.raft.log.Log;
+import io.concordcache.raft.store.CacheStore;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/**
+ * Invalidates changes that were committed without a soft lock, by clearing their regions or replaying the
+ * {@link Outbox}. This node does not read the cache until that is done. Outages are detected by the store, not here.
+ * Thread-safe.
+ */
+public final class RegionRecovery {
+    private static final Logger LOG = Log.of(RegionRecovery.class);
+
+    private final CacheStore store;
+    private final RetryTimer timer;
+    private final Duration lockTimeout;
+
+    /** The number of transactions without a lock that may commit at any moment. */
+    private final AtomicInteger inFlight = new AtomicInteger();
+
+    /** Caches to clear, by name. A new value marks a change that a clear in flight may not cover. */
+    private final Map<String, Object> dirty = new ConcurrentHashMap<>();
+
+    /** A recovery covers the requests that were counted before it began. */
+    private final AtomicLong requested = new AtomicLong();
+
+    private final AtomicBoolean scheduled = new AtomicBoolean();
+    private volatile long covered;
+    private volatile @Nullable Outbox outbox;
+
+    /** Whether the last attempt failed. Guarded by this. */
+    private boolean failing;
+
+    RegionRecovery(CacheStore store, RetryTimer timer, Duration lockTimeout) {
+        this.store = store;
+        this.timer = timer;
+        this.lockTimeout = lockTimeout;
+    }
+
+    /**
+     * Returns whether the cache may be read. The order of the checks matters: a transaction requests a recovery before
+     * it leaves {@link #inFlight}.
+     */
+    boolean isComplete() {
+        return store.outage() == null && inFlight.get() == 0 && covered == requested.get();
+    }
+
+    @Nullable
+    Outbox outbox() {
+        return outbox;
+    }
+
+    void setOutbox(Outbox table) {
+        outbox = table;
+        if (requested.get() > 0) {
+            request(); // an outage during startup may have ended without a replay
+        }
+    }
+
+    /** Suspends reads until a recovery that starts after this call has succeeded. Does not block. */
+    void request() {
+        requested.incrementAndGet();
+        schedule(Duration.ZERO);
+    }
+
+    private void schedule(Duration delay) {
+        if (scheduled.compareAndSet(false, true)) {
+            var unused = timer.schedule(
+                    () -> {
+                        scheduled.set(false);
+                        recover();
+                    },
+                    delay);
+        }
+    }
+
+    private synchronized void recover() {
+        long target = requested.get();
+        if (covered == target || store.outage() != null) {
+            return; // the end of an outage triggers another request
+        }
+        try {
+            Map.copyOf(dirty).forEach(this::clear);
+            Outbox table = outbox;
+            if (table != null) {
+                table.replay();
+            }
+            covered = target;
+            failing = false;
+        } catch (SQLException | RuntimeException e) {
+            if (!failing) {
+                LOG.warn(
+                        "Changes made without a lock are not invalidated yet; retrying, and reading from the database meanwhile: {}",
+                        e.getMessage());
+            }
+            failing = true;
+            schedule(RetryTimer.RETRY_DELAY);
+        }
+    }
+
+    /**
+     * Clears a cache by name, because the region may have been recreated. A cache created later rejects loads that
+     * started before it.
+     */
+    private void clear(String cacheName, Object change) {
+        CacheInfo cache = store.cache(cacheName);
+        if (cache != null) {
+            var unused = store.execute(new Command.Clear(cache.id()));
+            LOG.warn("Cleared {}, which transactions changed without a lock", cacheName);
+        }
+        dirty.remove(cacheName, change);
+    }
+
+    /** Makes a last attempt to clear, after the timer has stopped. Blocks on the store unless there is an outage. */
+    void close() {
+        if (!dirty.isEmpty()) {
+            recover();
+        }
+        if (!dirty.isEmpty()) {
+            LOG.warn(
+                    "The session factory is closing before it could clear {}, which transactions changed without a lock." + " Other nodes may read stale entries until they expire; clear these caches to prevent that",
+                    dirty.keySet());
+        }
+    }
+
+    /** Registers a transaction that is about to commit without a lock. */
+    UnlockedWrite begin() {
+        return new UnlockedWrite();
+    }
+
+    /**
+     * A transaction without a lock. Like a soft lock, it expires after the lock timeout in case its completion is never
+     * reported.
+     */
+    public final class UnlockedWrite {
+        private final Set<String> cacheNames = ConcurrentHashMap.newKeySet();
+        private final AtomicBoolean counted = new AtomicBoolean(true);
+        private final Future<?> timeout;
+
+        private UnlockedWrite() {
+            inFlight.incrementAndGet();
+            timeout = timer.schedule(this::invalidate, lockTimeout);
+        }
+
+        public void addRegions(Set<RegionHandle> regions) {
+            regions.forEach(region -> cacheNames.add(region.cacheName()));
+        }
+
+        /** Reports that the transaction has committed or rolled back. */
+        public void complete() {
+            timeout.cancel(false);
+            invalidate();
+        }
+
+        private void invalidate() {
+            if (outbox == null) {
+                cacheNames.forEach(name -> dirty.put(name, new Object()));
+            }
+            request();
+            if (counted.getAndSet(false)) {
+                inFlight.decrementAndGet();
+            }
+        }
+    }
+}

@@ -1,0 +1,35 @@
+package io.concordcache.hibernate.store;
+
+import io.concordcache.raft.log.DaemonThreads;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+
+/** The background thread of a session factory's cache, started by the first task. Thread-safe. */
+final class RetryTimer implements AutoCloseable {
+    /** The delay between attempts at work that must not be lost. */
+    static final Duration RETRY_DELAY = Duration.ofMillis(500);
+
+    private final ScheduledThreadPoolExecutor executor = new ScheduledThreadPoolExecutor(1, DaemonThreads.named("concord-hibernate"));
+
+    RetryTimer() {
+        executor.setRemoveOnCancelPolicy(true);
+    }
+
+    /** Schedules a task, or drops it if this timer is closed. */
+    Future<?> schedule(Runnable task, Duration delay) {
+        try {
+            return executor.schedule(task, delay.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (RejectedExecutionException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+    }
+
+    @Override
+    public void close() {
+        executor.shutdownNow();
+    }
+}

@@ -1,0 +1,110 @@
+package io.concordcache.hibernate.transaction;
+
+import jakarta.transaction.RollbackException;
+import jakarta.transaction.Synchronization;
+import jakarta.transaction.SystemException;
+import jakarta.transaction.Transaction;
+import jakarta.transaction.TransactionManager;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import org.hibernate.cache.CacheException;
+import org.hibernate.engine.spi.SharedSessionContractImplementor;
+import org.hibernate.engine.transaction.jta.platform.spi.JtaPlatform;
+import org.hibernate.resource.transaction.spi.TransactionCoordinatorBuilder;
+import org.hibernate.service.spi.ServiceRegistryImplementor;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A database transaction and the sessions in it: either a session and those that share its connection, or all sessions
+ * of a factory in one JTA transaction. Each session can read the others' flushed changes, which must not be cached, and
+ * its view of the database may be as old as the first session's.
+ *
+ * @param <S> the per-session state
+ */
+public final class SharedTransaction<S> {
+    private final long began;
+    private final CopyOnWriteArrayList<S> changed = new CopyOnWriteArrayList<>();
+
+    SharedTransaction(long began) {
+        this.began = began;
+    }
+
+    long startTimestamp() {
+        return began;
+    }
+
+    /** Registers a session that has uncommitted changes. */
+    void addWriter(S session) {
+        changed.addIfAbsent(session);
+    }
+
+    void removeWriter(S session) {
+        changed.remove(session);
+    }
+
+    /** Returns the first session with changes that matches the predicate, or null. */
+    @Nullable
+    S findWriter(Predicate<S> predicate) {
+        return changed.stream().filter(predicate).findFirst().orElse(null);
+    }
+
+    boolean hasWriters() {
+        return !changed.isEmpty();
+    }
+
+    /** Tracks the active JTA transactions by identifier. */
+    public static final class JtaRegistry<S> {
+        private final Map<Object, SharedTransaction<S>> running = new ConcurrentHashMap<>();
+
+        /** Returns the transaction that a session joins now: this thread's JTA transaction, or else a new one. */
+        SharedTransaction<S> join(SharedSessionContractImplementor session, LongSupplier now) {
+            ServiceRegistryImplementor services = session.getFactory().getServiceRegistry();
+            SharedTransaction<S> own = new SharedTransaction<>(now.getAsLong());
+            if (!services.requireService(TransactionCoordinatorBuilder.class).isJta()) {
+                return own;
+            }
+            JtaPlatform platform = services.requireService(JtaPlatform.class);
+            try {
+                Transaction transaction = current(platform);
+                if (transaction == null) {
+                    return own;
+                }
+                Object id = platform.getTransactionIdentifier(transaction);
+                SharedTransaction<S> first = running.putIfAbsent(id, own);
+                if (first != null) {
+                    return first;
+                }
+                removeOnCompletion(transaction, id);
+                return own;
+            } catch (SystemException e) {
+                throw new CacheException("cannot get the session's JTA transaction: " + e.getMessage(), e);
+            }
+        }
+
+        private static @Nullable Transaction current(JtaPlatform platform) throws SystemException {
+            TransactionManager manager = platform.retrieveTransactionManager();
+            return manager == null ? null : manager.getTransaction();
+        }
+
+        private void removeOnCompletion(Transaction transaction, Object id) throws SystemException {
+            try {
+                transaction.registerSynchronization(new Synchronization() {
+                    @Override
+                    public void beforeCompletion() {
+                        // Hibernate notifies each session
+                    }
+
+                    @Override
+                    public void afterCompletion(int status) {
+                        running.remove(id);
+                    }
+                });
+            } catch (RollbackException | IllegalStateException e) {
+                running.remove(id); // already completing, so later changes will not be committed
+            }
+        }
+    }
+}

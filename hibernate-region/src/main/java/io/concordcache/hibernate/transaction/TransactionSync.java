@@ -1,0 +1,444 @@
+package io.concordcache.hibernate.transaction;
+
+import io.concordcache.hibernate.config.RegionSettings;
+import io.concordcache.hibernate.store.Outbox;
+import io.concordcache.hibernate.store.RegionHandle;
+import io.concordcache.hibernate.store.RegionRecovery;
+import io.concordcache.hibernate.store.StoreConnection;
+import io.concordcache.raft.core.Bytes;
+import io.concordcache.raft.core.Command;
+import io.concordcache.raft.core.LockId;
+import io.concordcache.raft.core.Slot;
+import io.concordcache.raft.store.StoreException;
+import io.concordcache.raft.store.StoreUnavailableException;
+import jakarta.transaction.Status;
+import jakarta.transaction.Synchronization;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.hibernate.cache.CacheException;
+import org.hibernate.cache.spi.CacheTransactionSynchronization;
+import org.hibernate.context.spi.CurrentTenantIdentifierResolver;
+import org.hibernate.engine.jdbc.spi.JdbcCoordinator;
+import org.hibernate.engine.spi.SharedSessionContractImplementor;
+import org.hibernate.event.spi.EventSource;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tracks one session's soft locks and the start time of its transaction. Confined to the session's thread.
+ *
+ * <p>Locks matter only from the commit on, so those of a stateful session are deferred: one command acquires them all
+ * in {@link #transactionCompleting}, and one releases them in {@link #transactionCompleted}. Hibernate does not call
+ * the former for a stateless session, a session that shares another's transaction, or a session without a transaction;
+ * these acquire each lock immediately.
+ */
+public final class TransactionSync implements CacheTransactionSynchronization {
+    private record LockTarget(RegionHandle region, Bytes key) {}
+
+    private final SharedSessionContractImplementor session;
+    private final StoreConnection store;
+    private final Map<LockTarget, Optional<Bytes>> items = new LinkedHashMap<>();
+    /** The state of entities that the transaction inserted, then refreshed, and has not changed since. */
+    private final Map<LockTarget, Bytes> refreshed = new HashMap<>();
+
+    private final Set<RegionHandle> wholeRegions = new LinkedHashSet<>();
+    private final Set<LockTarget> spaces = new LinkedHashSet<>();
+    /** Without a transaction: the locked keys whose change Hibernate has not yet reported as finished. */
+    private final Set<LockTarget> unfinished = new HashSet<>();
+
+    /** The regions whose record of sent loads this transaction has verified. */
+    private final Set<RegionHandle> checked = new HashSet<>();
+
+    /**
+     * Set once the transaction continues without a lock because the store was unavailable. No further locks are
+     * acquired.
+     */
+    private RegionRecovery.@Nullable UnlockedWrite unlocked;
+
+    private final SharedTransaction.JtaRegistry<TransactionSync> jtaTransactions;
+    private SharedTransaction<TransactionSync> own;
+    /** Whether the session owns its transaction, so that Hibernate reports its completion. */
+    private boolean ownsTransaction;
+    /** Whether locks are deferred to {@link #transactionCompleting}. */
+    private boolean defersLocks;
+
+    private boolean isRegistered;
+    private @Nullable LockId lock;
+
+    public TransactionSync(SharedSessionContractImplementor session, StoreConnection store, SharedTransaction.JtaRegistry<TransactionSync> jtaTransactions) {
+        this.session = session;
+        this.store = store;
+        this.jtaTransactions = jtaTransactions;
+        this.own = new SharedTransaction<>(store.now());
+    }
+
+    public static TransactionSync of(SharedSessionContractImplementor session) {
+        return (TransactionSync) session.getCacheTransactionSynchronization();
+    }
+
+    /** Returns this session's transaction or, for a child session, that of the connection's owner. */
+    private SharedTransaction<TransactionSync> shared() {
+        JdbcCoordinator jdbc = session.getJdbcCoordinator(); // null while the session is being constructed
+        return jdbc != null
+                        && jdbc.getJdbcSessionOwner() instanceof SharedSessionContractImplementor owner
+                        && owner != session
+                ? of(owner).shared()
+                : own;
+    }
+
+    @Override
+    public long getCachingTimestamp() {
+        return shared().startTimestamp();
+    }
+
+    @Override
+    public void transactionJoined() {
+        if (lock != null || unlocked != null) {
+            complete(true); // earlier work whose completion was never reported
+        }
+        checked.clear();
+        own = jtaTransactions.join(session, store::now);
+        ownsTransaction = isStateful();
+        defersLocks = ownsTransaction;
+    }
+
+    @Override
+    public void transactionCompleting() {
+        defersLocks = false; // later changes miss the batch and must lock immediately
+        if (hasChanged()) {
+            List<LockTarget> places = new ArrayList<>(items.keySet());
+            places.addAll(spaces);
+            lockOrProceed(places, wholeRegions);
+        }
+    }
+
+    @Override
+    public void transactionCompleted(boolean successful) {
+        complete(successful);
+        ownsTransaction = false;
+        defersLocks = false;
+    }
+
+    private boolean hasChanged() {
+        return !items.isEmpty() || !wholeRegions.isEmpty() || !spaces.isEmpty();
+    }
+
+    /** Avoids Hibernate's own {@code isEventSource} check, which joins the transaction; a join may be in progress. */
+    private boolean isStateful() {
+        return session instanceof EventSource;
+    }
+
+    /**
+     * Returns whether the session sees the rows of all tenants. Its keys contain its own tenant id, so they do not
+     * identify the entries that it reads and writes. Hibernate 7.4 also locks the owning tenant's keys; 6.6 does not.
+     */
+    public boolean isRootTenant() {
+        CurrentTenantIdentifierResolver<Object> resolver = session.getFactory().getCurrentTenantIdentifierResolver();
+        return resolver != null && resolver.isRoot(session.getTenantIdentifierValue());
+    }
+
+    private boolean isClosed() {
+        return !session.isOpenOrWaitingForAutoClose();
+    }
+
+    /** Returns whether the transaction has uncommitted changes, which its reads may include. */
+    public boolean hasPending() {
+        return shared().hasWriters();
+    }
+
+    /** Returns true once per region and transaction. */
+    public boolean isFirstCheckOf(RegionHandle region) {
+        return checked.add(region);
+    }
+
+    public boolean isPending(RegionHandle region, Bytes key) {
+        SharedTransaction<TransactionSync> shared = shared();
+        if (!shared.hasWriters()) {
+            return false;
+        }
+        LockTarget place = new LockTarget(region, key);
+        return shared.findWriter(each -> each.wholeRegions.contains(region) || each.items.containsKey(place)) != null;
+    }
+
+    public boolean isSpacePending(RegionHandle timestamps, Bytes space) {
+        LockTarget place = new LockTarget(timestamps, space);
+        return shared().findWriter(each -> each.spaces.contains(place)) != null;
+    }
+
+    public void lock(RegionHandle region, Bytes key) {
+        if (!mayWrite()) {
+            // A refresh outside a transaction, whose completion is never reported.
+            region.invalidate(key);
+            return;
+        }
+        LockTarget place = new LockTarget(region, key);
+        refreshed.remove(place);
+        shared().addWriter(this);
+        if (items.putIfAbsent(place, Optional.empty()) == null && !defersLocks) {
+            lockNow(place);
+        }
+    }
+
+    private boolean mayWrite() {
+        return session.isTransactionInProgress()
+                || !session.isEventSource()
+                || session.getFactory().getSessionFactoryOptions().isAllowOutOfTransactionUpdateOperations();
+    }
+
+    public void lockAll(RegionHandle region) {
+        shared().addWriter(this);
+        if (wholeRegions.add(region) && !defersLocks) {
+            try {
+                lockOrProceed(List.of(), Set.of(region));
+            } catch (CacheException e) {
+                revert(() -> wholeRegions.remove(region));
+                throw e;
+            }
+            registerForCompletion();
+        }
+    }
+
+    /**
+     * Marks a query space as changed. Called once before and once after the change. Without a transaction, a space that
+     * is reported only once stays locked until the lock expires.
+     */
+    public void markSpaceChanged(RegionHandle timestamps, Bytes space) {
+        LockTarget place = new LockTarget(timestamps, space);
+        shared().addWriter(this);
+        if (!spaces.add(place)) {
+            finishChange(place);
+        } else if (!defersLocks) {
+            lockNow(place);
+        }
+    }
+
+    private void lockNow(LockTarget place) {
+        try {
+            lockOrProceed(List.of(place), Set.of());
+        } catch (CacheException e) {
+            revert(() -> {
+                items.remove(place);
+                spaces.remove(place);
+            });
+            throw e;
+        }
+        registerForCompletion();
+        if (!ownsTransaction && !isRegistered) {
+            unfinished.add(place);
+        }
+    }
+
+    /** Reverts a rejected change, so that the session requests the lock again if it retries. */
+    private void revert(Runnable removal) {
+        removal.run();
+        if (!hasChanged()) {
+            shared().removeWriter(this);
+        }
+    }
+
+    /**
+     * Records the value to cache when the key is unlocked, or null for none, and returns whether it may be cached.
+     * Hibernate also reports a child session's writes to its parent.
+     */
+    public boolean fill(RegionHandle region, Bytes key, @Nullable Bytes value) {
+        LockTarget place = new LockTarget(region, key);
+        if (!items.containsKey(place)) {
+            TransactionSync holder = shared().findWriter(each -> each.items.containsKey(place));
+            return holder != null && holder.fill(region, key, value);
+        }
+        Bytes last = refreshed.getOrDefault(place, value);
+        boolean locked = items.computeIfPresent(place, (same, before) -> Optional.ofNullable(last)) != null;
+        finishChange(place);
+        return locked && last != null;
+    }
+
+    /**
+     * Records the refreshed state of an entity that this transaction inserted. It is cached unless the entity changes
+     * again.
+     */
+    public void recordRefresh(RegionHandle region, Bytes key, Bytes value) {
+        LockTarget place = new LockTarget(region, key);
+        if (items.containsKey(place)) {
+            refreshed.put(place, value);
+        }
+    }
+
+    /** Marks the change of a key as finished, and discards any value that the transaction wrote to it earlier. */
+    public void release(RegionHandle region, Bytes key) {
+        LockTarget place = new LockTarget(region, key);
+        items.computeIfPresent(place, (same, before) -> Optional.ofNullable(refreshed.get(place)));
+        finishChange(place);
+    }
+
+    private void finishChange(LockTarget place) {
+        if (unfinished.remove(place) && unfinished.isEmpty()) {
+            complete(true);
+        }
+    }
+
+    private void lockOrProceed(Collection<LockTarget> places, Set<RegionHandle> all) {
+        if (unlocked != null) {
+            proceedUnlocked(places, all);
+            return;
+        }
+        boolean isFirst = lock == null;
+        LockId id = lock == null ? store.newLockId() : lock;
+        lock = id;
+        try {
+            acquire(id, places, all);
+        } catch (StoreException e) {
+            if (isFirst) {
+                lock = null;
+                // In an outage every writer gets here at once, so retry the release only if the lock may be held.
+                if (!(e instanceof StoreUnavailableException)) {
+                    store.abandon(id);
+                }
+            }
+            store.checkMayCommitUnlocked(e);
+            // Abandoning the lock also gives up all the keys that it already held.
+            List<LockTarget> held = new ArrayList<>(items.keySet());
+            held.addAll(spaces);
+            proceedUnlocked(held, wholeRegions);
+            if (!isFirst) {
+                store.abandon(id);
+            }
+        }
+    }
+
+    private void acquire(LockId id, Collection<LockTarget> places, Set<RegionHandle> all) {
+        StoreConnection.LockResult locked = store.lock(command(id, places, all));
+        if (locked == StoreConnection.LockResult.TOO_LARGE) {
+            locked = lockWholeRegions(id, places, regions(places, all));
+        }
+        if (locked == StoreConnection.LockResult.NO_REGION) {
+            regions(places, all).forEach(RegionHandle::reopen);
+            locked = store.lock(command(id, places, all));
+        }
+        switch (locked) {
+            case YES -> {}
+            case NO_REGION ->
+                throw new CacheException("a region was destroyed while this transaction was writing to it; retry the transaction");
+            case TOO_LARGE ->
+                throw new CacheException("this transaction's changes are too large for one soft lock, in the regions "
+                        + regions(places, all).stream()
+                                .map(RegionHandle::getName)
+                                .toList());
+        }
+    }
+
+    /**
+     * Locks whole regions instead of keys that are too large or too many. Query spaces are few, and keep their own
+     * locks.
+     */
+    private StoreConnection.LockResult lockWholeRegions(LockId id, Collection<LockTarget> places, Set<RegionHandle> regions) {
+        Set<RegionHandle> all = new LinkedHashSet<>(regions);
+        all.removeIf(RegionHandle::isTimestamps);
+        wholeRegions.addAll(all);
+        List<LockTarget> tables = places.stream()
+                .filter(place -> place.region.isTimestamps())
+                .toList();
+        return store.lock(command(id, tables, all));
+    }
+
+    private static Set<RegionHandle> regions(Collection<LockTarget> places, Set<RegionHandle> all) {
+        Set<RegionHandle> regions = new LinkedHashSet<>(all);
+        places.forEach(place -> regions.add(place.region));
+        return regions;
+    }
+
+    private void proceedUnlocked(Collection<LockTarget> places, Set<RegionHandle> all) {
+        Outbox outbox = store.outbox();
+        if (outbox != null) {
+            writeTo(outbox, places, all);
+        }
+        if (unlocked == null) {
+            unlocked = store.beginUnlockedWrite();
+        }
+        unlocked.addRegions(regions(places, all));
+    }
+
+    private void writeTo(Outbox outbox, Collection<LockTarget> places, Set<RegionHandle> all) {
+        if (!session.isTransactionInProgress()) {
+            throw new CacheException(
+                    "the second-level cache did not acknowledge this change, and the outbox cannot record it without a" + " transaction; retry in a transaction (setting "
+                            + RegionSettings.PREFIX + "on-unavailable)");
+        }
+        List<Outbox.Item> changed = new ArrayList<>();
+        places.forEach(
+                place -> changed.add(new Outbox.Item(place.region.cacheName(), place.key, spaces.contains(place))));
+        all.forEach(region -> changed.add(new Outbox.Item(region.cacheName(), null, false)));
+        outbox.write(session, changed);
+    }
+
+    private Command.SoftLock command(LockId id, Collection<LockTarget> places, Set<RegionHandle> all) {
+        List<Slot> slots = new ArrayList<>(places.size());
+        places.forEach(place -> slots.add(place.region.slot(place.key)));
+        return new Command.SoftLock(
+                id,
+                session.getFactory().getCache().getRegionFactory().getTimeout(),
+                slots,
+                all.stream().map(RegionHandle::cacheId).toList());
+    }
+
+    /** Arranges to release the locks when a transaction that this session does not own completes. */
+    private void registerForCompletion() {
+        if (ownsTransaction || isRegistered || !session.isTransactionInProgress()) {
+            return;
+        }
+        session.getTransactionCoordinator().getLocalSynchronizations().registerSynchronization(new Synchronization() {
+            @Override
+            public void beforeCompletion() {
+                // the locks are already held
+            }
+
+            @Override
+            public void afterCompletion(int status) {
+                isRegistered = false;
+                if (isStateful() && !isClosed()) {
+                    return; // Hibernate notifies this session itself, after reporting its writes
+                }
+                complete(status == Status.STATUS_COMMITTED);
+            }
+        });
+        isRegistered = true;
+    }
+
+    private void complete(boolean successful) {
+        if (lock != null && unlocked == null) {
+            List<StoreConnection.WrittenValue> written = new ArrayList<>();
+            if (successful) {
+                items.forEach((place, value) -> {
+                    if (value.isPresent() && place.region.isOpen() && !wholeRegions.contains(place.region)) {
+                        Slot slot = place.region.slot(place.key);
+                        written.add(new StoreConnection.WrittenValue(place.region, new Command.Fill(slot, value.get())));
+                    }
+                });
+            }
+            store.unlock(
+                    lock,
+                    written,
+                    spaces.stream()
+                            .filter(place -> place.region.isOpen())
+                            .map(place -> place.region.slot(place.key))
+                            .toList());
+        }
+        if (unlocked != null) {
+            unlocked.complete();
+        }
+        lock = null;
+        unlocked = null;
+        items.clear();
+        refreshed.clear();
+        wholeRegions.clear();
+        spaces.clear();
+        unfinished.clear();
+        shared().removeWriter(this);
+    }
+}

@@ -1,0 +1,41 @@
+package io.concordcache.hibernate.stress;
+
+import java.io.FileOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Objects;
+import java.util.stream.Stream;
+
+/** A process's log file of observations. Lines are unbuffered, because the process may be killed at any moment. */
+final class ObservationLog {
+    private final FileOutputStream file;
+
+    ObservationLog(Path path) throws IOException {
+        file = new FileOutputStream(path.toFile(), true);
+    }
+
+    /** Reads a log, skipping a line that was truncated when its writer was killed. */
+    static Stream<Observation> read(Path path) {
+        try {
+            return Files.lines(path).map(Observation::of).filter(Objects::nonNull);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Records a read that started at {@code from} and has just finished. */
+    void read(Observation.Kind what, long row, long from, String... words) {
+        write(new Observation(what, row, from, System.nanoTime(), words));
+    }
+
+    void write(Observation observation) {
+        try {
+            file.write(observation.line().getBytes(StandardCharsets.US_ASCII));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}

@@ -1,0 +1,334 @@
+package io.concordcache.hibernate.stress;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.concordcache.hibernate.stress.FaultyStore.Canary;
+import io.concordcache.raft.cluster.Jvm;
+import io.concordcache.raft.cluster.Network;
+import io.concordcache.raft.cluster.Skew;
+import io.concordcache.raft.store.Member;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Random;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * Runs the applications and their shared database, each in its own process and network namespace. The applications are
+ * the members of the cache cluster, except the last, which is a client. Closing stops all processes and keeps their
+ * logs.
+ */
+final class StressCluster implements AutoCloseable {
+    static final int ROWS = 8;
+
+    private static final int MEMBERS = 3;
+    private static final int COUNT = 4;
+    private static final int THREADS = 3;
+    private static final long PAUSE_NANOS = 200_000;
+    private static final int DATABASE_HOST = COUNT + 1;
+    private static final long START_SECONDS = 300;
+    private static final long EXIT_TIMEOUT_SECONDS = 30;
+    private static final int LONGEST_STOP_MILLIS = 2_500;
+    private static final long HOUR_MILLIS = TimeUnit.HOURS.toMillis(1);
+
+    /** A temporary fault of one application. */
+    enum Fault {
+        KILL,
+        /** Crashes while holding soft locks, before the commit. */
+        DIE_LOCKED,
+        /** Crashes after the commit, before releasing its soft locks. */
+        DIE_COMMITTED,
+        STOP,
+        CUT,
+        /** Drops its outgoing packets to the other applications. */
+        CUT_OUT,
+        /** Drops its incoming packets from the other applications. */
+        CUT_IN,
+        /** Shifts its wall clock permanently. */
+        CLOCK,
+        /** Calls to the store fail, lose their response, or are delayed. */
+        FAILING
+    }
+
+    private record Running(Process process, PrintWriter to) {
+        void end() throws InterruptedException {
+            to.close();
+            if (!process.waitFor(EXIT_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
+                process.toHandle().destroyForcibly();
+                process.waitFor();
+            }
+        }
+    }
+
+    private final Database database;
+    private final Path directory;
+    private final Path logs;
+    private final Canary canary;
+    private final Random random;
+    private final Path agent;
+    private final Network network = new Network(DATABASE_HOST);
+    private final Map<Integer, Running> running = new TreeMap<>();
+    private final Map<Fault, Integer> faults = new TreeMap<>();
+    /** The largest clock offset so far. The replicated clock follows the fastest clock and never goes back. */
+    private long mostAheadMillis;
+
+    StressCluster(Database database, Path directory, Path databaseDirectory, Path logs, Canary canary, Random random)
+            throws Exception {
+        this.database = database;
+        this.directory = directory;
+        this.logs = logs;
+        this.canary = canary;
+        this.random = random;
+        this.agent = Skew.agent(Skew.class, directory);
+        try {
+            start(DATABASE_HOST, database.command(host(DATABASE_HOST), databaseDirectory));
+            assertThat(awaitUp(DATABASE_HOST)).isEqualTo("up");
+            start(0, java(List.of(), "tables", url(), String.valueOf(ROWS)));
+            assertThat(awaitUp(0)).isEqualTo("up");
+            running.remove(0).end();
+            for (int i = 1; i <= COUNT; i++) {
+                startApplication(i, 0);
+            }
+            for (int i = 1; i <= COUNT; i++) {
+                assertThat(awaitUp(i)).startsWith("up ");
+            }
+        } catch (Exception | Error e) {
+            close();
+            throw e;
+        }
+    }
+
+    static List<String> java(List<String> options, String... arguments) {
+        List<String> command = Jvm.command("-Xmx256m", "-XX:+UseSerialGC");
+        command.addAll(options);
+        command.addAll(List.of("-cp", System.getProperty("java.class.path"), StressMain.class.getName()));
+        command.addAll(Arrays.asList(arguments));
+        return command;
+    }
+
+    private String host(int number) {
+        return network.member(number).host();
+    }
+
+    private String url() {
+        return database.url(host(DATABASE_HOST));
+    }
+
+    private void start(int number, List<String> command) throws IOException {
+        List<String> there = new ArrayList<>(network.in(number == 0 ? DATABASE_HOST : number));
+        there.addAll(command);
+        Process process = new ProcessBuilder(there)
+                .redirectError(ProcessBuilder.Redirect.appendTo(errors(number).toFile()))
+                .start();
+        running.put(number, new Running(process, new PrintWriter(process.outputWriter(StandardCharsets.UTF_8), true)));
+    }
+
+    private Path errors(int number) {
+        return logs.resolve("errors-" + number);
+    }
+
+    private void startApplication(int number, long aheadMillis) throws IOException {
+        String members = IntStream.rangeClosed(1, MEMBERS)
+                .mapToObj(network::member)
+                .map(Member::address)
+                .collect(Collectors.joining(","));
+        String uri = number > MEMBERS
+                ? "concord://" + members + "?operation-timeout=2s"
+                : "concord:local?operation-timeout=2s&plaintext=allowed&members=" + members + "&member="
+                        + network.member(number).address() + "&durability=disk&directory="
+                        + directory.resolve("member-" + number);
+        start(
+                number,
+                java(
+                        List.of("-javaagent:" + agent + "=" + aheadMillis),
+                        "application",
+                        uri,
+                        url(),
+                        notes(number).toString(),
+                        String.valueOf(ROWS),
+                        canary.toString(),
+                        String.valueOf(random.nextLong()),
+                        String.valueOf(THREADS),
+                        String.valueOf(PAUSE_NANOS)));
+    }
+
+    private Path notes(int number) {
+        return logs.resolve("notes-" + number);
+    }
+
+    private Process process(int number) {
+        return Objects.requireNonNull(running.get(number)).process;
+    }
+
+    private String awaitUp(int number) {
+        BufferedReader from = process(number).inputReader(StandardCharsets.UTF_8);
+        return CompletableFuture.supplyAsync(() -> from.lines()
+                        .filter(line -> line.startsWith("up"))
+                        .findFirst()
+                        .orElse("the process exited"))
+                .orTimeout(START_SECONDS, TimeUnit.SECONDS)
+                .join();
+    }
+
+    /**
+     * Returns a clock offset. Half of the offsets slightly exceed all earlier ones, so that the replicated clock keeps
+     * jumping.
+     */
+    private long randomClockOffset() {
+        long ahead = random.nextBoolean()
+                ? random.nextLong(-HOUR_MILLIS, HOUR_MILLIS)
+                : mostAheadMillis + random.nextInt(30_000);
+        mostAheadMillis = Math.max(mostAheadMillis, ahead);
+        return ahead;
+    }
+
+    private void send(int number, String command) {
+        Objects.requireNonNull(running.get(number)).to.println(command);
+    }
+
+    /** Injects faults into one or two applications for a few seconds, then heals or restarts them. */
+    void injectFaults() throws Exception {
+        Map<Integer, Fault> now = new TreeMap<>();
+        for (int i = random.nextInt(3) == 0 ? 2 : 1; i > 0; i--) {
+            now.put(1 + random.nextInt(COUNT), Fault.values()[random.nextInt(Fault.values().length)]);
+        }
+        for (Map.Entry<Integer, Fault> each : now.entrySet()) {
+            faults.merge(each.getValue(), 1, Integer::sum);
+            begin(each.getValue(), each.getKey());
+        }
+        runFor(500 + random.nextInt(LONGEST_STOP_MILLIS - 500), now);
+        for (Map.Entry<Integer, Fault> each : now.entrySet()) {
+            end(each.getValue(), each.getKey());
+        }
+        // Restart only after all links are healed.
+        for (Map.Entry<Integer, Fault> each : now.entrySet()) {
+            if (!process(each.getKey()).isAlive()) {
+                restart(each.getKey());
+            }
+        }
+    }
+
+    private void begin(Fault fault, int number) throws Exception {
+        switch (fault) {
+            case KILL -> process(number).toHandle().destroyForcibly();
+            case DIE_LOCKED -> send(number, "die " + WriteAttempt.Point.LOCKED);
+            case DIE_COMMITTED -> send(number, "die " + WriteAttempt.Point.COMMITTED);
+            case STOP -> signal(number, "STOP");
+            case CUT, CUT_OUT, CUT_IN -> cut(fault, number, true);
+            case CLOCK -> send(number, "clock " + randomClockOffset());
+            case FAILING -> send(number, "failing 200");
+        }
+    }
+
+    private void end(Fault fault, int number) throws Exception {
+        switch (fault) {
+            case KILL, DIE_LOCKED, DIE_COMMITTED ->
+                assertThat(process(number).waitFor(EXIT_TIMEOUT_SECONDS, TimeUnit.SECONDS))
+                        .as("application " + number + " ends: " + fault)
+                        .isTrue();
+            case STOP -> signal(number, "CONT");
+            case CUT, CUT_OUT, CUT_IN -> cut(fault, number, false);
+            case CLOCK -> {}
+            case FAILING -> send(number, "failing 0");
+        }
+    }
+
+    private void signal(int number, String signal) throws Exception {
+        new ProcessBuilder("kill", "-" + signal, String.valueOf(process(number).pid()))
+                .start()
+                .waitFor();
+    }
+
+    /** Starts or heals a partition. The database stays reachable. */
+    private void cut(Fault fault, int number, boolean begins) {
+        for (int other = 1; other <= COUNT; other++) {
+            if (other != number && fault != Fault.CUT_IN) {
+                link(number, other, begins);
+            }
+            if (other != number && fault != Fault.CUT_OUT) {
+                link(other, number, begins);
+            }
+        }
+    }
+
+    private void link(int from, int to, boolean cut) {
+        if (cut) {
+            network.cut(from, to);
+        } else {
+            network.heal(from, to);
+        }
+    }
+
+    private void restart(int number) throws Exception {
+        long ahead = randomClockOffset();
+        startApplication(number, ahead);
+        String up = awaitUp(number);
+        assertThat(up).as(Files.readString(errors(number))).startsWith("up ");
+        assertThat(Long.parseLong(up.substring(3)) - System.currentTimeMillis())
+                .as("its clock")
+                .isBetween(ahead - TimeUnit.MINUTES.toMillis(1), ahead + TimeUnit.MINUTES.toMillis(1));
+    }
+
+    /** Lets the processes run for the given time, and fails if one exits that is not in {@code except}. */
+    void runFor(long millis, Map<Integer, Fault> except) throws InterruptedException, IOException {
+        CompletableFuture<?>[] ends = running.entrySet().stream()
+                .filter(each -> !except.containsKey(each.getKey()))
+                .map(each -> each.getValue().process.onExit().thenAccept(ended -> {
+                    throw new IllegalStateException("process " + each.getKey() + " ended");
+                }))
+                .toArray(CompletableFuture[]::new);
+        try {
+            CompletableFuture.anyOf(ends).get(millis, TimeUnit.MILLISECONDS);
+        } catch (TimeoutException e) {
+            // expected: no process exited
+        } catch (ExecutionException e) {
+            throw new AssertionError("see its errors in " + logs, e);
+        }
+    }
+
+    /** Returns the invalid reads so far. The applications are suspended during the check. */
+    List<String> invalidReads() throws Exception {
+        for (int i = 1; i <= COUNT; i++) {
+            signal(i, "STOP");
+        }
+        List<String> wrong = HistoryChecker.findViolations(this::notes, ROWS);
+        for (int i = 1; i <= COUNT; i++) {
+            signal(i, "CONT");
+        }
+        return wrong;
+    }
+
+    Map<Fault, Integer> faults() {
+        return faults;
+    }
+
+    /** Returns the observations of all applications. Call it when they are stopped. */
+    Stream<Observation> notes() {
+        return IntStream.rangeClosed(1, COUNT).boxed().map(this::notes).flatMap(ObservationLog::read);
+    }
+
+    /** Stops the applications before the database, so that they exit cleanly. */
+    @Override
+    public void close() throws InterruptedException {
+        for (Running each : running.values()) {
+            each.end();
+        }
+        running.clear();
+        network.close();
+    }
+}

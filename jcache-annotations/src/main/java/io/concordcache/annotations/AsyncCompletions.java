@@ -1,0 +1,174 @@
+package io.concordcache.annotations;
+
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+
+/** Runs actions when asynchronous results complete. Thread-safe. */
+final class AsyncCompletions implements AutoCloseable {
+    private static final System.Logger LOG = System.getLogger(AsyncCompletions.class.getName());
+    private static final long MIN_POLL_MILLIS = 1;
+    private static final long MAX_POLL_MILLIS = 50;
+
+    private @Nullable ScheduledThreadPoolExecutor watcher;
+    private boolean closed;
+
+    /** Called with the value, or the exception as the method would have thrown it. */
+    interface Action extends BiConsumer<@Nullable Object, @Nullable Throwable> {}
+
+    /**
+     * Runs the action when the result completes.
+     *
+     * @return the object to return instead of the result. For a stage, a stage that completes after the action and
+     *     fails if the action throws. For a plain future, a future whose {@code get} returns after the action has run;
+     *     since a plain future has no callback, it is also polled every 1 to 50 ms.
+     */
+    @SuppressWarnings("FutureReturnValueIgnored") // it is returned
+    Object whenComplete(Object result, Class<?> declared, Action action) {
+        if (result instanceof CompletionStage<?> stage) {
+            CompletionStage<?> after = stage.whenComplete((value, failure) -> action.accept(value, unwrapped(failure)))
+                    .thenApply(value -> value); // cancelling the whenComplete stage itself would skip the action
+            return declared.isInstance(after) ? after : after.toCompletableFuture();
+        }
+        PolledFuture<?> watched = new PolledFuture<>((Future<?>) result, action);
+        if (watched.isDone()) {
+            return watched;
+        }
+        watch(watched, MIN_POLL_MILLIS);
+        return watched;
+    }
+
+    static @Nullable Throwable unwrapped(@Nullable Throwable failure) {
+        Throwable cause = failure instanceof CompletionException || failure instanceof ExecutionException
+                ? failure.getCause()
+                : null;
+        return cause == null ? failure : cause;
+    }
+
+    private void watch(PolledFuture<?> watched, long delay) {
+        ScheduledThreadPoolExecutor executor = executor();
+        if (executor == null) {
+            return;
+        }
+        var unused = executor.schedule(
+                () -> {
+                    if (!watched.isDone()) {
+                        watch(watched, Math.min(MAX_POLL_MILLIS, delay * 2));
+                    }
+                },
+                delay,
+                TimeUnit.MILLISECONDS);
+    }
+
+    private synchronized @Nullable ScheduledThreadPoolExecutor executor() {
+        if (closed) {
+            return null;
+        }
+        if (watcher == null) {
+            watcher = new ScheduledThreadPoolExecutor(1, task -> {
+                Thread thread = new Thread(task, "jcache-annotations-futures");
+                thread.setDaemon(true);
+                return thread;
+            });
+            watcher.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
+        }
+        return watcher;
+    }
+
+    @Override
+    public synchronized void close() {
+        closed = true;
+        if (watcher != null) {
+            watcher.shutdown();
+        }
+    }
+
+    /** A future that runs the action once, as soon as any thread observes its completion. */
+    private static final class PolledFuture<T> implements Future<T> {
+        private final Future<T> future;
+        private final Action action;
+        private final AtomicBoolean started = new AtomicBoolean();
+        private final CompletableFuture<@Nullable Void> acted = new CompletableFuture<>();
+
+        PolledFuture(Future<T> future, Action action) {
+            this.future = future;
+            this.action = action;
+        }
+
+        private void act() {
+            if (!started.compareAndSet(false, true)) {
+                return;
+            }
+            try {
+                action.accept(future.get(), null);
+                acted.complete(null);
+            } catch (ExecutionException | CancellationException e) {
+                acted.complete(null);
+                failed(e);
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                started.set(false);
+            } catch (RuntimeException | Error e) {
+                acted.completeExceptionally(e);
+                LOG.log(System.Logger.Level.WARNING, "the cache update after an asynchronous result failed", e);
+            }
+        }
+
+        private void failed(Exception failure) {
+            try {
+                action.accept(null, unwrapped(failure));
+            } catch (RuntimeException | Error e) {
+                LOG.log(System.Logger.Level.WARNING, "the cache update after an asynchronous method's exception failed", e);
+            }
+        }
+
+        @Override
+        public boolean cancel(boolean mayInterruptIfRunning) {
+            return future.cancel(mayInterruptIfRunning);
+        }
+
+        @Override
+        public boolean isCancelled() {
+            return future.isCancelled();
+        }
+
+        @Override
+        public boolean isDone() {
+            boolean done = future.isDone();
+            if (done) {
+                act();
+            }
+            return done;
+        }
+
+        @Override
+        public T get() throws InterruptedException, ExecutionException {
+            try {
+                T value = future.get();
+                act();
+                var unused = acted.get();
+                return value;
+            } finally {
+                act();
+            }
+        }
+
+        @Override
+        public T get(long timeout, TimeUnit unit) throws InterruptedException, ExecutionException, TimeoutException {
+            long end = System.nanoTime() + unit.toNanos(timeout);
+            T value = future.get(timeout, unit);
+            act();
+            var unused = acted.get(Math.max(0, end - System.nanoTime()), TimeUnit.NANOSECONDS);
+            return value;
+        }
+    }
+}

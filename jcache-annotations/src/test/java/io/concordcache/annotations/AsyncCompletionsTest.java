@@ -1,0 +1,49 @@
+package io.concordcache.annotations;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** The caller's future completes whatever the completion action throws. */
+@Timeout(30)
+class AsyncCompletionsTest {
+    @Test
+    void aPlainFutureCompletesEvenIfTheActionFails() {
+        FutureTask<String> task = new FutureTask<>(() -> "tea");
+        try (AsyncCompletions completions = new AsyncCompletions()) {
+            Future<?> future = (Future<?>) completions.whenComplete(task, Future.class, (value, failure) -> {
+                throw new AssertionError("told to fail");
+            });
+            task.run();
+            assertThat(future.isDone()).isTrue();
+            for (int i = 0; i < 2; i++) {
+                assertThatThrownBy(() -> future.get(20, TimeUnit.SECONDS))
+                        .isInstanceOf(ExecutionException.class)
+                        .hasRootCauseInstanceOf(AssertionError.class);
+            }
+        }
+    }
+
+    @Test
+    void theOriginalFailureIsKeptIfTheActionFails() {
+        FutureTask<String> task = new FutureTask<>(() -> {
+            throw new IllegalStateException("no tea");
+        });
+        try (AsyncCompletions completions = new AsyncCompletions()) {
+            Future<?> future = (Future<?>) completions.whenComplete(task, Future.class, (value, failure) -> {
+                throw new AssertionError("told to fail");
+            });
+            task.run();
+            assertThat(future.isDone()).isTrue();
+            assertThatThrownBy(() -> future.get(20, TimeUnit.SECONDS))
+                    .isInstanceOf(ExecutionException.class)
+                    .hasRootCauseMessage("no tea");
+        }
+    }
+}

@@ -1,0 +1,231 @@
+package io.concordcache.jcache.operation;
+
+import io.concordcache.jcache.CacheRejectedException;
+import io.concordcache.raft.core.Bytes;
+import io.concordcache.raft.log.Log;
+import io.concordcache.raft.marshal.MarshalException;
+import io.concordcache.raft.marshal.Marshaller;
+import io.concordcache.raft.marshal.StandardMarshaller;
+import io.concordcache.raft.marshal.copy.ValueTemplate;
+import io.concordcache.raft.marshal.key.KeyMarshaller;
+import java.lang.invoke.MethodType;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/**
+ * Converts the keys and values of a cache to and from bytes, after checking for null and for the declared types
+ * (JSR-107 3.4).
+ */
+public final class EntryCodec<K, V> {
+    private static final Logger LOG = Log.of(EntryCodec.class);
+    /** Bounds the set of logged warnings, whose messages may contain arbitrary text. */
+    private static final int MAX_WARNINGS = 100;
+
+    private final String cacheName;
+    private final Class<K> keyType;
+    private final Class<V> valueType;
+    private final Marshaller keyMarshaller;
+    private final Marshaller valueMarshaller;
+    private final @Nullable LegacyKeyResolver names;
+    private final Set<String> warned = ConcurrentHashMap.newKeySet();
+
+    /**
+     * Creates a binding. A {@link StandardMarshaller} for keys keeps writing the 0.1 format, and equal keys are matched
+     * as by {@link KeyMarshaller#asBefore}.
+     */
+    public EntryCodec(
+            String cacheName,
+            Class<K> keyType,
+            Class<V> valueType,
+            Marshaller keyMarshaller,
+            Marshaller valueMarshaller) {
+        this(cacheName, boxed(keyType), boxed(valueType), keyMarshaller, valueMarshaller, null);
+    }
+
+    private EntryCodec(
+            String cacheName,
+            Class<K> keyType,
+            Class<V> valueType,
+            Marshaller keyMarshaller,
+            Marshaller valueMarshaller,
+            @Nullable LegacyKeyResolver names) {
+        this.cacheName = cacheName;
+        this.keyType = keyType;
+        this.valueType = valueType;
+        this.keyMarshaller = keyMarshaller instanceof StandardMarshaller standard
+                ? KeyMarshaller.withLegacyEncoding(standard, keyType)
+                : keyMarshaller;
+        this.valueMarshaller = valueMarshaller;
+        this.names = names;
+    }
+
+    /**
+     * Returns a binding whose {@link #key} uses the client to locate an existing entry stored under a legacy encoding.
+     */
+    public EntryCodec<K, V> of(CacheClient client) {
+        return keyMarshaller instanceof KeyMarshaller keys
+                ? new EntryCodec<>(cacheName, keyType, valueType, keys, valueMarshaller, client.installKeyResolver(keys))
+                : this;
+    }
+
+    @SuppressWarnings("unchecked") // int.class and Integer.class are both Class<Integer>
+    private static <T> Class<T> boxed(Class<T> type) {
+        return (Class<T>) MethodType.methodType(type).wrap().returnType();
+    }
+
+    /**
+     * Returns the bytes of a key. For a key that 0.1 encoded in several ways, it may query the store and fail like
+     * {@link CacheClient#getAll}.
+     */
+    public Bytes key(Object key) {
+        if (key instanceof String || names == null) {
+            check(key, keyType, "key");
+            return marshal(keyMarshaller, key, "key");
+        }
+        return locate(forms(key));
+    }
+
+    /**
+     * The encodings that can be derived from a key.
+     *
+     * @param stored the encoding for a new entry
+     * @param all all encodings, the canonical one first
+     */
+    record KeyForms(Bytes stored, List<Bytes> all) {}
+
+    /** Returns whether keys with equal fingerprints have the same {@link #forms}. */
+    boolean hasCanonicalKeys() {
+        return names != null && keyMarshaller instanceof KeyMarshaller keys && keys.isCanonical();
+    }
+
+    KeyForms forms(Object key) {
+        check(key, keyType, "key");
+        KeyMarshaller.Encodings all;
+        try {
+            all = ((KeyMarshaller) keyMarshaller).encodings(key);
+        } catch (MarshalException e) {
+            throw rejected("key", e);
+        }
+        if (all.mayHaveMore()) {
+            Objects.requireNonNull(names).scanForRareNames();
+        }
+        Bytes stored = Bytes.wrap(all.stored());
+        return new KeyForms(
+                stored,
+                all.isUnique()
+                        ? List.of(stored)
+                        : all.all().stream().map(Bytes::wrap).toList());
+    }
+
+    /** Returns the encoding under which the entry is or will be stored. Queries the store if there can be several. */
+    Bytes locate(KeyForms forms) {
+        return forms.all.size() == 1 && !hasSeenLegacyNames()
+                ? forms.stored
+                : Objects.requireNonNull(names).findExisting(forms.stored, forms.all);
+    }
+
+    /** Returns whether an entry may be stored under an encoding that cannot be derived from its key. */
+    boolean hasSeenLegacyNames() {
+        return names != null && names.hasSeenLegacyNames();
+    }
+
+    /** Checks and marshals a value. */
+    public Bytes value(Object value) {
+        check(value, valueType, "value");
+        return marshal(valueMarshaller, value, "value");
+    }
+
+    /** Checks a value for null and for its type, without marshalling it. */
+    public void checkValue(Object value) {
+        check(value, valueType, "value");
+    }
+
+    private void check(Object object, Class<?> type, String what) {
+        Objects.requireNonNull(object, () -> "cache '" + cacheName + "': the " + what + " is null");
+        if (!type.isInstance(object)) {
+            throw new ClassCastException("cache '" + cacheName + "': a " + what + " of "
+                    + object.getClass().getName() + ", but " + what + "s are declared as " + type.getName());
+        }
+    }
+
+    private Bytes marshal(Marshaller marshaller, Object object, String what) {
+        try {
+            return Bytes.wrap(marshaller.marshal(object));
+        } catch (MarshalException e) {
+            throw rejected(what, e);
+        }
+    }
+
+    private CacheRejectedException rejected(String what, MarshalException e) {
+        return new CacheRejectedException("cache '" + cacheName + "', " + what + ": " + e.getMessage(), e);
+    }
+
+    /** Unmarshals a key. */
+    @SuppressWarnings("unchecked") // the type is checked against keyType
+    public K readKey(Bytes bytes) {
+        try {
+            return (K) typed(keyMarshaller.unmarshal(bytes.unwrap()), keyType, "key");
+        } catch (MarshalException e) {
+            throw rejected("key", e);
+        }
+    }
+
+    /**
+     * Like {@link #readKey}, but returns null, and warns once, if the key was written by another version of its class.
+     */
+    @SuppressWarnings("unchecked") // the type is checked against keyType
+    public @Nullable K findKey(Bytes bytes) {
+        return (K) find(keyMarshaller, bytes, keyType, "key");
+    }
+
+    /**
+     * Returns a new instance of the value, or a shared one if it is immutable. Returns null, and warns once, if the
+     * value was written by another version of its class: this application treats it as absent.
+     */
+    @SuppressWarnings("unchecked") // the type is checked against valueType
+    public @Nullable V readValue(Bytes bytes) {
+        return (V) find(valueMarshaller, bytes, valueType, "value");
+    }
+
+    private @Nullable Object find(Marshaller marshaller, Bytes bytes, Class<?> type, String what) {
+        try {
+            return typed(marshaller.unmarshal(bytes.unwrap()), type, what);
+        } catch (MarshalException e) {
+            if (!e.isOfOtherVersion()) {
+                throw rejected(what, e);
+            }
+            if (warned.size() < MAX_WARNINGS && warned.add(String.valueOf(e.getMessage()))) {
+                LOG.warn(
+                        "Entries of cache '{}' are treated as absent until they are rewritten, because a {} cannot be"
+                                + " read: {}. A serialVersionUID lets versions of a class read each other.",
+                        cacheName,
+                        what,
+                        e.getMessage());
+            }
+            return null;
+        }
+    }
+
+    /** Returns whether a key or value written by another version of its class has been seen. */
+    boolean hasSeenOtherVersions() {
+        return !warned.isEmpty();
+    }
+
+    /** See {@link ValueTemplate#of}. */
+    @Nullable
+    ValueTemplate template(V decoded) {
+        return ValueTemplate.of(valueMarshaller, decoded);
+    }
+
+    private Object typed(Object object, Class<?> type, String what) {
+        if (!type.isInstance(object)) {
+            throw new ClassCastException("cache '" + cacheName + "' holds a " + what + " of "
+                    + object.getClass().getName() + ", but " + what + "s are declared as " + type.getName());
+        }
+        return object;
+    }
+}

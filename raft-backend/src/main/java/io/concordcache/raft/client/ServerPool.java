@@ -1,0 +1,510 @@
+package io.concordcache.raft.client;
+
+import io.concordcache.raft.commit.CircuitBreaker;
+import io.concordcache.raft.log.Log;
+import io.concordcache.raft.ratis.link.MemberChannels;
+import io.concordcache.raft.ratis.link.RefusedLinkException;
+import io.concordcache.raft.ratis.link.ResponseMapper;
+import io.concordcache.raft.store.Answers;
+import io.concordcache.raft.store.Member;
+import io.concordcache.raft.store.ReadLevel;
+import io.concordcache.raft.store.StoreException;
+import io.concordcache.raft.store.StoreUnavailableException;
+import io.concordcache.raft.wire.ClusterId;
+import io.concordcache.raft.wire.Request;
+import io.concordcache.raft.wire.Response;
+import java.time.Duration;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/**
+ * Tracks the members that a client knows, the leader, and the member in use, and fails over between them. Thread-safe.
+ *
+ * <p>The client uses the addresses that members advertise. While none of them responds, it is <em>indirect</em>: it
+ * uses the configured addresses, which may be mapped ports or load balancers, and assumes nothing about the member
+ * behind each.
+ */
+final class ServerPool {
+    /** How long to wait for a response before failing over. */
+    static final long ATTEMPT_MILLIS = 2000;
+
+    static final long PAUSE_MILLIS = 20;
+
+    /** How often a client refreshes the member list while nothing fails. */
+    static final Duration REFRESH_INTERVAL = Duration.ofSeconds(2);
+
+    private static final Logger LOG = Log.of(ServerPool.class);
+    private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(1);
+    private static final long MIN_PROBE_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+
+    /**
+     * In an outage a member counts as reachable for this long after a response; members are then probed several times a
+     * second.
+     */
+    private static final long REACHABLE_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    /** A member list that has not been confirmed for this long may belong to a cluster that no longer exists. */
+    static final Duration STALE = Duration.ofSeconds(10);
+
+    /** How long {@link #refresh} waits for an advertised address to respond; a later response still takes effect. */
+    private static final long DIRECT_WAIT_MILLIS = 300;
+
+    private final List<Member> named;
+    private final MemberChannels channels;
+    private final Runnable checkOpen;
+    private final CircuitBreaker breaker;
+    private final AtomicInteger turn = new AtomicInteger();
+    private final AtomicLong nextProbeAt = new AtomicLong(System.nanoTime());
+    /** The log index of the newest member list. Guarded by this. */
+    private long configurationIndex = -1;
+    /** When that list was last confirmed. Guarded by this. */
+    private long confirmedAt;
+
+    /** Members of any other cluster reject this client. */
+    private volatile ClusterId clusterId = ClusterId.NONE;
+
+    private volatile Runnable onNewCluster = () -> {};
+    private volatile LongConsumer onLoadStamp = stamp -> {};
+    /** Whether the last probe of each advertised address found this cluster. */
+    private final Map<String, Boolean> reachable = new ConcurrentHashMap<>();
+
+    /** Whether the last periodic probe of an indirect client found a member that knows no leader. */
+    private final AtomicBoolean wasLeaderless = new AtomicBoolean();
+
+    private volatile List<Member> advertised;
+    private volatile boolean indirect;
+    /** The addresses in use: the advertised ones, or the configured ones while indirect. */
+    private volatile List<Member> known;
+
+    /** Completes when an advertised address has responded to the latest round of probes, or all have failed. */
+    private volatile CompletableFuture<?> directProbes = CompletableFuture.completedFuture(null);
+
+    private volatile @Nullable Member leader;
+
+    /** When any member last responded to a probe, with or without a quorum. */
+    private volatile long answeredAt = System.nanoTime() - REACHABLE_NANOS;
+
+    /** Creates an instance without a circuit breaker. */
+    ServerPool(List<Member> named, MemberChannels channels, Runnable checkOpen) {
+        this(named, channels, checkOpen, CircuitBreaker.disabled());
+    }
+
+    /** @param checkOpen throws when the store is closed */
+    ServerPool(List<Member> named, MemberChannels channels, Runnable checkOpen, CircuitBreaker breaker) {
+        this.breaker = breaker;
+        this.named = named;
+        this.known = named;
+        this.advertised = named;
+        this.channels = channels;
+        this.checkOpen = checkOpen;
+        turn.set(ThreadLocalRandom.current().nextInt(named.size()));
+        channels.setClusterId(() -> clusterId);
+    }
+
+    /** @param listener runs before the client switches to a cluster that has replaced its own; must not block */
+    void onNewCluster(Runnable listener) {
+        onNewCluster = listener;
+    }
+
+    /** @param listener receives the load timestamps in probe responses from this client's cluster; must not block */
+    void onLoadStamp(LongConsumer listener) {
+        onLoadStamp = listener;
+    }
+
+    /** Fetches the member list, which may include members that are not configured. Blocks. */
+    void refresh(Duration timeout) {
+        var unused = send(new Request.Probe(null), timeout);
+        var unusedToo = directProbes
+                .copy()
+                .completeOnTimeout(null, DIRECT_WAIT_MILLIS, TimeUnit.MILLISECONDS)
+                .join();
+    }
+
+    private void onProbeResponse(Member asked, Response.ProbeResult here) {
+        boolean wasIndirect = indirect;
+        List<Member> before = advertised;
+        updateMembers(asked, here, System.nanoTime());
+        if (indirect && (!wasIndirect || !before.equals(advertised))) {
+            probeAdvertised();
+        }
+    }
+
+    private void probeAdvertised() {
+        CompletableFuture<@Nullable Void> done = new CompletableFuture<>();
+        directProbes = done;
+        CompletableFuture<?>[] probes = advertised.stream()
+                .map(member -> trackProbe(member, channels.call(member, new Request.Probe(null), PROBE_TIMEOUT))
+                        .thenRun(() -> {
+                            if (!indirect) {
+                                done.complete(null);
+                            }
+                        }))
+                .toArray(CompletableFuture<?>[]::new);
+        var unused = CompletableFuture.allOf(probes).whenComplete((all, failure) -> done.complete(null));
+    }
+
+    /**
+     * Processes a probe response. An older member list comes from a lagging member, and another cluster id from a
+     * process that has reused an address. Either is accepted only when the known list is stale; another cluster also
+     * when it has taken over most addresses.
+     */
+    synchronized void updateMembers(Member asked, Response.ProbeResult here, long now) {
+        ClusterId id = here.clusterId();
+        boolean isOther = !id.matches(clusterId);
+        reachable.put(asked.address(), !isOther);
+        if (isOther && indirect && !hasAddress(named, asked)) {
+            return; // on the client's network, the advertised address belongs to another cluster
+        }
+        answeredAt = now;
+        boolean isDoubtful = isOther
+                ? !hasMostAddresses(here)
+                : id.epoch() <= clusterId.epoch() && here.configurationIndex() < configurationIndex;
+        if (here.all().isEmpty() || (isDoubtful && now - confirmedAt < STALE.toNanos())) {
+            return;
+        }
+        if (isOther) {
+            LOG.warn(
+                    "The cluster with id {} is gone; continuing with the new one at {}, id {}",
+                    clusterId.text(),
+                    here.all(),
+                    id.text());
+            onNewCluster.run();
+            reachable.clear();
+            reachable.put(asked.address(), true);
+        }
+        if (id.isKnown()) {
+            clusterId = id;
+        }
+        Response.Details details = here.details();
+        if (details != null) {
+            onLoadStamp.accept(details.loadStamp());
+        }
+        confirmedAt = now;
+        configurationIndex = here.configurationIndex();
+        advertised = here.all();
+        chooseAddresses(asked);
+        String leading = here.leader();
+        leader = advertised.stream()
+                .filter(member -> member.id().equals(leading))
+                .findFirst()
+                .orElse(null);
+    }
+
+    private void chooseAddresses(Member answering) {
+        Member used = current();
+        boolean wasIndirect = indirect;
+        reachable.keySet().retainAll(advertised.stream().map(Member::address).toList());
+        indirect = !reachable.containsValue(true) && (wasIndirect || hasAddress(named, answering));
+        known = indirect ? named : advertised;
+        int index = known.indexOf(used);
+        if (indirect != wasIndirect || index < 0) {
+            index = known.stream().map(Member::address).toList().indexOf(answering.address());
+        }
+        turn.set(Math.max(0, index));
+    }
+
+    private static boolean hasAddress(List<Member> members, Member wanted) {
+        return members.stream().anyMatch(member -> member.address().equals(wanted.address()));
+    }
+
+    private boolean hasMostAddresses(Response.ProbeResult here) {
+        List<String> addresses = here.all().stream().map(Member::address).toList();
+        return advertised.stream()
+                        .filter(member -> addresses.contains(member.address()))
+                        .count()
+                > advertised.size() / 2;
+    }
+
+    /**
+     * Refreshes the member list in the background. With dynamic membership, the client would be stranded once all
+     * members that it knows have left.
+     */
+    void refreshAsync() {
+        Member asked = current();
+        var unused = send(asked).whenComplete((answer, failure) -> {
+            if (failure != null) {
+                probeAll();
+            } else if (indirect && answer instanceof Response.ProbeResult here) {
+                reconnectIfLeaderless(asked, here);
+            }
+        });
+        Member leading = leader;
+        if (indirect) {
+            probeAdvertised();
+        } else if (leading != null && isUnreachable(leading)) {
+            var unusedToo = trackProbe(leading, channels.call(leading, new Request.Probe(null), PROBE_TIMEOUT));
+        }
+    }
+
+    /** A load balancer keeps a connection to a partitioned member; a new connection may reach another member. */
+    private void reconnectIfLeaderless(Member asked, Response.ProbeResult here) {
+        boolean isLeaderless = here.leader() == null;
+        if (wasLeaderless.getAndSet(isLeaderless) && isLeaderless) {
+            channels.reconnect(asked);
+        }
+    }
+
+    /** Sends a background probe, which belongs to no trace. */
+    private CompletableFuture<Response> send(Member member) {
+        return trackProbe(member, channels.callWhenConnected(member, new Request.Probe(null), PROBE_TIMEOUT));
+    }
+
+    private CompletableFuture<Response> trackProbe(Member member, CompletableFuture<Response> probe) {
+        return probe.whenComplete((answer, failure) -> {
+            if (answer instanceof Response.ProbeResult here) {
+                onProbeResponse(member, here);
+            } else {
+                reachable.put(member.address(), false);
+            }
+        });
+    }
+
+    /**
+     * Called when a connection closes. Its member may have left, so the others are probed while they still exist. Does
+     * not block.
+     */
+    void onDisconnect() {
+        probeAll();
+    }
+
+    /**
+     * Probes all members after one has failed this client, including the configured ones, whose host names may resolve
+     * to new members.
+     */
+    void probeAll() {
+        long due = nextProbeAt.get();
+        long now = System.nanoTime();
+        if (now - due < 0 || !nextProbeAt.compareAndSet(due, now + MIN_PROBE_INTERVAL_NANOS)) {
+            return;
+        }
+        Set<Member> others = new LinkedHashSet<>(known);
+        others.addAll(named);
+        for (Member other : others) {
+            var unused = send(other);
+        }
+    }
+
+    /** Throws when the store is closed. */
+    void checkOpen() {
+        checkOpen.run();
+    }
+
+    /** Returns the members with their advertised addresses. */
+    List<Member> advertised() {
+        return advertised;
+    }
+
+    /** Returns the addresses in use. */
+    List<Member> known() {
+        return known;
+    }
+
+    /** Returns the leader, or null if it is unknown. */
+    @Nullable
+    Member leader() {
+        return leader;
+    }
+
+    /** Whether writes must reach the leader through another member. */
+    boolean needsForwarding() {
+        Member target = leader;
+        return indirect || (target != null && isUnreachable(target));
+    }
+
+    private boolean isUnreachable(Member member) {
+        return !reachable.getOrDefault(member.address(), true);
+    }
+
+    /** Returns the leader if it is known and reachable, otherwise the member in use. */
+    Member leaderOrCurrent() {
+        Member target = leader;
+        return target == null || needsForwarding() ? current() : target;
+    }
+
+    /** Returns the member in use. */
+    Member current() {
+        List<Member> all = known;
+        return all.get(Math.floorMod(turn.get(), all.size()));
+    }
+
+    /** Fails over to another member, if this one is still in use. */
+    void failOver(Member failed) {
+        int now = turn.get();
+        if (current().equals(failed)) {
+            var unused = turn.compareAndSet(now, now + stepsToReachable(now));
+        }
+        probeAll();
+    }
+
+    /**
+     * A client that cannot reach the leader skips the members whose last probe failed, and may return to the same one.
+     */
+    private int stepsToReachable(int from) {
+        List<Member> all = known;
+        for (int steps = 1; needsForwarding() && !indirect && steps <= all.size(); steps++) {
+            if (!isUnreachable(all.get(Math.floorMod(from + steps, all.size())))) {
+                return steps;
+            }
+        }
+        return 1;
+    }
+
+    /**
+     * Fails over after a stream has failed. Behind a load balancer the next stream needs a new connection to reach
+     * another member.
+     */
+    void streamFailed(Member asked) {
+        if (indirect) {
+            channels.reconnectStreams(asked);
+        }
+        failOver(asked);
+    }
+
+    /**
+     * Switches to the member through which the probe found a quorum; after an outage the others may still be
+     * unresponsive.
+     */
+    void onQuorumFound(Member member) {
+        int index = known.indexOf(member);
+        if (index >= 0 && breaker.outage() != null) {
+            turn.set(index);
+            leader = null;
+        }
+    }
+
+    /** Fails over after a log entry got no response. */
+    void onAppendFailure(Member asked) {
+        leader = null;
+        failOver(asked);
+    }
+
+    /** Processes the response to a forwarded entry, which does not identify the leader. */
+    void onForwardResponse(Member asked, Response response) {
+        if (indirect && response instanceof Response.NotLeader) {
+            channels.reconnect(asked); // a 0.2.0 member; the load balancer may have another that forwards
+        }
+        if (response instanceof Response.NotLeader || ResponseMapper.toException(response) instanceof StoreUnavailableException) {
+            failOver(asked);
+        }
+    }
+
+    /** Updates the known leader from the response to a log entry. */
+    void onAppendResponse(Member asked, Response response) {
+        if (response instanceof Response.Appended) {
+            leader = asked;
+        } else if (response instanceof Response.Failed failed && failed.kind() == Response.Failed.Kind.UNAVAILABLE) {
+            probeAll(); // it may belong to another cluster by now
+        } else if (response instanceof Response.NotLeader not) {
+            Member hint = not.leader();
+            leader = asked.equals(hint) ? null : hint;
+            if (hint == null) {
+                failOver(asked);
+            }
+        }
+    }
+
+    /** Whether calls currently fail fast. */
+    boolean isInOutage() {
+        return breaker.outage() != null;
+    }
+
+    /**
+     * Checks a read of this level that began at this {@link System#nanoTime}; called before and while it waits.
+     *
+     * @throws StoreUnavailableException in an outage, unless the level needs no quorum and some member responds
+     */
+    void checkAvailable(ReadLevel level, long beganNanos) {
+        breaker.waitingSince(beganNanos);
+        if (level == ReadLevel.LINEARIZABLE || System.nanoTime() - answeredAt > REACHABLE_NANOS) {
+            breaker.check();
+        }
+    }
+
+    /** Returns the timeout per member for a call with this overall timeout. */
+    static Duration attemptTimeout(Duration timeout) {
+        return Duration.ofMillis(Math.max(ATTEMPT_MILLIS, timeout.toMillis() / 2));
+    }
+
+    /**
+     * Tries one member after another until one responds or the timeout expires. Ignores outages, because administration
+     * uses it.
+     */
+    Response send(Request request, Duration timeout) {
+        return send(request, timeout, attemptTimeout(timeout), () -> {});
+    }
+
+    /** As {@link #send(Request, Duration)} for a read of this level, which fails as {@link #checkAvailable} does. */
+    Response read(Request request, ReadLevel level, Duration timeout) {
+        return read(request, level, timeout, attemptTimeout(timeout));
+    }
+
+    /** @param attempt how long to wait for one member before trying the next */
+    Response read(Request request, ReadLevel level, Duration timeout, Duration attempt) {
+        long began = System.nanoTime();
+        return send(request, timeout, attempt, () -> checkAvailable(level, began));
+    }
+
+    private Response send(Request request, Duration timeout, Duration attempt, Runnable checkAvailable) {
+        long deadline = System.nanoTime() + timeout.toNanos();
+        StoreException last = null;
+        int refused = 0;
+        while (true) {
+            checkOpen.run();
+            if (last != null && refused >= known.size()) {
+                throw Answers.rethrown(last); // retrying would not help
+            }
+            long left = TimeUnit.NANOSECONDS.toMillis(deadline - System.nanoTime());
+            if (left <= 0) {
+                throw last == null
+                        ? new StoreUnavailableException(
+                                "not done: no member responded within " + timeout.toMillis() + " ms")
+                        : Answers.rethrown(last);
+            }
+            checkAvailable.run();
+            Member asked = current();
+            try {
+                long attemptMillis = Math.min(left, attempt.toMillis());
+                Response response = CircuitBreaker.poll(
+                        channels.call(asked, request, Duration.ofMillis(attemptMillis)),
+                        TimeUnit.MILLISECONDS.toNanos(attemptMillis + ATTEMPT_MILLIS),
+                        checkAvailable);
+                StoreException failure = ResponseMapper.toException(response);
+                if (response instanceof Response.ProbeResult here) {
+                    onProbeResponse(asked, here);
+                }
+                if (failure == null) {
+                    return response;
+                }
+                if (!(failure instanceof StoreUnavailableException)) {
+                    throw failure;
+                }
+                last = failure;
+            } catch (ExecutionException | TimeoutException e) {
+                Throwable cause = e.getCause() == null ? e : e.getCause();
+                refused = RefusedLinkException.isCauseOf(cause) ? refused + 1 : 0;
+                last = new StoreUnavailableException(
+                        "not done: " + asked + " does not respond (" + cause.getMessage() + ")", cause);
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                throw new StoreUnavailableException("not done: interrupted", e);
+            }
+            failOver(asked);
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(PAUSE_MILLIS));
+        }
+    }
+}

@@ -1,0 +1,155 @@
+package io.concordcache.raft.commit;
+
+import io.concordcache.raft.core.Bytes;
+import io.concordcache.raft.core.Command;
+import io.concordcache.raft.core.Mutation;
+import io.concordcache.raft.core.Outcome;
+import io.concordcache.raft.settings.SizeLimits;
+import io.concordcache.raft.store.Answers;
+import io.concordcache.raft.store.Observers;
+import io.concordcache.raft.store.RequestRejectedException;
+import io.concordcache.raft.store.RequestRejectedException.Reason;
+import io.concordcache.raft.store.StoreUnavailableException;
+import io.concordcache.raft.store.Succession;
+import io.concordcache.raft.wire.CommandCodec;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * The write path of members and clients: checks commands against the size limits, splits large ones into chunks, and
+ * passes them to {@link GroupCommit}.
+ */
+public final class WritePipeline {
+    private final GroupCommit commit;
+    private final SizeLimits limits;
+    private final Duration operationTimeout;
+    private final Observers observers;
+
+    public WritePipeline(GroupCommit commit, SizeLimits limits, Duration operationTimeout, Observers observers) {
+        this.observers = observers;
+        this.commit = commit;
+        this.limits = limits;
+        this.operationTimeout = operationTimeout;
+    }
+
+    public CompletableFuture<List<Outcome>> submit(Command command) {
+        return observers.writing(() -> send(command));
+    }
+
+    /** As {@link io.concordcache.raft.store.CacheStore#submit(Command.Write, Succession)}. */
+    public CompletableFuture<List<Outcome>> submit(Command.Write write, Succession succession) {
+        return CommandCodec.sizeBound(write) <= commandBytes() && !succession.isInTurn()
+                ? succession.atOnce(observers.writing(() -> send(write, succession)))
+                : succession.inTurn(write, this::submit);
+    }
+
+    private CompletableFuture<List<Outcome>> send(Command.Write write, Succession succession) {
+        try {
+            return commit.submit(write, checkedSize(write), succession);
+        } catch (RequestRejectedException | StoreUnavailableException e) {
+            succession.breakOff();
+            return CompletableFuture.failedFuture(e);
+        }
+    }
+
+    private CompletableFuture<List<Outcome>> send(Command command) {
+        try {
+            long size = checkedSize(command);
+            return size <= commandBytes() ? commit.submit(command, size) : submitInChunks(command);
+        } catch (RequestRejectedException | StoreUnavailableException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+    }
+
+    /** Returns the size of the largest command that fits into one log entry. */
+    int commandBytes() {
+        return limits.commandBytes();
+    }
+
+    private CompletableFuture<List<Outcome>> submitInChunks(Command command) {
+        ByteBuffer all = CommandCodec.encodeLargeCommand(command);
+        int size = commandBytes() - CommandCodec.OVERHEAD;
+        int count = (all.limit() + size - 1) / size;
+        CompletableFuture<List<Outcome>> last = CompletableFuture.completedFuture(List.of());
+        for (int i = 0; i < count; i++) {
+            int index = i;
+            last = last.thenCompose(before -> submitChunk(index, count, chunk(all, index, size), before));
+        }
+        return last;
+    }
+
+    /** Copies a chunk only when it is sent, so that the whole command is not held twice. */
+    private static Bytes chunk(ByteBuffer all, int index, int size) {
+        byte[] part = new byte[Math.min(size, all.limit() - index * size)];
+        all.get(index * size, part);
+        return Bytes.wrap(part);
+    }
+
+    private CompletableFuture<List<Outcome>> submitChunk(int index, int count, Bytes content, List<Outcome> before) {
+        if (index > 0 && !before.get(0).held()) {
+            return CompletableFuture.failedFuture(
+                    new StoreUnavailableException(
+                            "not applied: the chunks of a large write did not arrive within a minute of each other; retry"));
+        }
+        long transfer = index == 0 ? 0 : before.get(0).afterVersion();
+        Command.Part part = new Command.Part(transfer, index, count, content);
+        return commit.submit(part, CommandCodec.sizeBound(part));
+    }
+
+    private long checkedSize(Command command) {
+        if (command instanceof Command.Write write) {
+            check(write);
+        } else if (command instanceof Command.Batch batch) {
+            batch.writes().forEach(this::check);
+        } else if (command instanceof Command.SoftLock lock) {
+            lock.slots().forEach(slot -> checkKey(slot.key()));
+        } else if (command instanceof Command.SoftUnlock unlock) {
+            unlock.fills().forEach(fill -> checkValue(fill.value()));
+        } else if (command instanceof Command.PutFromLoad put) {
+            checkKey(put.slot().key());
+            checkValue(put.value());
+        }
+        long size = CommandCodec.sizeBound(command);
+        if (size > SizeLimits.MAX_COMMAND_BYTES) {
+            throw new RequestRejectedException(
+                    Reason.BATCH_TOO_LARGE,
+                    "about " + size + " bytes in one call; the limit is " + SizeLimits.MAX_COMMAND_BYTES
+                            + ": write fewer entries at a time");
+        }
+        return size;
+    }
+
+    private void check(Command.Write write) {
+        if (write.then() instanceof Mutation.Put put) { // no entry with an oversized key exists, so removals need no check
+            checkKey(write.key());
+            checkValue(put.value());
+        }
+    }
+
+    private void checkKey(Bytes key) {
+        if (key.length() > limits.keyBytes()) {
+            throw new RequestRejectedException(
+                    Reason.KEY_TOO_LARGE,
+                    "a key of " + key.length() + " bytes; the limit is " + limits.keyBytes() + " (setting limits.key)");
+        }
+    }
+
+    private void checkValue(Bytes value) {
+        if (value.length() > limits.valueBytes()) {
+            throw new RequestRejectedException(
+                    Reason.VALUE_TOO_LARGE,
+                    "a value of " + value.length() + " bytes; the limit is " + limits.valueBytes()
+                            + " (setting limits.value)");
+        }
+    }
+
+    public Outcome execute(Command command) {
+        return Answers.await(submit(command), operationTimeout).get(0);
+    }
+
+    public List<Outcome> executeAll(Command.Batch batch) {
+        return Answers.await(submit(batch), operationTimeout);
+    }
+}

@@ -1,9 +1,0 @@
-package io.concordcache.raft.evict;
-
-/** The limit that causes an eviction. */
-public enum Bound {
-    MAX_ENTRIES,
-    MAX_BYTES,
-    /** The memory budget of the whole store. */
-    MEMORY
-}

@@ -1,0 +1,38 @@
+package io.concordcache.raft.membership;
+
+import io.concordcache.raft.wire.Response.ProbeResult;
+
+/** Builds the messages for status, health and log that say why a member cannot serve and which command helps. */
+final class OperatorAdvice {
+    private OperatorAdvice() {}
+
+    static String recover(ProbeResult survivor) {
+        return "concord members recover --servers " + survivor.member().address();
+    }
+
+    /** Explains how to make a member forget its cluster. */
+    static String reset(MemberContext context) {
+        return context.hasDisk()
+                ? "stop this member, move the directory away and start it again"
+                : "restart this member";
+    }
+
+    /** @param view a member that has the cluster's data */
+    static String noQuorum(MemberContext context, ProbeResults peers, ProbeResult view) {
+        boolean losesData = !context.hasDisk() && !peers.own().members().isEmpty();
+        String missing = "no quorum: of " + view.members().size() + " voters, " + peers.missingVoters(view)
+                + " do not respond or have lost their data. Start them; only if they run at other addresses, correct the"
+                + " list of members and restart this member" + (losesData ? ", which drops its copy of the data" : "");
+        return context.cluster().startsEmpty()
+                ? missing
+                : missing + "; if they are gone for good, run: " + recover(view);
+    }
+
+    static String otherCluster(MemberContext context, ProbeResult other) {
+        String id = other.clusterId().text();
+        return "this member's cluster has no quorum, and " + other.member() + " serves another cluster of the same name"
+                + (id == null ? "" : " (id " + id + ")") + ". To join that one and give up this member's data, "
+                + reset(context)
+                + ". To keep the data instead, stop the members of that cluster; the status then says how to continue";
+    }
+}

@@ -1,4 +1,0 @@
-package io.concordcache.raft.ratis;
-
-/** A member's log position: the index of its last entry, and of its newest configuration. */
-public record Position(long lastIndex, long configurationIndex) {}

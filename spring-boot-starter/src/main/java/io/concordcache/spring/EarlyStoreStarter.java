@@ -1,0 +1,71 @@
+package io.concordcache.spring;
+
+import io.concordcache.jcache.ConcordCacheManager;
+import io.concordcache.jcache.ConcordCachingProvider;
+import io.concordcache.raft.config.ConcordSettings;
+import java.util.Objects;
+import java.util.Properties;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.DisposableBean;
+import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.context.aot.AbstractAotProcessor;
+import org.springframework.core.SpringProperties;
+import org.springframework.core.env.ConfigurableEnvironment;
+
+/**
+ * Starts the store while Spring creates the beans, because both are slow. It starts as soon as the bean definitions are
+ * known, unless a bean customizes the settings.
+ */
+final class EarlyStoreStarter implements BeanFactoryPostProcessor, DisposableBean {
+    private final ConfigurableEnvironment environment;
+    private final Class<?> customizer;
+    private final AtomicReference<@Nullable ConcordCacheManager> begun = new AtomicReference<>();
+    private ClassLoader loader = EarlyStoreStarter.class.getClassLoader();
+    private @Nullable ConcordSettings early;
+
+    /** @param customizer the type of beans that change settings */
+    EarlyStoreStarter(ConfigurableEnvironment environment, Class<?> customizer) {
+        this.environment = environment;
+        this.customizer = customizer;
+    }
+
+    @Override
+    public void postProcessBeanFactory(ConfigurableListableBeanFactory factory) {
+        loader = Objects.requireNonNullElse(factory.getBeanClassLoader(), loader);
+        // Ahead-of-time processing creates no beans, and must not join the application's cluster.
+        boolean isBuild = SpringProperties.getFlag(AbstractAotProcessor.AOT_PROCESSING);
+        if (!isBuild && factory.getBeanNamesForType(customizer, true, false).length == 0) {
+            ConcordSettings settings = read(unchanged -> {});
+            begun.set(ConcordCachingProvider.opening(settings, loader));
+            early = settings;
+        }
+    }
+
+    private ConcordSettings read(Consumer<Properties> change) {
+        return new ConcordProperties(environment).settings(loader, change);
+    }
+
+    /** Returns the application's settings, after its customizers have run. */
+    ConcordSettings settings(Consumer<Properties> customizers) {
+        ConcordSettings known = early;
+        return known == null ? read(customizers) : known;
+    }
+
+    /** Returns the manager, which the caller must close. Its store may still be starting. */
+    ConcordCacheManager manager(ConcordSettings settings) {
+        ConcordCacheManager known = begun.getAndSet(null);
+        return known == null ? ConcordCachingProvider.opening(settings, loader) : known;
+    }
+
+    /** Closes a manager that was never handed out, as after the failure of another bean. */
+    @Override
+    public void destroy() {
+        ConcordCacheManager left = begun.getAndSet(null);
+        if (left != null) {
+            left.close();
+        }
+    }
+}

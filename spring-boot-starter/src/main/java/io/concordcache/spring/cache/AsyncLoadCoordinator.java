@@ -1,0 +1,147 @@
+package io.concordcache.spring.cache;
+
+import io.concordcache.raft.log.Causes;
+import java.util.Map;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.springframework.cache.Cache.ValueWrapper;
+
+/**
+ * Asynchronous loads of one cache, one at a time for each key in this JVM. A call that waited reads the cache again, so it never takes a
+ * value that was refused as stale. Thread-safe.
+ */
+final class AsyncLoadCoordinator {
+    /** A loader may depend on a call that waits for it. */
+    private static final long MAX_WAIT_SECONDS = 60;
+
+    /** After this many loads whose results it could not use, a call runs its own loader. */
+    private static final int MAX_WAITS = 2;
+
+    private final SpringCache cache;
+    private final Executor pool;
+    private final Map<Object, InFlightLoad> flights = new ConcurrentHashMap<>();
+
+    /**
+     * One call.
+     *
+     * @param executor runs its blocking steps
+     * @param onStoreFailure receives the value and the failure if a loaded value could not be stored; may throw
+     */
+    record Call(
+            Object key,
+            Supplier<? extends CompletableFuture<?>> loader,
+            @Nullable TransactionScope transaction,
+            Executor executor,
+            BiConsumer<@Nullable Object, RuntimeException> onStoreFailure) {}
+
+    private static final class InFlightLoad {
+        final GuardedLoad load;
+
+        /** Completes with the loader's failure, or with null. */
+        final CompletableFuture<@Nullable Throwable> ended = new CompletableFuture<>();
+
+        /** The loading thread, until the loader has returned its future. */
+        volatile @Nullable Thread owner = Thread.currentThread();
+
+        InFlightLoad(GuardedLoad load) {
+            this.load = load;
+        }
+    }
+
+    AsyncLoadCoordinator(SpringCache cache, Executor pool) {
+        this.cache = cache;
+        this.pool = pool;
+    }
+
+    /** Runs a step on an executor; the future fails with what the step's future fails with, without a wrapper. */
+    static <T extends @Nullable Object> CompletableFuture<T> compose(
+            Executor executor, Supplier<CompletableFuture<T>> step) {
+        CompletableFuture<T> result = new CompletableFuture<>();
+        var unused = CompletableFuture.completedFuture(true)
+                .thenComposeAsync(started -> step.get(), executor)
+                .whenComplete((value, failure) -> {
+                    if (failure == null) {
+                        result.complete(value);
+                    } else {
+                        result.completeExceptionally(Causes.of(failure));
+                    }
+                });
+        return result;
+    }
+
+    /** The cached or loaded value. */
+    CompletableFuture<@Nullable Object> retrieve(Call call) {
+        return AsyncLoadCoordinator.<@Nullable Object>compose(call.executor, () -> attempt(call, 0, null));
+    }
+
+    /** @param awaited the load that this call has just waited for, null for none */
+    private CompletableFuture<@Nullable Object> attempt(Call call, int waits, @Nullable InFlightLoad awaited) {
+        ValueWrapper hit = cache.find(call.key, call.transaction);
+        if (hit != null) {
+            return CompletableFuture.<@Nullable Object>completedFuture(hit.get());
+        }
+        Throwable failure = awaited == null ? null : awaited.ended.getNow(null);
+        if (awaited != null && failure != null && awaited.load.isShareable()) {
+            return CompletableFuture.failedFuture(failure);
+        }
+        InFlightLoad mine = new InFlightLoad(cache.beginLoad(call.key, call.transaction, null));
+        boolean isAlone = waits >= MAX_WAITS
+                || (awaited != null && !awaited.ended.isDone())
+                || (call.transaction != null && call.transaction.change(cache, call.key) != null);
+        InFlightLoad other = isAlone ? null : flights.putIfAbsent(call.key, mine);
+        if (other == null || Thread.currentThread().equals(other.owner)) {
+            return runLoader(call, mine);
+        }
+        return other.ended
+                .copy()
+                .completeOnTimeout(null, MAX_WAIT_SECONDS, TimeUnit.SECONDS)
+                .thenComposeAsync(ended -> attempt(call, waits + 1, other), pool);
+    }
+
+    private CompletableFuture<@Nullable Object> runLoader(Call call, InFlightLoad mine) {
+        CompletableFuture<?> loading;
+        try {
+            // A load that ended between this call's miss and now has left its value.
+            ValueWrapper hit = cache.peek(call.key, call.transaction);
+            if (hit != null) {
+                finish(call, mine, null);
+                return CompletableFuture.<@Nullable Object>completedFuture(hit.get());
+            }
+            loading = call.loader.get().copy();
+        } catch (RuntimeException | Error e) {
+            finish(call, mine, null);
+            throw e;
+        } finally {
+            mine.owner = null;
+        }
+        return loading.whenComplete((value, failure) -> {
+                    if (failure != null) {
+                        finish(call, mine, Causes.of(failure));
+                    }
+                })
+                .<@Nullable Object>thenApplyAsync(value -> store(call, mine, value), call.executor);
+    }
+
+    private @Nullable Object store(Call call, InFlightLoad mine, @Nullable Object value) {
+        try {
+            mine.load.store(value);
+        } catch (RuntimeException e) {
+            call.onStoreFailure.accept(value, e);
+        } finally {
+            finish(call, mine, null);
+        }
+        return value;
+    }
+
+    /** One caller's cancellation is not another's failure. */
+    private void finish(Call call, InFlightLoad flight, @Nullable Throwable failure) {
+        flights.remove(call.key, flight);
+        flight.ended.complete(failure instanceof CancellationException ? null : failure);
+    }
+}

@@ -1,0 +1,142 @@
+package io.concordcache.spring.cache;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.springframework.cache.interceptor.CacheOperationInvoker;
+
+/**
+ * Tracks the cache writes of one call of an annotated method. Spring stops at the first write that throws, which would
+ * leave the other caches stale, and loses that exception for a {@code Flux}. So a failure is kept here and reported
+ * with the result. On an event loop the writes of an asynchronous method are queued in order, and its result waits for
+ * them. Thread-safe.
+ */
+final class InvocationWrites {
+    private static final CompletableFuture<Void> DONE = CompletableFuture.completedFuture(null);
+
+    private final Class<?> returnType;
+    private final boolean isAsynchronous;
+
+    /** Guarded by this. */
+    private CompletableFuture<Void> writes = DONE;
+
+    private volatile boolean usesConcord;
+    private volatile boolean hasQueuedEarlyWrite;
+    private volatile boolean hasReturned;
+
+    InvocationWrites(Class<?> returnType) {
+        this.returnType = returnType;
+        this.isAsynchronous = isFuture() || (EventLoops.HAS_REACTOR && ReactorSupport.isSupported(returnType));
+    }
+
+    private boolean isFuture() {
+        return returnType == CompletableFuture.class || returnType == CompletionStage.class;
+    }
+
+    /** Whether the result of the method can wait for writes. */
+    boolean isAsynchronous() {
+        return isAsynchronous;
+    }
+
+    void usesConcord() {
+        usesConcord = true;
+    }
+
+    /** Whether the calling thread must not wait for a write. */
+    boolean mustQueue() {
+        return isAsynchronous && EventLoops.isCurrent();
+    }
+
+    /** Runs a write after those before it, even if they have failed. The first failure fails the call. */
+    void write(Runnable write, Executor pool) {
+        if (mustQueue()) {
+            queue(write, pool);
+        } else if (hasReturned && !isAsynchronous) {
+            write.run(); // for a reactive type that only Spring knows
+        } else {
+            try {
+                write.run();
+            } catch (RuntimeException e) {
+                queue(
+                        () -> {
+                            throw e;
+                        },
+                        Runnable::run);
+            }
+        }
+    }
+
+    /** Queues a write that precedes the method, and keeps it from running if it fails. */
+    void queueEarly(Runnable write, Executor pool) {
+        hasQueuedEarlyWrite = true;
+        queue(write, pool);
+    }
+
+    private synchronized void queue(Runnable write, Executor executor) {
+        writes = writes.whenCompleteAsync((done, failure) -> write.run(), executor);
+    }
+
+    /** Completes after the queued writes, and does not fail. */
+    synchronized CompletableFuture<Void> idle() {
+        return writes.exceptionally(failure -> null);
+    }
+
+    /** A failure is reported once: a publisher may be subscribed again. */
+    private synchronized CompletableFuture<Void> drain() {
+        CompletableFuture<Void> queued = writes;
+        writes = queued == DONE ? DONE : idle();
+        return queued;
+    }
+
+    /** Calls the method, after the writes that precede it. */
+    @Nullable
+    Object invoke(CacheOperationInvoker invoker) {
+        if (!hasQueuedEarlyWrite) {
+            return invoker.invoke();
+        }
+        CompletableFuture<@Nullable Object> invoked = drain().<@Nullable Object>thenApply(done -> {
+            try {
+                return invoker.invoke();
+            } catch (CacheOperationInvoker.ThrowableWrapper e) {
+                throw new CompletionException(e.getOriginal());
+            }
+        });
+        return isFuture()
+                ? invoked.thenCompose(result -> (result instanceof CompletionStage<?> stage ? stage : DONE)
+                        .<@Nullable Object>thenApply(value -> value))
+                : ReactorSupport.flatten(invoked, returnType);
+    }
+
+    /** Runs Spring's handling of the call, and returns the result for the caller. */
+    @Nullable
+    Object complete(Supplier<@Nullable Object> handling) {
+        Object result;
+        try {
+            result = handling.get();
+        } finally {
+            hasReturned = true;
+        }
+        if (!usesConcord) {
+            return result;
+        }
+        if (!isAsynchronous || result == null) {
+            throwFailure();
+            return result;
+        }
+        if (result instanceof CompletionStage<?> stage) {
+            return stage.thenCompose(value -> drain().<@Nullable Object>thenApply(done -> value));
+        }
+        return ReactorSupport.completingAfter(result, this::drain);
+    }
+
+    private void throwFailure() {
+        try {
+            drain().getNow(null);
+        } catch (CompletionException e) {
+            throw e.getCause() instanceof RuntimeException cause ? cause : e;
+        }
+    }
+}
