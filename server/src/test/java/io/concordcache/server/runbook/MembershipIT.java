@@ -73,7 +73,7 @@ class MembershipIT extends ClusterFixture {
     }
 
     @Test
-    @Covers({"a replica is not ready", "a process is killed"})
+    @Covers({"a learner is not ready", "a process is killed"})
     void aReplicaOfALostClusterServesNoStaleRead() {
         ServerCluster cluster = bootstrap("a b c", MEMORY, THREE_VOTERS + " --operation-timeout 2s");
         ServerProcess a = cluster.get("a");

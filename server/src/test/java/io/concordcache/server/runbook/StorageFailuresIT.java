@@ -64,7 +64,7 @@ class StorageFailuresIT extends ClusterFixture {
 
     /** A kill, after which the page cache is dropped by hand: with {@code disk}, the last write had reached no disk. */
     @Test
-    @Covers({"the power fails", "a log is damaged"})
+    @Covers({"the power fails", "a log is corrupt"})
     void aPowerFailureLosesOnlyWritesThatWereNotSynced() throws IOException {
         ServerCluster cluster = bootstrap("a b c", DISK, "");
         cluster.get("a").write("k", "not-synced");
@@ -80,7 +80,7 @@ class StorageFailuresIT extends ClusterFixture {
     }
 
     @Test
-    @Covers({"a log is damaged", "a member does not start: a log or snapshot is corrupt"})
+    @Covers({"a log is corrupt", "a member does not start: a log or snapshot is corrupt"})
     void aMemberWithADamagedLogRefusesToStartUntilItsDirectoryIsRemoved() throws IOException {
         ServerCluster cluster = bootstrap("a b c", FSYNC, "");
         ServerProcess c = cluster.get("c");
@@ -111,7 +111,7 @@ class StorageFailuresIT extends ClusterFixture {
     }
 
     @Test
-    @Covers("a snapshot is damaged")
+    @Covers("a snapshot is corrupt")
     void aDamagedSnapshotIsFetchedFromAnotherMember() throws IOException {
         ServerCluster cluster = bootstrap("a b c", DISK, "");
         ServerProcess c = cluster.get("c");
@@ -125,7 +125,7 @@ class StorageFailuresIT extends ClusterFixture {
     }
 
     @Test
-    @Covers({"a snapshot is damaged", "a member does not start: a log or snapshot is corrupt"})
+    @Covers({"a snapshot is corrupt", "a member does not start: a log or snapshot is corrupt"})
     void aSingleMemberWithADamagedSnapshotIsRestoredFromABackup() throws IOException {
         ServerProcess a = bootstrap("a", DISK, "").get("a");
         Path backup = temporary.resolve("backup.gz");
