@@ -1,4 +1,4 @@
-# The image of a Concord server and of the command concord. Build it from the root of the repository:
+# The Concord server and command line. Build from the repository root:
 #   docker build -f docs/deploy/Dockerfile -t registry.example/concord:0.3.0 .
 FROM maven:3.9-eclipse-temurin-21 AS build
 WORKDIR /src
@@ -14,6 +14,6 @@ RUN apt-get update \
 COPY --from=build /src/server/target/concord /opt/concord
 ENV PATH=/opt/concord/bin:$PATH
 USER 10001:10001
-# As a list, so that the server itself gets the signal to end
+# Exec form, so that the server receives SIGTERM
 ENTRYPOINT ["/opt/concord/bin/concord"]
 CMD ["server"]

@@ -1,8 +1,8 @@
-# What the alert rules say of made-up series: promtool test rules docs/monitoring/alerts-test.yml
+# Unit tests of the alert rules: promtool test rules docs/monitoring/alerts-test.yml
 rule_files: [alerts.yml]
 evaluation_interval: 1m
 tests:
-  - name: all is well
+  - name: a healthy cluster
     interval: 1m
     input_series:
       - {series: 'up{job="concord", instance="a"}', values: '1x600'}
@@ -23,7 +23,7 @@ tests:
       - {eval_time: 9h, alertname: ConcordSlowWrites}
       - {eval_time: 9h, alertname: ConcordAvailability}
 
-  - name: processes that are gone, one and then both
+  - name: one member goes down, then both
     interval: 1m
     input_series:
       - {series: 'up{job="concord", instance="a"}', values: '1x20 0x60'}

@@ -1,5 +1,5 @@
-# Alert rules for Prometheus. Members are scraped at /metrics of their admin ports, with a token that has any role; those of a
-# cluster in one job. A member that is gone tells nothing, so the rules about serving ask up too: whether it could be scraped.
+# Alert rules for Prometheus. Scrape /metrics on each admin port with a token that has any role, in one job per cluster.
+# A member that is down reports no metrics, so the availability rules also use the metric "up".
 groups:
   - name: concord
     rules:
@@ -11,7 +11,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: No member of {{ $labels.job }} can serve
-          description: There is no leader, or no majority. Look at /health/ready of each member; it says what is wrong.
+          description: There is no leader or no quorum. /health/ready of each member gives the reason.
       - alert: ConcordMemberDown
         expr: >-
           concord_member_serving == 0
@@ -19,35 +19,35 @@ groups:
         for: 2m
         labels: {severity: warning}
         annotations:
-          summary: The member at {{ $labels.instance }} of {{ $labels.job }} cannot serve, or is gone
-          description: It ended, its disk is full, or it is cut off. One more and the cluster may lose its majority.
+          summary: The member at {{ $labels.instance }} of {{ $labels.job }} is down or cannot serve
+          description: It has stopped, is partitioned, or has a full disk. Another failure may cost the cluster its quorum.
       - alert: ConcordElections
         expr: max by (cluster) (increase(concord_raft_elections_total[7d])) > 3
         labels: {severity: warning}
         annotations:
           summary: More than 3 elections in {{ $labels.cluster }} in a week
-          description: Look for pauses of the garbage collector, a busy machine, a slow disk or a network that loses packets.
+          description: Check for GC pauses, CPU starvation, a slow disk or packet loss.
       - alert: ConcordLag
         expr: concord_raft_lag_seconds > 1
         for: 1m
         labels: {severity: warning}
         annotations:
           summary: The member {{ $labels.member }} of {{ $labels.cluster }} lags {{ $value | humanizeDuration }} behind
-          description: It hears nothing from the leader, or applies more slowly than the leader writes.
+          description: It has lost contact with the leader, or applies entries more slowly than the leader appends them.
       - alert: ConcordSlowWrites
         expr: histogram_quantile(0.95, sum by (cluster, le) (rate(concord_append_seconds_bucket[5m]))) > 0.1
         for: 5m
         labels: {severity: warning}
         annotations:
           summary: 5 % of the writes of {{ $labels.cluster }} take longer than {{ $value | humanizeDuration }}
-          description: A slow disk (durability fsync), a slow link, or a member that is gone and holds a read lease still.
+          description: Check for slow fsync, network latency, or an unreachable member that still holds a read lease.
       - alert: ConcordAvailability
         expr: >-
           sum by (job) (sum_over_time(concord_member_serving[7d]))
           / sum by (job) (count_over_time(up[7d])) < 0.999
         labels: {severity: warning}
         annotations:
-          summary: The members of {{ $labels.job }} could serve {{ $value | humanizePercentage }} of a week
+          summary: The members of {{ $labels.job }} were available for {{ $value | humanizePercentage }} of the last week
       - alert: ConcordFailedWrites
         expr: >-
           sum by (cluster) (rate(concord_append_seconds_count{result!="ok"}[30m]))
@@ -60,8 +60,8 @@ groups:
         expr: sum by (cluster, instance) (increase(concord_write_seconds_count{result="unknown"}[1h])) > 0
         labels: {severity: info}
         annotations:
-          summary: Writes of {{ $labels.instance }} ended without an answer
-          description: They may or may not have been applied. Operations that are not idempotent must be looked at.
+          summary: Writes of {{ $labels.instance }} have an unknown outcome
+          description: They may or may not have been applied. Check the operations that are not idempotent.
       - alert: ConcordMemoryNearlyFull
         expr: >-
           max by (cluster) ((concord_memory_used_bytes{area="data"} - ignoring (area) concord_memory_evictable_bytes)
@@ -81,5 +81,5 @@ groups:
         expr: concord_fatal_error == 1
         labels: {severity: critical}
         annotations:
-          summary: An Error has ended a thread of Concord at {{ $labels.instance }}
+          summary: An Error has killed a Concord thread at {{ $labels.instance }}
           description: Restart the process. Its log and its health check name the thread and the error.

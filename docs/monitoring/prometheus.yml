@@ -1,4 +1,4 @@
-# What Prometheus reads of the three servers and the application that the README starts on one machine.
+# Scrapes the three servers and the application of docs/getting-started.md.
 global:
   scrape_interval: 5s
   evaluation_interval: 5s

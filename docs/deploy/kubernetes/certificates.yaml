@@ -1,4 +1,4 @@
-# An authority for this cluster alone, the certificates that it signs, and what their holders may do. Needs cert-manager.
+# A dedicated CA, the certificates of the servers and one application, and the access file. Needs cert-manager.
 apiVersion: cert-manager.io/v1
 kind: Issuer
 metadata:
@@ -14,7 +14,7 @@ spec:
   isCA: true
   commonName: concord-authority
   secretName: concord-authority
-  duration: 87600h # ten years: whoever trusts the old one does not trust a new one
+  duration: 87600h # ten years: nodes that trust the old CA would reject a new one
   privateKey:
     algorithm: ECDSA
     size: 256
@@ -52,7 +52,7 @@ metadata:
   name: concord-shop
 spec:
   secretName: concord-shop
-  dnsNames: [shop] # the name in the file of roles
+  dnsNames: [shop] # the name in the access file
   usages: [client auth]
   privateKey:
     algorithm: ECDSA

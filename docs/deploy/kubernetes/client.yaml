@@ -12,7 +12,7 @@ spec:
     metadata:
       labels:
         app: shop
-        concord-client: "true" # lets it pass the network policy
+        concord-client: "true" # required by the network policy
     spec:
       containers:
         - name: shop
@@ -20,5 +20,5 @@ spec:
           env:
             - name: CONCORD_SERVERS
               value: concord-0.concord:7800,concord-1.concord:7800,concord-2.concord:7800
-            - name: JAVA_TOOL_OPTIONS # lets it find servers that have a new address
+            - name: JAVA_TOOL_OPTIONS # shortens DNS caching, because pod addresses change
               value: -Dsun.net.inetaddr.ttl=1 -Dnetworkaddress.cache.ttl=1

@@ -1,11 +1,11 @@
-# An application whose instances are the members, in any number: there are no servers, volumes or names that stay.
+# An application whose instances are the members, in any number, without servers, persistent volumes or stable names.
 apiVersion: v1
 kind: Service
 metadata:
   name: shop-members
 spec:
-  clusterIP: None # its name gives the addresses of all instances
-  publishNotReadyAddresses: true # the instances look for each other before they are ready
+  clusterIP: None # headless: resolves to the addresses of all instances
+  publishNotReadyAddresses: true # the instances discover each other before they are ready
   selector:
     app: shop
     concord-member: "true" # leaves out pods of an earlier version that has no Concord
@@ -33,9 +33,9 @@ spec:
       app: shop
   policyTypes: [Ingress]
   ingress:
-    - ports: # for everybody
+    - ports: # open to all
         - port: 8080
-    - from: # for each other
+    - from: # members only
         - podSelector:
             matchLabels:
               app: shop
@@ -50,7 +50,7 @@ spec:
   replicas: 3 # scale up at any time; scale down one at a time
   minReadySeconds: 5
   strategy:
-    rollingUpdate: # a new instance has all data before an old one ends
+    rollingUpdate: # a new instance has all data before an old one stops
       maxSurge: 1
       maxUnavailable: 0
   selector:
@@ -63,7 +63,7 @@ spec:
         concord-member: "true"
     spec:
       terminationGracePeriodSeconds: 60
-      topologySpreadConstraints: # so that the loss of one node does not take a quorum with it
+      topologySpreadConstraints: # so that the loss of one node does not cost the quorum
         - maxSkew: 1
           topologyKey: kubernetes.io/hostname
           whenUnsatisfiable: ScheduleAnyway
@@ -79,13 +79,13 @@ spec:
               value: shop-members:7800
             - name: CONCORD_MEMBERS_COUNT # a new instance waits up to 30 s for this many addresses
               value: "3"
-            - name: CONCORD_MEMBERS_VOTERS # further instances are replicas, which do not vote
+            - name: CONCORD_MEMBERS_VOTERS # further instances are learners, which do not vote
               value: "3"
             - name: CONCORD_LISTEN
               value: 0.0.0.0:7800
-            - name: CONCORD_PLAINTEXT # the network policy keeps others out
+            - name: CONCORD_PLAINTEXT # the network policy restricts access
               value: allowed
-            - name: JAVA_TOOL_OPTIONS # lets it find members that have come
+            - name: JAVA_TOOL_OPTIONS # shortens DNS caching, so that new members are found
               value: -Dsun.net.inetaddr.ttl=1 -Dnetworkaddress.cache.ttl=1
           ports:
             - name: http

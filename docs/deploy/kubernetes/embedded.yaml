@@ -4,8 +4,8 @@ kind: Service
 metadata:
   name: shop-members
 spec:
-  clusterIP: None # each instance has a name of its own: shop-0.shop-members
-  publishNotReadyAddresses: true # the instances look for each other before they are ready
+  clusterIP: None # headless, for a DNS name per pod: shop-0.shop-members
+  publishNotReadyAddresses: true # the instances discover each other before they are ready
   selector:
     app: shop
   ports:
@@ -32,9 +32,9 @@ spec:
       app: shop
   policyTypes: [Ingress]
   ingress:
-    - ports: # for everybody
+    - ports: # open to all
         - port: 8080
-    - from: # for each other
+    - from: # members only
         - podSelector:
             matchLabels:
               app: shop
@@ -48,7 +48,7 @@ metadata:
 spec:
   serviceName: shop-members
   replicas: 3
-  podManagementPolicy: Parallel # the first start needs all three; updates go one by one all the same
+  podManagementPolicy: Parallel # the first start needs all three; updates are still rolling
   selector:
     matchLabels:
       app: shop
@@ -58,7 +58,7 @@ spec:
         app: shop
     spec:
       terminationGracePeriodSeconds: 60
-      topologySpreadConstraints: # so that the loss of one node does not take a quorum with it
+      topologySpreadConstraints: # so that the loss of one node does not cost the quorum
         - maxSkew: 1
           topologyKey: kubernetes.io/hostname
           whenUnsatisfiable: ScheduleAnyway
@@ -77,9 +77,9 @@ spec:
               value: shop-0=shop-0.shop-members:7800,shop-1=shop-1.shop-members:7800,shop-2=shop-2.shop-members:7800
             - name: CONCORD_LISTEN
               value: 0.0.0.0:7800
-            - name: CONCORD_PLAINTEXT # the network policy keeps others out
+            - name: CONCORD_PLAINTEXT # the network policy restricts access
               value: allowed
-            - name: JAVA_TOOL_OPTIONS # lets it find members that have a new address
+            - name: JAVA_TOOL_OPTIONS # shortens DNS caching, because pod addresses change
               value: -Dsun.net.inetaddr.ttl=1 -Dnetworkaddress.cache.ttl=1
           ports:
             - name: http

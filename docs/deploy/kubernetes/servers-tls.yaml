@@ -6,7 +6,7 @@ metadata:
 spec:
   serviceName: concord
   replicas: 3
-  podManagementPolicy: Parallel # the first start needs all three; updates go one by one all the same
+  podManagementPolicy: Parallel # the first start needs all three; updates are still rolling
   selector:
     matchLabels:
       app: concord
@@ -57,9 +57,9 @@ spec:
               value: /etc/concord/access/access
             - name: CONCORD_ADMIN
               value: 0.0.0.0:7900
-            - name: CONCORD_SERVERS # whom the command concord asks in this container
+            - name: CONCORD_SERVERS # for the concord command in this container
               value: concord-0.concord:7800,concord-1.concord:7800,concord-2.concord:7800
-            - name: CONCORD_JAVA_OPTS # the last two let it find servers that have a new address
+            - name: CONCORD_JAVA_OPTS # the last two shorten DNS caching, because pod addresses change
               value: -XX:MaxRAMPercentage=60 -Dsun.net.inetaddr.ttl=1 -Dnetworkaddress.cache.ttl=1
           ports:
             - name: concord

@@ -6,7 +6,7 @@ metadata:
 spec:
   serviceName: concord
   replicas: 3
-  podManagementPolicy: Parallel # the first start needs all three; updates go one by one all the same
+  podManagementPolicy: Parallel # the first start needs all three; updates are still rolling
   selector:
     matchLabels:
       app: concord
@@ -45,11 +45,11 @@ spec:
               value: 0.0.0.0:7800
             - name: CONCORD_DIRECTORY
               value: /var/lib/concord
-            - name: CONCORD_PLAINTEXT # the network policy keeps others out
+            - name: CONCORD_PLAINTEXT # the network policy restricts access
               value: allowed
             - name: CONCORD_ADMIN
               value: 127.0.0.1:7900
-            - name: CONCORD_JAVA_OPTS # the last two let it find servers that have a new address
+            - name: CONCORD_JAVA_OPTS # the last two shorten DNS caching, because pod addresses change
               value: -XX:MaxRAMPercentage=60 -Dsun.net.inetaddr.ttl=1 -Dnetworkaddress.cache.ttl=1
           ports:
             - name: concord

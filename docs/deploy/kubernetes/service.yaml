@@ -1,11 +1,11 @@
-# What all variants of the servers need: names, a limit for drains, and who may connect.
+# Shared by all server manifests: the headless Service, the disruption budget and the network policy.
 apiVersion: v1
 kind: Service
 metadata:
   name: concord
 spec:
-  clusterIP: None # each server has a name of its own: concord-0.concord
-  publishNotReadyAddresses: true # the servers look for each other before they are ready
+  clusterIP: None # headless, for a DNS name per pod: concord-0.concord
+  publishNotReadyAddresses: true # the servers discover each other before they are ready
   selector:
     app: concord
   ports:
