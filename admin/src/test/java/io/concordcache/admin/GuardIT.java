@@ -46,7 +46,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Who may do what. */
+/** Authentication, authorization and auditing on the admin port. */
 @Timeout(180)
 class GuardIT {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
@@ -93,7 +93,7 @@ class GuardIT {
     void eachRouteIsForItsRoleAlone() throws Exception {
         for (Route route : guarded.server().routes()) {
             if (route.method().equals("DELETE") && route.path().equals("/v1/caches/{cache}")) {
-                continue; // ends the cache that the others need; below
+                continue; // would destroy the cache that the other routes need; tested below
             }
             if (route.need() == Need.NONE) {
                 assertThat(as(null, route).status()).as(route.path()).isEqualTo(200);
@@ -177,7 +177,7 @@ class GuardIT {
             Got refused =
                     port.call("PUT", "/v1/caches/orders/entries/k", "2", "Authorization", "Bearer " + Port.READER);
             assertProblem(refused, 403, "forbidden");
-            assertThat(refused.body()).contains("token reader has not the role 'write' for the cache 'orders'");
+            assertThat(refused.body()).contains("token reader lacks role 'write' on cache 'orders'");
             assertThat(status(port, "reader", "POST", "/v1/caches/users/bulk/get", "{\"keys\":[]}"))
                     .isEqualTo(403);
             assertThat(status(port, "reader", "GET", "/v1/caches/none", null)).isEqualTo(403);
@@ -218,8 +218,8 @@ class GuardIT {
             assertThat(status(port, "reader", "GET", entries, null)).isEqualTo(401);
 
             replace(file, Port.grant("late", "king orders"));
-            await().atMost(PATIENCE).until(() -> told.all().stream().anyMatch(line -> line.contains("refused")));
-            assertThat(told.all()).last().asString().contains("changing:1 has the role 'king'");
+            await().atMost(PATIENCE).until(() -> told.all().stream().anyMatch(line -> line.contains("cannot load")));
+            assertThat(told.all()).last().asString().contains("changing:1 has the unknown role 'king'");
             assertThat(status(port, "late", "GET", entries, null)).isEqualTo(200);
 
             replace(file, Port.grant("late", "write orders"));
@@ -261,26 +261,25 @@ class GuardIT {
             assertThat(status(port, "owner", "GET", "/v1/caches/orders/entries", null))
                     .isEqualTo(200);
 
-            String unknown = "failed: the token is not known to this member; without it the caller has not the role";
+            String unknown = "failed: the token is not known to this member; without it the caller lacks role";
             assertThat(audit.all().stream()
                             .map(line -> line.replaceAll("from=\"/127\\.0\\.0\\.1:\\d+\" ", ""))
-                            .map(line -> line.replace(" (file access.file of the member)", "")))
+                            .map(line -> line.replace(" (see the member's access.file)", "")))
                     .containsExactly(
                             "who=\"token boss\" what=\"POST /v1/caches a\" result=\"done\"",
                             "who=\"token boss\" what=\"DELETE /v1/caches/a/entries\" result=\"done\"",
-                            "who=\"token boss\" what=\"DELETE /v1/caches/a?x=1\" result=\"failed: there is no parameter"
-                                    + " 'x' here; the parameters are []\"",
+                            "who=\"token boss\" what=\"DELETE /v1/caches/a?x=1\" result=\"failed: unknown parameter 'x'; the parameters are []\"",
                             "who=\"token boss\" what=\"DELETE /v1/caches/a\" result=\"done\"",
-                            "who=\"token owner\" what=\"POST /v1/caches users\" result=\"failed: token owner has not the"
-                                    + " role 'admin' for the cache 'users'\"",
-                            "who=\"token owner\" what=\"GET /v1/caches/users/entries\" result=\"failed: token owner has"
-                                    + " not the role 'read' for the cache 'users'\"",
-                            "who=\"token owner\" what=\"DELETE /v1/members/m1\" result=\"failed: token owner has not the"
-                                    + " role 'admin' for all caches (*), which administers the cluster\"",
+                            "who=\"token owner\" what=\"POST /v1/caches users\" result=\"failed: token owner lacks"
+                                    + " role 'admin' on cache 'users'\"",
+                            "who=\"token owner\" what=\"GET /v1/caches/users/entries\" result=\"failed: token owner lacks"
+                                    + " role 'read' on cache 'users'\"",
+                            "who=\"token owner\" what=\"DELETE /v1/members/m1\" result=\"failed: token owner lacks"
+                                    + " role 'admin' on all caches (*), which cluster administration requires\"",
                             "who=\"nobody\" what=\"DELETE /v1/caches/a%0d%0awho=%22boss%22\" result=\"" + unknown
-                                    + " 'admin' for the cache 'a\\\\u000D\\\\u000Awho=\\\\\\\"boss\\\\\\\"'\"",
-                            "who=\"nobody\" what=\"GET /v1/nothing\" result=\"failed: who shows neither a certificate nor"
-                                    + " a token has no role\"");
+                                    + " 'admin' on cache 'a\\\\u000D\\\\u000Awho=\\\\\\\"boss\\\\\\\"'\"",
+                            "who=\"nobody\" what=\"GET /v1/nothing\" result=\"failed: a client without a certificate or"
+                                    + " token has no role\"");
         }
     }
 
@@ -302,11 +301,11 @@ class GuardIT {
         for (Object[] each : new Object[][] {{null, null}, {tls, null}, {null, access}}) {
             assertThatThrownBy(() -> AdminSettings.of(everywhere, (TlsSettings) each[0], (Path) each[1]))
                     .isInstanceOf(IllegalArgumentException.class)
-                    .hasMessageContaining("needs TLS (--tls) and a file of roles (--access-file)");
+                    .hasMessageContaining("needs TLS (--tls) and an access file (--access-file)");
         }
         assertThat(AdminSettings.of(everywhere, tls, access).address()).isEqualTo(everywhere);
         assertThatThrownBy(() -> AdminSettings.of(InetSocketAddress.createUnresolved("nowhere", 1), tls, access))
-                .hasMessageContaining("no such host");
+                .hasMessageContaining("unknown host");
         TlsSettings bare = new TlsSettings(null, null, null, null, null, directory.resolve("x"), false);
         assertThatThrownBy(() -> AdminSettings.of(everywhere, bare, access))
                 .hasMessageContaining("needs a certificate");
@@ -367,7 +366,7 @@ class GuardIT {
         }
     }
 
-    /** A server that asks for certificates, but does without. */
+    /** A server that requests client certificates but does not require them. */
     private static TlsSettings optional(TlsSettings files) {
         return new TlsSettings(files.certificate(), files.key(), null, null, null, files.trust(), false);
     }
@@ -395,7 +394,7 @@ class GuardIT {
             Got refused = with(server, app, "GET", users);
             assertProblem(refused, 403, "forbidden");
             assertThat(refused.body())
-                    .contains("CN=person [App.example] has not the role 'read' for the cache 'users'");
+                    .contains("CN=person [App.example] lacks role 'read' on cache 'users'");
             assertProblem(with(server, app, "DELETE", orders), 403, "forbidden");
             assertThat(with(server, app, "GET", users, token).status()).isEqualTo(200);
             assertThat(with(server, app, "GET", orders, token).status()).isEqualTo(200);
@@ -441,7 +440,7 @@ class GuardIT {
                 .build();
     }
 
-    /** Sends a request as a browser would that a page of somebody else has sent here. */
+    /** Sends a request as a browser does for a page of another origin. */
     private static String raw(Port to, String request) throws IOException {
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), to.number())) {
             socket.setSoTimeout(30_000);

@@ -1,5 +1,6 @@
 package io.concordcache.hibernate;
 
+import io.concordcache.raft.log.DaemonThreads;
 import io.concordcache.raft.core.Bytes;
 import io.concordcache.raft.core.CacheInfo;
 import io.concordcache.raft.core.Command;
@@ -62,11 +63,7 @@ final class JdbcOutbox implements Outbox {
         insert = "insert into " + table + " (" + columns + ") values (?, ?, ?, ?)";
         select = "select " + columns + " from " + table;
         delete = "delete from " + table + " where " + id + " = ?";
-        timer = new ScheduledThreadPoolExecutor(1, task -> {
-            Thread thread = new Thread(task, "concord-hibernate-outbox");
-            thread.setDaemon(true);
-            return thread;
-        });
+        timer = new ScheduledThreadPoolExecutor(1, DaemonThreads.named("concord-hibernate-outbox"));
     }
 
     private static String column(AbstractEntityPersister row, String property) {

@@ -1,7 +1,7 @@
 /**
- * Where the product writes its log lines, and how quiet the engine below it is.
+ * Runtime support: Concord's loggers and the log levels of Ratis, plus helpers for daemon threads and failed futures.
  *
- * <p>All go through SLF4J, to whatever the application logs with. Uses nothing else of the product, and may be used by all.
+ * <p>Depends on no other package of Concord, and may be used by all. Internal: not part of the public API.
  */
 @NullMarked
 package io.concordcache.raft.log;

@@ -35,6 +35,7 @@ import io.concordcache.raft.member.read.ReadConsistency;
 import io.concordcache.raft.member.replica.MemberMeters;
 import io.concordcache.raft.member.replica.MemberSnapshots;
 import io.concordcache.raft.member.replica.Replica;
+import io.concordcache.raft.member.replica.ReplicaSupervisor;
 import io.concordcache.raft.member.replica.StateExport;
 import io.concordcache.raft.member.replica.StoreDirectory;
 import io.concordcache.raft.member.replica.StoreRegistrations;
@@ -89,12 +90,12 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a member is made of, and who hears of whom. Nothing runs before {@link Replica#start}; {@link MemberLifecycle} does the rest
- * of the start, and the end.
+ * Creates and wires the components of one incarnation of a member. Nothing runs until {@link MemberLifecycle} starts
+ * them.
  */
 final class MemberComponents {
     final MemberSettings settings;
-    /** Null for a member that stands alone; so are the parts that a cluster needs. */
+    /** Null for a single node, as are the components that only a cluster needs. */
     final @Nullable ClusterSettings cluster;
 
     final StoreDirectory directory;
@@ -104,7 +105,7 @@ final class MemberComponents {
     final ScheduledExecutorService scheduler;
     final ExecutorService snapshotWriter;
 
-    final StoreRegistrations users;
+    final StoreRegistrations registrations;
     private final Observers observers;
     private final Traces traces;
     private final Subscriptions subscriptions;
@@ -118,15 +119,16 @@ final class MemberComponents {
 
     private final LeaderClock clock = new LeaderClock(System::currentTimeMillis, System::nanoTime);
     private final LogWriter writer;
-    /** The way of callers to the log. */
+    /** Commits the writes of callers. */
     final GroupCommit commit;
-    /** The way of evictions, ticks and read leases to the log, so that no caller waits for them. */
-    final GroupCommit upkeep;
+    /** Commits evictions, ticks and read leases separately, so that callers do not wait for them. */
+    final GroupCommit backgroundCommit;
 
     final Writes writes;
     private final Ticker ticker;
 
     final Replica replica;
+    final ReplicaSupervisor replicaSupervisor;
     final ReadBarrier barrier;
     final ReadConsistency consistency;
     final MemberReads reads;
@@ -135,38 +137,38 @@ final class MemberComponents {
     private final MemberBudgets budgets;
     private final MemoryPressure pressure;
     final Evictor evictor;
-    final MemberStatusReporter standing;
+    final MemberStatusReporter statusReporter;
     final PeerReconnector reconnector;
     final MemberSnapshots snapshots;
     final StateExport copy;
-    final ChangeStreams feeds;
+    final ChangeStreams changeStreams;
     final BufferPool buffers;
 
     final FeatureLevelUpgrader levels;
     final FeatureLevelReconciler levelReconciler;
     final @Nullable MemberAdmin admin;
     final @Nullable MembershipMonitor monitor;
-    final @Nullable VoterReconciler seats;
-    final @Nullable GracefulShutdown departure;
+    final @Nullable VoterReconciler voterReconciler;
+    final @Nullable GracefulShutdown gracefulShutdown;
     private final @Nullable IdentityFile identity;
     private final @Nullable MemberService service;
 
     /**
-     * Reads the files that the settings name, and connects to nobody.
+     * Reads the files that the settings name. Opens no connections.
      *
      * @param predecessor null unless an earlier incarnation in this process held data
-     * @throws io.concordcache.raft.store.StartException if one cannot be used; the message says why and what to do
+     * @throws io.concordcache.raft.store.StartException if a file cannot be used; the message says why and what to do
      */
     MemberComponents(
             MemberSettings settings,
             StoreDirectory directory,
-            StoreRegistrations users,
+            StoreRegistrations registrations,
             @Nullable Predecessor predecessor) {
-        this.users = users;
-        this.observers = users.observers();
-        this.traces = users.traces();
-        this.subscriptions = users.subscriptions();
-        this.meters = new MemberMeters(users.uses());
+        this.registrations = registrations;
+        this.observers = registrations.observers();
+        this.traces = registrations.traces();
+        this.subscriptions = registrations.subscriptions();
+        this.meters = new MemberMeters(registrations.uses());
         this.settings = settings;
         this.cluster = settings.cluster();
         this.directory = directory;
@@ -178,7 +180,7 @@ final class MemberComponents {
         snapshotWriter = Executors.newSingleThreadExecutor(Threads.daemon("concord-snapshot"));
         linkCompression = new LinkCompression(settings.linkCompression());
         forwarding = new PeerClient(settings.clusterName(), linkCompression, tls, traces);
-        buffers = new BufferPool(users.memory());
+        buffers = new BufferPool(registrations.memory());
         clients = new ClientLeaseManager(
                 cluster == null ? Duration.ZERO : settings.readLease(),
                 this::ownLease,
@@ -187,48 +189,49 @@ final class MemberComponents {
                 this::confirmed,
                 buffers);
         replica = new Replica(
-                settings, users.memory(), directory.path(), clock, clients, snapshotWriter, new Starter(), new News());
+                settings, registrations.memory(), directory.path(), clock, clients, snapshotWriter, new News());
+        replicaSupervisor = new ReplicaSupervisor(replica, new Starter());
 
-        budgets = new MemberBudgets(cluster == null ? null : cluster.self(), users.memory(), forwarding.channels());
-        pressure = new MemoryPressure(this::dataLimit, users.memory());
+        budgets = new MemberBudgets(cluster == null ? null : cluster.self(), registrations.memory(), forwarding.channels());
+        pressure = new MemoryPressure(this::dataLimit, registrations.memory());
         WriteAdmission admission = new WriteAdmission(
-                () -> replica.isLeading() ? replica.state() : null, this::dataLimit, this::growing, users.memory());
+                () -> replica.isLeading() ? replica.state() : null, this::dataLimit, this::growing, registrations.memory());
         writer = new LogWriter(
                 cluster, replica::stateMachine, replica::memberOrNull, forwarding, observers, traces, admission);
-        commit = groupCommit(users.breaker());
-        upkeep = groupCommit(CircuitBreaker.disabled());
+        commit = groupCommit(registrations.breaker());
+        backgroundCommit = groupCommit(CircuitBreaker.disabled());
         writes = new Writes(commit, settings.limits(), settings.operationTimeout(), observers);
-        ticker = new Ticker(clock, scheduler, upkeep);
+        ticker = new Ticker(clock, scheduler, backgroundCommit);
 
         PeerConnections others = new PeerConnections(cluster, replica, forwarding);
         barrier = new ReadBarrier(others, scheduler);
         reconnector = new PeerReconnector(others);
-        evictor = new Evictor(upkeep, forwarding.channels(), scheduler, replica::state, new Lead(), pressure);
-        standing = new MemberStatusReporter(settings, directory, replica, barrier, meters, clients, users);
+        evictor = new Evictor(backgroundCommit, forwarding.channels(), scheduler, replica::state, new Lead(), pressure);
+        statusReporter = new MemberStatusReporter(settings, directory, replica, barrier, meters, clients, registrations);
         leases = new ReadLeaseManager(
                 cluster == null ? "" : cluster.self().id(),
                 cluster == null ? Duration.ZERO : settings.readLease(),
                 replica::stateMachine,
                 replica::memberOrNull,
                 scheduler,
-                upkeep,
+                backgroundCommit,
                 clients);
-        consistency = new ReadConsistency(settings, replica, leases::wanted, barrier, clock, writes, users);
+        consistency = new ReadConsistency(settings, replica, leases::wanted, barrier, clock, writes, registrations);
         reads = new MemberReads(consistency, replica, evictor, cluster == null);
-        feeds = new ChangeStreams(subscriptions, replica, consistency, buffers, settings.limits());
-        snapshots = new MemberSnapshots(replica, upkeep, group());
+        changeStreams = new ChangeStreams(subscriptions, replica, consistency, buffers, settings.limits());
+        snapshots = new MemberSnapshots(replica, backgroundCommit, group());
         copy = new StateExport(writes, replica, directory);
 
-        users.memory().trackData(this::dataSize);
+        registrations.memory().trackData(this::dataSize);
         if (cluster == null) {
             memberCheck = MemberCheck.none();
             identity = null;
             admin = null;
             monitor = null;
-            seats = null;
-            departure = null;
+            voterReconciler = null;
+            gracefulShutdown = null;
             service = null;
-            levels = new FeatureLevelUpgrader(replica, upkeep, null, settings.operationTimeout());
+            levels = new FeatureLevelUpgrader(replica, backgroundCommit, null, settings.operationTimeout());
             levelReconciler = new FeatureLevelReconciler(settings.featureLevel(), replica::level, levels::raise);
             return;
         }
@@ -236,24 +239,24 @@ final class MemberComponents {
                 ? MemberCheck.none()
                 : MemberCheck.of(new KnownMembers(cluster, this::currentMembers, forwarding.channels()));
         identity = IdentityFile.of(directory.path(), cluster.self());
-        seats = new VoterReconciler(cluster, replica);
+        voterReconciler = new VoterReconciler(cluster, replica);
         boolean hasDisk = settings.durability() != Durability.MEMORY;
         LogPosition retired = new IncarnationFiles(directory.path(), settings.clusterName()).restorable(cluster);
         MemberContext context = new MemberContext(
                 cluster, hasDisk, settings.readLease(), predecessor, retired, new SecureRandom()::nextLong);
-        monitor = new MembershipMonitor(context, identity, replica, standing, forwarding.channels());
-        levels = new FeatureLevelUpgrader(replica, upkeep, monitor, settings.operationTimeout());
+        monitor = new MembershipMonitor(context, identity, replicaSupervisor, statusReporter, forwarding.channels());
+        levels = new FeatureLevelUpgrader(replica, backgroundCommit, monitor, settings.operationTimeout());
         admin = new MemberAdmin(
-                settings, replica, seats, monitor, forwarding.channels(), snapshots, clients, levels, budgets);
+                settings, replicaSupervisor, voterReconciler, monitor, forwarding.channels(), snapshots, clients, levels, budgets);
         levelReconciler = new FeatureLevelReconciler(settings.featureLevel(), replica::level, admin::raiseLevel);
-        departure = new GracefulShutdown(cluster, admin, monitor.prober(), hasDisk);
-        RequestAuthorizer gate = new RequestAuthorizer(access, memberCheck, replica, consistency);
+        gracefulShutdown = new GracefulShutdown(cluster, admin, monitor.prober(), hasDisk);
+        RequestAuthorizer authorizer = new RequestAuthorizer(access, memberCheck, replica, consistency);
         service = new MemberService(
                 traces,
                 monitor.guard(),
-                gate,
-                new AppendHandler(settings, replica, writer, leases.notifier(), gate, forwarding),
-                new StreamHandler(gate, feeds, consistency, reads, copy),
+                authorizer,
+                new AppendHandler(settings, replica, writer, leases.notifier(), authorizer, forwarding),
+                new StreamHandler(authorizer, changeStreams, consistency, reads, copy),
                 List.of(
                         new PeerHandler(
                                 cluster.self(),
@@ -270,14 +273,14 @@ final class MemberComponents {
 
     private @Nullable Response answerFromSettings(Request request) {
         if (request instanceof Request.ServerDefinition asked && !asked.cache().isEmpty()) {
-            return new Response.ServerDefinition(users.serverDefinitions().apply(asked.cache()));
+            return new Response.ServerDefinition(registrations.serverDefinitions().apply(asked.cache()));
         }
         return request instanceof Request.Memory
-                ? new Response.Memory(users.memory().use(), users.memory().dataBounds())
+                ? new Response.Memory(registrations.memory().use(), registrations.memory().dataBounds())
                 : null;
     }
 
-    /** For how many nanoseconds clients may count on this member: as long as it may itself. */
+    /** Returns the remaining nanoseconds of this member's read lease, which bounds the leases of its clients. */
     private long ownLease(long now) {
         if (replica.leadsAlone()) {
             return Long.MAX_VALUE;
@@ -289,9 +292,12 @@ final class MemberComponents {
         return left;
     }
 
-    /** Those of the log; without a leader also those that the probes have found, one of whom may lead. */
+    /**
+     * Returns the members in the log. Without a known leader, adds those found by probes, since one of them may be the
+     * leader.
+     */
     private List<Member> currentMembers() {
-        return standing.leader() != null || monitor == null
+        return statusReporter.leader() != null || monitor == null
                 ? replica.members()
                 : Stream.concat(replica.members().stream(), monitor.discovered().stream())
                         .toList();
@@ -313,7 +319,7 @@ final class MemberComponents {
         evictor.checkPressure(replica.state());
     }
 
-    /** Learns the memory budgets of the other members, if this one leads or may do so. */
+    /** Polls the memory budgets of the other members, if this one is the leader or a voter. */
     void pollBudgets() {
         if (replica.isLeading()) {
             budgets.refresh(cluster == null ? List.of() : replica.members());
@@ -338,13 +344,13 @@ final class MemberComponents {
                 breaker);
     }
 
-    /** Where Ratis keeps what it has of the group. */
+    /** Returns Ratis' storage directory for the Raft group. */
     private Path group() {
         return RatisMember.groupDirectory(directory.path(), settings.clusterName());
     }
 
-    /** How the Raft server of this member is started. */
-    private final class Starter implements Replica.Starter {
+    /** Starts this member's Raft server. */
+    private final class Starter implements ReplicaSupervisor.Starter {
         @Override
         public RatisMember start(RatisStateMachine machine) {
             machine.retainFilesIn(directory.restoreFiles());
@@ -372,7 +378,7 @@ final class MemberComponents {
             }
         }
 
-        /** A damaged snapshot is taken from another member. */
+        /** Replaces a corrupt snapshot with one from another member. */
         @Override
         public boolean mend() {
             return cluster != null
@@ -390,7 +396,7 @@ final class MemberComponents {
         }
     }
 
-    /** Who hears what the log brings. */
+    /** Dispatches the replica's events to the other components. */
     private final class News implements Replica.Listener {
         @Override
         public void changed(List<Change> changes) {
@@ -405,8 +411,8 @@ final class MemberComponents {
 
         @Override
         public void applied(Applied applied, CacheState state, long index) {
-            users.memory().trimNearCaches();
-            feeds.applied(index, clock);
+            registrations.memory().trimNearCaches();
+            changeStreams.applied(index, clock);
             if (replica.isLeading()) {
                 evictor.applied(applied.changes(), state);
                 ticker.due(state.nextDeadline());
@@ -415,7 +421,7 @@ final class MemberComponents {
 
         @Override
         public void advanced(long index) {
-            feeds.applied(index, clock);
+            changeStreams.applied(index, clock);
             if (cluster != null) {
                 leases.stabilize();
             }
@@ -454,17 +460,17 @@ final class MemberComponents {
 
         @Override
         public void fatal(Error error) {
-            users.errors().record(Thread.currentThread(), error);
+            registrations.errors().record(Thread.currentThread(), error);
         }
 
         @Override
         public void failed(StoreUnavailableException why) {
             commit.closeBecause(why);
-            upkeep.closeBecause(why);
+            backgroundCommit.closeBecause(why);
         }
     }
 
-    /** Who is told which entries of bounded caches are read here. */
+    /** Locates the leader for the evictor, which reports reads of bounded caches to it. */
     private final class Lead implements Evictor.Lead {
         @Override
         public boolean isHere() {
@@ -473,7 +479,7 @@ final class MemberComponents {
 
         @Override
         public @Nullable Member member() {
-            return standing.leader();
+            return statusReporter.leader();
         }
     }
 }

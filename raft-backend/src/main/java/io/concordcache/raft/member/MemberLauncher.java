@@ -23,10 +23,10 @@ import org.jspecify.annotations.Nullable;
 /** Prepares the directory for an incarnation of a member, and starts its Raft server. */
 final class MemberLauncher {
     /**
-     * What one incarnation hands to the next.
+     * State passed from one incarnation to the next.
      *
-     * @param decision why the earlier one ended; null to start from what the directory has
-     * @param predecessor that of the earlier one
+     * @param decision why the previous one ended; null to start from the contents of the directory
+     * @param predecessor the previous incarnation's predecessor
      */
     record Handover(@Nullable Decision decision, @Nullable Predecessor predecessor) {
         static final Handover NONE = new Handover(null, null);
@@ -35,34 +35,34 @@ final class MemberLauncher {
     private MemberLauncher() {}
 
     /**
-     * Starts a member, which may not know its cluster yet.
+     * Starts a member without waiting for its cluster.
      *
-     * @throws StartException if it cannot; the message says why and what to do
+     * @throws StartException if the start fails; the message says why and what to do
      */
-    static MemberLifecycle open(MemberSettings settings, StoreRegistrations users, Handover handover) {
+    static MemberLifecycle open(MemberSettings settings, StoreRegistrations registrations, Handover handover) {
         RatisVersion.require();
         EngineLog.quiet();
         requireLibrary(settings.linkCompression());
         StoreDirectory directory = settings.durability() == Durability.MEMORY
                 ? StoreDirectory.temporary(
-                        settings.cluster() != null, users.memory().dataLimit())
+                        settings.cluster() != null, registrations.memory().dataLimit())
                 : StoreDirectory.open(Objects.requireNonNull(settings.directory()));
-        MemberLifecycle life;
+        MemberLifecycle lifecycle;
         try {
             ClusterSettings cluster = settings.cluster();
-            life = new MemberLifecycle(
+            lifecycle = new MemberLifecycle(
                     cluster == null
-                            ? new MemberComponents(settings, directory, users, null)
-                            : incarnate(settings, cluster, directory, users, handover));
+                            ? new MemberComponents(settings, directory, registrations, null)
+                            : incarnate(settings, cluster, directory, registrations, handover));
         } catch (RuntimeException | Error e) {
             directory.close();
             throw e;
         }
         try {
-            life.start(handover.decision() instanceof Decision.Bootstrap bootstrap ? bootstrap : null);
-            return life;
+            lifecycle.start(handover.decision() instanceof Decision.Bootstrap bootstrap ? bootstrap : null);
+            return lifecycle;
         } catch (RuntimeException | Error e) {
-            life.close();
+            lifecycle.close();
             throw e;
         }
     }
@@ -71,7 +71,7 @@ final class MemberLauncher {
             MemberSettings settings,
             ClusterSettings cluster,
             StoreDirectory directory,
-            StoreRegistrations users,
+            StoreRegistrations registrations,
             Handover handover) {
         IncarnationFiles files = new IncarnationFiles(directory.path(), settings.clusterName());
         Decision decision = handover.decision();
@@ -99,15 +99,15 @@ final class MemberLauncher {
         } catch (IOException e) {
             throw new StartException("the directory " + directory.path() + " cannot be read or written: " + e, e);
         }
-        return new MemberComponents(settings.with(cluster.withSelf(self)), directory, users, predecessor);
+        return new MemberComponents(settings.with(cluster.withSelf(self)), directory, registrations, predecessor);
     }
 
-    /** Fails now, and not at the first large entry. */
+    /** Fails at startup rather than at the first large entry. */
     private static void requireLibrary(Compression linkCompression) {
         try {
             linkCompression.requireLibrary();
         } catch (MarshalException e) {
-            throw new StartException("what members send each other cannot be compressed here: " + e.getMessage(), e);
+            throw new StartException("link compression is not available: " + e.getMessage(), e);
         }
     }
 }

@@ -33,16 +33,16 @@ import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
-/** The start of a member after its Raft server runs, what is looked after while it serves, and its end. */
+/** Starts one incarnation of a member, schedules its periodic tasks, and shuts it down. */
 final class MemberLifecycle {
     private static final Logger LOG = Log.of(MemberLifecycle.class);
-    /** Longer than a log that does not end is waited for: whoever starts again in this directory needs it. */
+    /** Longer than the wait for the log to close, since the next store in this directory needs it closed. */
     private static final long CLOSE_TIMEOUT_MILLIS = 45_000;
 
     /** How long a graceful shutdown waits for a snapshot that is being written. */
     private static final long SNAPSHOT_GRACE_SECONDS = 5;
 
-    /** For a cancelled snapshot, which may be in an fsync of gigabytes. */
+    /** How long to wait for a cancelled snapshot, which may be in an fsync of gigabytes. */
     private static final long SNAPSHOT_CANCEL_SECONDS = 120;
 
     private static final long INTERRUPTED_MILLIS = 3_000;
@@ -50,80 +50,80 @@ final class MemberLifecycle {
     private static final long CATCH_UP_POLL_MILLIS = 200;
     private static final long CONNECT_NANOS = TimeUnit.SECONDS.toNanos(2);
     private static final long CONNECT_PAUSE_MILLIS = 20;
-    /** How often we look whether Ratis gave the member up, and whether it can be started again. */
+    /** How often to check whether Ratis has stopped the server and whether it can be restarted. */
     private static final long SUPERVISE_MILLIS = 500;
 
-    /** Platforms give a process 10 to 30 seconds to end. */
-    private static final Duration LEAVE_PATIENCE = Duration.ofSeconds(10);
+    /** Container platforms allow a process 10 to 30 seconds to shut down. */
+    private static final Duration LEAVE_TIMEOUT = Duration.ofSeconds(10);
 
-    private final MemberComponents parts;
+    private final MemberComponents components;
     private final ErrorWatchdog watchdog;
 
-    /** The read barrier that the start waits for; null for none. Used by the thread that waits. */
+    /** The read barrier that startup is waiting for, or null. Confined to the starting thread. */
     private @Nullable CompletableFuture<Void> catchUp;
 
-    /** Whether this member was part of its cluster, and so has something to leave. */
+    /** Whether this member has served, and so has to leave its cluster on shutdown. */
     private volatile boolean served;
 
-    MemberLifecycle(MemberComponents parts) {
-        this.parts = parts;
-        this.watchdog = new ErrorWatchdog(parts.users.errors(), parts.replica, parts.admin);
+    MemberLifecycle(MemberComponents components) {
+        this.components = components;
+        this.watchdog = new ErrorWatchdog(components.registrations.errors(), components.replicaSupervisor, components.admin);
     }
 
     MemberComponents parts() {
-        return parts;
+        return components;
     }
 
     /**
      * Starts the Raft server; blocks.
      *
-     * @param bootstrap one that the previous incarnation decided; null for none
+     * @param bootstrap the bootstrap that the previous incarnation decided, or null
      */
     void start(Decision.@Nullable Bootstrap bootstrap) {
-        parts.replica.start();
+        components.replicaSupervisor.start();
         try {
-            if (parts.monitor != null) {
-                parts.monitor.start(bootstrap);
+            if (components.monitor != null) {
+                components.monitor.start(bootstrap);
             }
         } catch (IOException e) {
-            throw StartupChecks.startException(parts.settings, parts.directory.path(), e);
+            throw StartupChecks.startException(components.settings, components.directory.path(), e);
         }
     }
 
     /** Completes with the decision that ends this incarnation; never for a single node. */
     CompletableFuture<Decision> ended() {
-        return parts.monitor == null ? new CompletableFuture<>() : parts.monitor.ended();
+        return components.monitor == null ? new CompletableFuture<>() : components.monitor.ended();
     }
 
     /**
-     * Waits until the member serves; one that an operator has to add, until it waits for that.
+     * Waits until the member serves or, if an operator has to add it, until it is ready to be added.
      *
      * @return false if this incarnation has {@link #ended} instead
      */
     boolean awaitService() {
-        ClusterSettings cluster = parts.cluster;
+        ClusterSettings cluster = components.cluster;
         if (cluster == null) {
-            parts.replica.awaitLead();
+            components.replicaSupervisor.awaitLead();
         } else if (!awaitCluster(cluster)) {
             return false;
         }
-        boolean isNew = parts.monitor == null
-                ? parts.replica.state().lastStamp() == Stamp.ZERO
-                : parts.monitor.hasBootstrapped();
-        parts.commit.start();
-        parts.upkeep.start();
+        boolean isNew = components.monitor == null
+                ? components.replica.state().lastStamp() == Stamp.ZERO
+                : components.monitor.hasBootstrapped();
+        components.commit.start();
+        components.backgroundCommit.start();
         if (cluster == null || !isToBeAdded(cluster)) {
-            parts.levelReconciler.start(isNew);
-            repeat(parts.levelReconciler::reconcile, FeatureLevelReconciler.INTERVAL_MILLIS);
+            components.levelReconciler.start(isNew);
+            repeat(components.levelReconciler::reconcile, FeatureLevelReconciler.INTERVAL_MILLIS);
         }
         repeat(
-                parts.snapshots::shortenIdleLog,
-                parts.settings.snapshots().interval().toMillis());
-        repeat(parts::pollBudgets, MemberBudgets.POLL_MILLIS);
-        if (parts.cluster != null) {
+                components.snapshots::shortenIdleLog,
+                components.settings.snapshots().interval().toMillis());
+        repeat(components::pollBudgets, MemberBudgets.POLL_MILLIS);
+        if (components.cluster != null) {
             repeat(this::supervise, SUPERVISE_MILLIS);
         }
-        Access access = parts.access;
+        Access access = components.access;
         if (access != null) {
             repeat(() -> lookAt(access), FileWatch.LOOK_MILLIS);
         }
@@ -133,84 +133,87 @@ final class MemberLifecycle {
         return true;
     }
 
-    /** Whether somebody has to add this member. */
+    /** Returns whether an operator has to add this member. */
     private static boolean isToBeAdded(ClusterSettings cluster) {
         return cluster.joining() && !cluster.takesIn() && !cluster.self().isLaterLife();
     }
 
     private void tellTheLog() {
-        String data = parts.settings.durability() == Durability.MEMORY
-                ? "nothing is kept when " + (parts.cluster == null ? "it ends" : "more than half of them end")
+        String data = components.settings.durability() == Durability.MEMORY
+                ? "data is lost when " + (components.cluster == null ? "it stops" : "a majority of the members stops")
                         + " (durability memory)" + temporaryFiles()
-                : "data in " + parts.directory.path() + " (durability "
-                        + parts.settings.durability().name().toLowerCase(Locale.ROOT) + ")";
-        if (parts.cluster == null) {
-            parts.log.serves("cluster '" + parts.settings.clusterName() + "', alone in this JVM", null, data);
+                : "data in " + components.directory.path() + " (durability "
+                        + components.settings.durability().name().toLowerCase(Locale.ROOT) + ")";
+        if (components.cluster == null) {
+            components.log.serves("cluster '" + components.settings.clusterName() + "', single node", null, data);
             return;
         }
-        String who = "member " + parts.cluster.self() + " of cluster '" + parts.settings.clusterName() + "'";
-        if (isToBeAdded(parts.cluster)) {
-            parts.log.waits(who, "to be added");
+        String who = "member " + components.cluster.self() + " of cluster '" + components.settings.clusterName() + "'";
+        if (isToBeAdded(components.cluster)) {
+            components.log.waits(who, "to be added");
             return;
         }
-        Member leads = parts.standing.leader();
-        parts.log.serves(
+        Member leads = components.statusReporter.leader();
+        components.log.serves(
                 who,
                 leads,
-                "members " + parts.replica.members() + ", " + (leads == null ? "nobody" : leads.id()) + " leads; "
+                "members " + components.replica.members() + ", " + (leads == null ? "nobody" : leads.id()) + " leads; "
                         + data);
     }
 
-    /** What a member with durability {@code memory} writes to files nevertheless; a single node writes no entries. */
+    /**
+     * Describes the files that a cluster member writes despite durability {@code memory}. A single node writes no
+     * entries.
+     */
     private String temporaryFiles() {
-        return parts.cluster == null
+        return components.cluster == null
                 ? ""
                 : "; until this member stops, its entries are also in unencrypted temporary files in "
-                        + parts.directory.path() + ": up to 2 snapshots of all entries, and a log of about "
-                        + Math.max(1, parts.settings.snapshots().bytes() >> 20)
+                        + components.directory.path() + ": up to 2 snapshots of all entries, and a log of about "
+                        + Math.max(1, components.settings.snapshots().bytes() >> 20)
                         + " MB plus up to twice the size of a snapshot";
     }
 
     private void lookAt(Access access) {
         if (access.look()) {
-            parts.feeds.checkAll();
+            components.changeStreams.checkAll();
         }
     }
 
     private void repeat(Runnable task, long millis) {
-        var unused = parts.scheduler.scheduleWithFixedDelay(task, millis, millis, TimeUnit.MILLISECONDS);
+        var unused = components.scheduler.scheduleWithFixedDelay(task, millis, millis, TimeUnit.MILLISECONDS);
     }
 
     /** Waits until there is a leader and this replica is up to date; false if the incarnation ends first. */
     private boolean awaitCluster(ClusterSettings cluster) {
-        StartDeadline deadline = StartDeadline.of(parts.directory.path());
+        StartDeadline deadline = StartDeadline.of(components.directory.path());
         boolean hasSeenLeader = false;
-        while (parts.standing.leader() == null || !isUpToDate()) {
-            RatisMember member = parts.replica.memberOrNull();
+        while (components.statusReporter.leader() == null || !isUpToDate()) {
+            RatisMember member = components.replica.memberOrNull();
             if (ended().isDone()) {
                 return false;
             }
             if (isToBeAdded(cluster) && member != null && member.hasGroup()) {
                 return true;
             }
-            parts.replica.superviseStart();
-            StoreException why = parts.replica.unreadable();
-            if (why != null && !parts.replica.hasDiverged()) {
+            components.replicaSupervisor.superviseStart();
+            StoreException why = components.replica.unreadable();
+            if (why != null && !components.replica.hasDiverged()) {
                 throw new StartException(
-                        "the store in " + parts.directory.path() + " cannot serve: " + why.getMessage(), why);
+                        "the store in " + components.directory.path() + " cannot serve: " + why.getMessage(), why);
             }
-            hasSeenLeader |= parts.standing.leader() != null;
-            if (parts.monitor != null && parts.monitor.wasQueued()) {
+            hasSeenLeader |= components.statusReporter.leader() != null;
+            if (components.monitor != null && components.monitor.wasQueued()) {
                 deadline.deferred();
             }
             if (deadline.hasPassed(hasSeenLeader)) {
-                String usual = parts.standing.leader() == null ? "no leader was elected" : "it did not catch up";
-                throw new StartException("the member in " + parts.directory.path() + " did not serve within "
+                String usual = components.statusReporter.leader() == null ? "no leader was elected" : "it did not catch up";
+                throw new StartException("the member in " + components.directory.path() + " did not serve within "
                         + deadline.seconds() + " s: "
-                        + Objects.requireNonNullElse(parts.standing.problem(), usual + "; see concord status"));
+                        + Objects.requireNonNullElse(components.statusReporter.problem(), usual + "; see concord status"));
             }
             if (Thread.currentThread().isInterrupted()) {
-                throw new StartException("interrupted while the store started");
+                throw new StartException("interrupted while the store was starting");
             }
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(START_PAUSE_MILLIS));
         }
@@ -218,33 +221,33 @@ final class MemberLifecycle {
             awaitConnections();
         }
         try {
-            new IncarnationFiles(parts.directory.path(), parts.settings.clusterName()).deleteRetired();
+            new IncarnationFiles(components.directory.path(), components.settings.clusterName()).deleteRetired();
         } catch (IOException e) {
-            LOG.warn("The retired data in {} cannot be deleted: {}", parts.directory.path(), e.toString());
+            LOG.warn("The retired data in {} cannot be deleted: {}", components.directory.path(), e.toString());
         }
         return true;
     }
 
     /**
-     * One that comes to a cluster that serves can be elected at once, and vote: whoever replaces all members one after the other
-     * ends the next when it hears that this one serves. Waits a moment at most.
+     * Waits briefly for connections to the other voters, so that a rejoined member can vote and be elected at once. A
+     * rolling restart stops the next member as soon as this one serves.
      */
     private void awaitConnections() {
         long began = System.nanoTime();
         while (System.nanoTime() - began < CONNECT_NANOS) {
-            Voters voters = parts.replica.member().voters();
-            if (voters == null || parts.reconnector.areOpen(voters.others())) {
+            Voters voters = components.replica.member().voters();
+            if (voters == null || components.reconnector.areOpen(voters.others())) {
                 return;
             }
-            parts.reconnector.look(voters.others());
+            components.reconnector.look(voters.others());
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(CONNECT_PAUSE_MILLIS));
         }
     }
 
-    /** Waits a moment for the read barrier. One that takes longer stays pending for the next call. */
+    /** Waits briefly for the read barrier. If it takes longer, it stays pending for the next call. */
     private boolean isUpToDate() {
         CompletableFuture<Void> pass =
-                catchUp == null || catchUp.isCompletedExceptionally() ? parts.barrier.await() : catchUp;
+                catchUp == null || catchUp.isCompletedExceptionally() ? components.barrier.await() : catchUp;
         catchUp = pass;
         try {
             pass.get(CATCH_UP_POLL_MILLIS, TimeUnit.MILLISECONDS);
@@ -253,78 +256,81 @@ final class MemberLifecycle {
             return false;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new StartException("interrupted while the store started", e);
+            throw new StartException("interrupted while the store was starting", e);
         }
     }
 
     private void supervise() {
-        if (parts.closed.get()) {
-            return; // one that leaves has no server any more, and needs none
+        if (components.closed.get()) {
+            return; // a member that is shutting down must not restart its server
         }
-        RatisMember started = parts.replica.memberOrNull();
+        RatisMember started = components.replica.memberOrNull();
         Voters voters = started == null ? null : started.voters();
         if (voters != null) {
-            parts.reconnector.look(voters.others());
+            components.reconnector.look(voters.others());
         }
-        parts.directory.checkFiles();
-        parts.replica.supervise();
-        if (parts.seats != null) {
-            parts.seats.look();
+        components.directory.checkFiles();
+        components.replicaSupervisor.supervise();
+        if (components.voterReconciler != null) {
+            components.voterReconciler.look();
         }
         if (voters != null) {
-            parts.log.leads(parts.standing.leader());
+            components.log.leads(components.statusReporter.leader());
         }
     }
 
-    /** Ends the member; waits for that for 45 s at most, for 3 s if it is interrupted. Does nothing the second time. */
+    /** Shuts the member down, waiting up to 45 s, or 3 s if interrupted. Idempotent. */
     void close() {
-        if (!parts.closed.compareAndSet(false, true)) {
+        if (!components.closed.compareAndSet(false, true)) {
             return;
         }
         watchdog.close();
-        MembershipMonitor monitor = parts.monitor;
+        MembershipMonitor monitor = components.monitor;
         if (monitor != null) {
             monitor.close();
         }
-        RatisMember running = parts.replica.memberOrNull();
-        if (running != null && parts.cluster != null) {
-            parts.leases.giveBack();
-            if (parts.departure != null) {
-                parts.departure.run(running, served ? LEAVE_PATIENCE : Duration.ZERO);
+        RatisMember running = components.replica.memberOrNull();
+        if (running != null && components.cluster != null) {
+            components.leases.giveBack();
+            if (components.gracefulShutdown != null) {
+                components.gracefulShutdown.run(running, served ? LEAVE_TIMEOUT : Duration.ZERO);
             }
         }
-        parts.replica.close();
-        parts.commit.close();
-        parts.upkeep.close();
-        parts.barrier.close();
-        parts.scheduler.shutdownNow();
+        components.replicaSupervisor.close();
+        components.commit.close();
+        components.backgroundCommit.close();
+        components.barrier.close();
+        components.scheduler.shutdownNow();
         Thread closer = Threads.daemon("concord-close").newThread(() -> {
-            parts.forwarding.close();
+            components.forwarding.close();
             if (monitor != null) {
                 monitor.awaitClosed();
             }
-            RatisMember ending = parts.replica.awaitStart();
+            RatisMember ending = components.replicaSupervisor.awaitStart();
             if (ending != null) {
                 ending.close();
-                parts.replica.awaitEnd(); // else the next store in this directory would find it still written
+                components.replicaSupervisor.awaitEnd(); // or the next store in this directory could find files still being written
             }
-            if (parts.tls != null) {
-                parts.tls.close();
+            if (components.tls != null) {
+                components.tls.close();
             }
-            parts.buffers.close();
+            components.buffers.close();
             finishSnapshot();
-            parts.replica.stateMachine().release();
-            parts.directory.close();
+            components.replica.stateMachine().release();
+            components.directory.close();
         });
         closer.start();
         if (hasEnded(closer)) {
-            parts.log.ended();
+            components.log.ended();
         } else {
-            LOG.warn("the store in {} is still closing", parts.directory.path());
+            LOG.warn("the store in {} is still closing", components.directory.path());
         }
     }
 
-    /** Waits for it; one who is interrupted waits a little, too, for the next store needs the directory and the port. */
+    /**
+     * Waits for the closing thread; briefly even if interrupted, because the next store needs the directory and the
+     * port.
+     */
     private static boolean hasEnded(Thread closer) {
         try {
             closer.join(CLOSE_TIMEOUT_MILLIS);
@@ -340,14 +346,14 @@ final class MemberLifecycle {
     }
 
     private void finishSnapshot() {
-        parts.snapshotWriter.shutdown();
+        components.snapshotWriter.shutdown();
         try {
-            if (parts.snapshotWriter.awaitTermination(SNAPSHOT_GRACE_SECONDS, TimeUnit.SECONDS)) {
+            if (components.snapshotWriter.awaitTermination(SNAPSHOT_GRACE_SECONDS, TimeUnit.SECONDS)) {
                 return;
             }
-            parts.replica.stateMachine().release(); // cancels it; the log has all that it would hold
-            if (!parts.snapshotWriter.awaitTermination(SNAPSHOT_CANCEL_SECONDS, TimeUnit.SECONDS)) {
-                LOG.warn("a snapshot is still being written to {}", parts.directory.path());
+            components.replica.stateMachine().release(); // cancels the snapshot; the log has all of its content
+            if (!components.snapshotWriter.awaitTermination(SNAPSHOT_CANCEL_SECONDS, TimeUnit.SECONDS)) {
+                LOG.warn("a snapshot is still being written to {}", components.directory.path());
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -14,26 +14,26 @@ import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
-/** Runs a member through its incarnations: when one ends, the next takes its place under the same store. Thread-safe. */
+/** Runs the successive incarnations of a member: when one ends, starts the next behind the same store. Thread-safe. */
 final class MemberSupervisor implements AutoCloseable {
     private static final Logger LOG = Log.of(MemberSupervisor.class);
     private static final long RETRY_MILLIS = 1_000;
 
-    /** For an incarnation that is being started. */
+    /** How long closing waits for an incarnation that is starting. */
     private static final long CLOSE_MILLIS = 45_000;
 
-    /** For so long a start goes on with new incarnations. */
+    /** How long startup keeps trying new incarnations. */
     private static final long RESTARTS_NANOS = TimeUnit.MINUTES.toNanos(2);
 
     private final MemberSettings settings;
-    private final StoreRegistrations users;
+    private final StoreRegistrations registrations;
 
     private volatile MemberLifecycle latest;
 
-    /** The incarnation that served last; null until the first does. It answers callers while the next one catches up. */
+    /** The incarnation that served last; null until the first does. Callers use it while the next one catches up. */
     private volatile @Nullable MemberComponents serving;
 
-    /** Replaces an incarnation that has served; null if none has ended. */
+    /** The thread that replaces an incarnation that has served; null if none has ended. */
     private volatile @Nullable Thread rejoining;
 
     private volatile boolean closed;
@@ -41,12 +41,12 @@ final class MemberSupervisor implements AutoCloseable {
     /**
      * Starts the Raft server.
      *
-     * @throws StartException if it cannot; the message says why and what to do
+     * @throws StartException if the start fails; the message says why and what to do
      */
-    MemberSupervisor(MemberSettings settings, StoreRegistrations users) {
+    MemberSupervisor(MemberSettings settings, StoreRegistrations registrations) {
         this.settings = settings;
-        this.users = users;
-        this.latest = MemberLauncher.open(settings, users, MemberLauncher.Handover.NONE);
+        this.registrations = registrations;
+        this.latest = MemberLauncher.open(settings, registrations, MemberLauncher.Handover.NONE);
     }
 
     MemberLifecycle latest() {
@@ -55,19 +55,19 @@ final class MemberSupervisor implements AutoCloseable {
 
     /** @throws StoreUnavailableException if the member has never served */
     MemberComponents serving() {
-        MemberComponents parts = serving;
-        if (parts == null) {
-            String problem = latest.parts().standing.problem();
+        MemberComponents components = serving;
+        if (components == null) {
+            String problem = latest.parts().statusReporter.problem();
             throw new StoreUnavailableException(
                     "this member is still starting" + (problem == null ? "" : ": " + problem));
         }
-        return parts;
+        return components;
     }
 
     /**
      * Waits until the member serves, in this incarnation or a later one.
      *
-     * @throws StartException if it does not within the start timeout, or must not
+     * @throws StartException if the start times out or the member has to stop
      */
     void awaitService() {
         if (!latest.awaitService()) {
@@ -82,7 +82,7 @@ final class MemberSupervisor implements AutoCloseable {
         });
     }
 
-    /** The time counts from here, because the first incarnation may have spent long on its data. */
+    /** The timeout starts here, because the first incarnation may have taken long to load its data. */
     private void restartUntilServing() {
         long began = System.nanoTime();
         do {
@@ -99,11 +99,11 @@ final class MemberSupervisor implements AutoCloseable {
 
     private void open(MemberLauncher.Handover handover) {
         if (!closed) {
-            latest = MemberLauncher.open(settings, users, handover);
+            latest = MemberLauncher.open(settings, registrations, handover);
         }
         if (closed) {
             latest.close();
-            throw new StartException("the store was closed while it started");
+            throw new StartException("the store was closed while it was starting");
         }
     }
 
@@ -120,7 +120,7 @@ final class MemberSupervisor implements AutoCloseable {
         } else {
             announce(decision);
         }
-        ended.parts().replica.retire(new StoreUnavailableException(isFinal ? message : message + ". It is rejoining"));
+        ended.parts().replicaSupervisor.retire(new StoreUnavailableException(isFinal ? message : message + ". It is rejoining"));
         MemberLauncher.Handover handover = handover(ended, decision);
         while (!isFinal && !closed) {
             try {
@@ -128,9 +128,9 @@ final class MemberSupervisor implements AutoCloseable {
                 open(handover);
                 handover = afterFailure(latest);
                 awaitService();
-                users.subscriptions().publishMissed();
+                registrations.subscriptions().publishMissed();
                 return;
-            } catch (RuntimeException e) { // nobody else would try again
+            } catch (RuntimeException e) { // only this loop retries
                 if (!closed) {
                     LOG.warn("The member cannot rejoin yet: {}", String.valueOf(e.getMessage()));
                     LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(RETRY_MILLIS));
@@ -139,7 +139,10 @@ final class MemberSupervisor implements AutoCloseable {
         }
     }
 
-    /** The next attempt starts from what the directory has, as a new process would, but stays bound to its cluster. */
+    /**
+     * The next attempt starts from the contents of the directory, as a new process would, but stays bound to its
+     * cluster.
+     */
     private static MemberLauncher.Handover afterFailure(MemberLifecycle failed) {
         return new MemberLauncher.Handover(
                 null, Objects.requireNonNull(failed.parts().monitor).predecessor());
@@ -160,8 +163,8 @@ final class MemberSupervisor implements AutoCloseable {
         }
     }
 
-    private static String cannotServe(MemberLifecycle life, Decision decision) {
-        return "the member in " + life.parts().directory.path() + " cannot serve: " + why(decision);
+    private static String cannotServe(MemberLifecycle lifecycle, Decision decision) {
+        return "the member in " + lifecycle.parts().directory.path() + " cannot serve: " + why(decision);
     }
 
     private static String why(Decision decision) {
@@ -172,7 +175,7 @@ final class MemberSupervisor implements AutoCloseable {
         } else if (decision instanceof Decision.Discard discard) {
             return discard.why();
         }
-        return "more than half of the members have no data, so they bootstrap an empty cluster";
+        return "a majority of the members have no data, so they bootstrap an empty cluster";
     }
 
     @Override

@@ -58,10 +58,10 @@ class ConcordUriTest {
         "concord:file:, names no file",
         "concord:file://host/concord.yaml, names a file on another host",
         "concord:classpath:/, names no resource",
-        "concord:local#x, a part after #",
-        "concord:local?durability, holds 'durability'",
-        "concord:local?=disk, holds '=disk'",
-        "concord:local?a=1&&b=2, holds ''",
+        "concord:local#x, has a fragment",
+        "concord:local?durability, contains 'durability'",
+        "concord:local?=disk, contains '=disk'",
+        "concord:local?a=1&&b=2, contains ''",
         "concord:local?a=1&%61=2, gives 'a' more than once",
         "concord:local?a=%FF, is not UTF-8"
     })

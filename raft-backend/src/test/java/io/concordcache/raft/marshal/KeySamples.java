@@ -11,16 +11,19 @@ import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Keys as applications and frameworks have them. Bytes of them are kept in tests, so their names and fields stay. */
-public final class KeySamples {
-    /** Like a class with {@code equals} that a tool has written. */
-    public static final class Stay implements Serializable {
+/**
+ * Typical application and framework keys. Golden files contain their bytes, so their names, fields and modifiers must
+ * not change; the modifiers determine the serialVersionUID of their arrays.
+ */
+final class KeySamples {
+    /** A class with a generated {@code equals}. */
+    static final class Stay implements Serializable {
         private static final long serialVersionUID = 1;
 
         private final LocalDate from;
         private final LocalDate to;
 
-        public Stay(LocalDate from, LocalDate to) {
+        Stay(LocalDate from, LocalDate to) {
             this.from = from;
             this.to = to;
         }
@@ -36,14 +39,14 @@ public final class KeySamples {
         }
     }
 
-    /** As Spring's {@code SimpleKey}. */
-    public static class SimpleKey implements Serializable {
+    /** Mimics Spring's {@code SimpleKey}. */
+    static class SimpleKey implements Serializable {
         private static final long serialVersionUID = 1;
 
         private final @Nullable Object[] params;
         private final transient int hashCode;
 
-        public SimpleKey(@Nullable Object... elements) {
+        SimpleKey(@Nullable Object... elements) {
             params = elements.clone();
             hashCode = Arrays.deepHashCode(params);
         }
@@ -59,7 +62,7 @@ public final class KeySamples {
         }
     }
 
-    public enum Direction {
+    enum Direction {
         ASC,
         DESC {
             @Override
@@ -69,16 +72,16 @@ public final class KeySamples {
         }
     }
 
-    /** As Spring Data's. */
-    public record Order(Direction direction, String property) implements Serializable {}
+    /** Mimics Spring Data's {@code Order}. */
+    record Order(Direction direction, String property) implements Serializable {}
 
-    /** As Spring Data's {@code Sort}. */
-    public static class Sort implements Serializable {
+    /** Mimics Spring Data's {@code Sort}. */
+    static class Sort implements Serializable {
         private static final long serialVersionUID = 1;
 
         private final List<Order> orders;
 
-        public Sort(List<Order> orders) {
+        Sort(List<Order> orders) {
             this.orders = orders;
         }
 
@@ -93,15 +96,15 @@ public final class KeySamples {
         }
     }
 
-    /** As Spring Data's {@code PageRequest}. */
-    public static final class Page implements Serializable {
+    /** Mimics Spring Data's {@code PageRequest}. */
+    static final class Page implements Serializable {
         private static final long serialVersionUID = 1;
 
         private final int page;
         private final int size;
         private final Sort sort;
 
-        public Page(int page, int size, Sort sort) {
+        Page(int page, int size, Sort sort) {
             this.page = page;
             this.size = size;
             this.sort = sort;
@@ -118,22 +121,21 @@ public final class KeySamples {
         }
     }
 
-    /** Fields that take every list, set or map, and fields that do not. */
-    public record Search(Set<String> words, Map<String, List<Integer>> filters, ArrayList<Object> more)
+    /** Has fields of both interface and concrete collection types. */
+    record Search(Set<String> words, Map<String, List<Integer>> filters, ArrayList<Object> more)
             implements Serializable {}
 
-    public record Exact(
-            LinkedHashMap<String, Integer> map, java.util.LinkedList<Integer> list, java.util.TreeSet<Integer> set)
+    record Exact(LinkedHashMap<String, Integer> map, java.util.LinkedList<Integer> list, java.util.TreeSet<Integer> set)
             implements Serializable {}
 
-    /** An enum constant beside a text that may be the very instance of its name. */
-    public static final class Labelled implements Serializable {
+    /** Holds an enum constant and a string that may be the same instance as the constant's name. */
+    static final class Labelled implements Serializable {
         private static final long serialVersionUID = 1;
 
         private final Direction direction;
         private final String label;
 
-        public Labelled(Direction direction, String label) {
+        Labelled(Direction direction, String label) {
             this.direction = direction;
             this.label = label;
         }

@@ -60,7 +60,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Clients of three members with an access file: what they may do, may not, and what is told of it. */
+/** Authorization and auditing of the clients of three members with an access file. */
 @Timeout(180)
 @Tag("system")
 class AccessIT {
@@ -101,7 +101,7 @@ class AccessIT {
         }
     }
 
-    /** Beside what all tests need. */
+    /** Adds grants to those that all tests need. */
     private static void grant(String... lines) throws Exception {
         List<String> all = new ArrayList<>(List.of(
                 "certificate boss read,write,admin *",
@@ -169,8 +169,8 @@ class AccessIT {
                 await().until(() -> !heard.isEmpty());
             }
 
-            refused(Reason.FORBIDDEN, "'write' for the cache 'orders'", () -> reader.execute(put(orders, "x")));
-            refused(Reason.FORBIDDEN, "'read' for the cache 'users'", () -> reader.get(users, KEY, ReadLevel.EVENTUAL));
+            refused(Reason.FORBIDDEN, "'write' on cache 'orders'", () -> reader.execute(put(orders, "x")));
+            refused(Reason.FORBIDDEN, "'read' on cache 'users'", () -> reader.get(users, KEY, ReadLevel.EVENTUAL));
             refused(Reason.FORBIDDEN, "'read'", () -> reader.getAll(users, List.of(KEY), ReadLevel.LINEARIZABLE));
             refused(Reason.FORBIDDEN, "'read'", () -> reader.keys(users, ReadLevel.EVENTUAL));
             refused(
@@ -246,7 +246,7 @@ class AccessIT {
     @Test
     void whatComesInPartsIsJudgedToo() throws Exception {
         ClientSettings usual = client("both");
-        // Small parts: without C2, TLS takes seconds for megabytes.
+        // Small chunks: without C2, TLS takes seconds for megabytes.
         SizeLimits limits = new SizeLimits(1 << 10, 1 << 20, 64 << 10);
         ClientSettings settings = new ClientSettings(
                 usual.clusterName(),
@@ -268,7 +268,7 @@ class AccessIT {
                 new Mutation.Put(Bytes.wrap(new byte[200 << 10]), Expiry.BY_RULE));
         try (ClientStore both = ClientStore.connect(settings)) {
             assertThat(both.execute(large).held()).isTrue();
-            refused(Reason.FORBIDDEN, "'write' for the cache 'users'", () -> both.execute(foreign));
+            refused(Reason.FORBIDDEN, "'write' on cache 'users'", () -> both.execute(foreign));
             var unused = both.execute(new Command.Write(orders, bytes("large"), Condition.ANY, Mutation.REMOVE));
         }
         assertThat(admin.get(users, bytes("large"), ReadLevel.LINEARIZABLE)).isNull();
@@ -281,7 +281,7 @@ class AccessIT {
             assertThat(job.keys(users, ReadLevel.EVENTUAL)).toIterable().isNotEmpty();
             refused(
                     Reason.FORBIDDEN,
-                    "token job has not the role 'read' for the cache 'orders'",
+                    "token job lacks role 'read' on cache 'orders'",
                     () -> job.get(orders, KEY, ReadLevel.LINEARIZABLE));
         }
         assertThatThrownBy(() -> ClientStore.connect(client("nobody")).close())
@@ -302,13 +302,13 @@ class AccessIT {
             refused(Reason.TOO_MANY_CACHES, "limits.caches is 3", () -> create(owner, "orders-3"));
             refused(
                     Reason.FORBIDDEN,
-                    "'admin' for the cache 'evil\\u000A\\u000Dwho=\\\"root\\\"'",
+                    "'admin' on cache 'evil\\u000A\\u000Dwho=\\\"root\\\"'",
                     () -> create(owner, "evil\n\rwho=\"root\""));
             refused(Reason.FORBIDDEN, "'admin'", () -> reader.execute(new Command.DestroyCache(made)));
             refused(Reason.FORBIDDEN, "'write'", () -> reader.execute(new Command.Clear(made)));
             refused(
                     Reason.FORBIDDEN,
-                    "'admin' for all caches",
+                    "'admin' on all caches",
                     () -> owner.admin().transferLeadership(null));
             assertThat(owner.execute(new Command.DestroyCache(made)).held()).isTrue();
             refused(
@@ -323,11 +323,11 @@ class AccessIT {
                     .anyMatch(
                             text -> text.matches(line.formatted("CN=owner", "create cache orders-3", "failed: not cr")))
                     .anyMatch(text -> text.matches(
-                            line.formatted("CN=reader", "destroy cache orders-2", "failed: CN=reader has not")))
+                            line.formatted("CN=reader", "destroy cache orders-2", "failed: CN=reader lacks role")))
                     .anyMatch(text -> text.matches(
-                            line.formatted("CN=reader", "clear cache orders-2", "failed: CN=reader has not")))
+                            line.formatted("CN=reader", "clear cache orders-2", "failed: CN=reader lacks role")))
                     .anyMatch(text -> text.matches(
-                            line.formatted("CN=owner", "transfer lead to any", "failed: CN=owner has not")))
+                            line.formatted("CN=owner", "transfer leadership to any", "failed: CN=owner lacks role")))
                     .anyMatch(text -> text.matches(line.formatted("CN=owner", "destroy cache orders-2", "done\"")))
                     .anyMatch(
                             text -> text.matches(line.formatted("CN=boss", "remove member m9", "failed: there is no")))
@@ -340,7 +340,7 @@ class AccessIT {
     @Test
     void whatIsTakenBackCountsForOpenConnections() throws Exception {
         grant("certificate late read orders");
-        for (Member member : members) { // each reads the file when it does
+        for (Member member : members) { // members reload the file independently
             ClientSettings asked = client("late", List.of(member));
             await().atMost(20, TimeUnit.SECONDS).ignoreExceptions().until(() -> {
                 ClientStore.connect(asked).close();

@@ -40,8 +40,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * What nobody should send, sent to members that run: each is answered, or cut off, within five seconds; afterwards both
- * members serve, with what they had.
+ * Sends invalid input to running members. Each gets a response or a disconnect within five seconds, and afterwards both
+ * members still serve their data.
  */
 @Timeout(120)
 @Tag("slow")
@@ -135,7 +135,7 @@ class BadInputIT extends BadInputFixture {
             RawPeer.Frame answer =
                     peer.head(Integer.MAX_VALUE, Link.Kind.CALL.ordinal()).read();
             assertThat(answer.kind()).isEqualTo(Link.Kind.FAILURE);
-            assertThat(answer.text()).startsWith("TOO_LARGE: a frame that says it has 2147483647 bytes");
+            assertThat(answer.text()).startsWith("TOO_LARGE: the frame announces 2147483647 bytes");
             assertThat(peer.isCutOff()).isTrue();
         }
         List<RawPeer> liars = new ArrayList<>();
@@ -160,7 +160,7 @@ class BadInputIT extends BadInputFixture {
         try (RawPeer peer = RawPeer.greeted(plainMember)) {
             RawPeer.Frame answer = peer.head(9, 31).read();
             assertThat(answer.kind()).isEqualTo(Link.Kind.FAILURE);
-            assertThat(answer.text()).startsWith("UNSUPPORTED: a frame of kind 31");
+            assertThat(answer.text()).startsWith("UNSUPPORTED: unknown frame kind 31");
             assertThat(peer.isCutOff()).isTrue();
         }
         byte[] request = RawPeer.bytes(RequestCodec.encode("concord", new Request.Fence()));
@@ -238,7 +238,7 @@ class BadInputIT extends BadInputFixture {
             ClientId client = registered(peer);
             Response.Failed lease = peer.call(append(1, client, new Command.RenewLease("x", 1, 3_600_000)))
                     .refusal();
-            assertThat(lease.message()).contains("CN=app is no member");
+            assertThat(lease.message()).contains("CN=app is not a member");
         }
     }
 
@@ -249,7 +249,7 @@ class BadInputIT extends BadInputFixture {
             for (Member twin : List.of(
                     new Member("m1", "127.0.0.1", 1), new Member("m2", securedMember.host(), securedMember.port()))) {
                 Response.Failed refused = peer.call(new Request.AddMember(twin)).refusal();
-                assertThat(refused.message()).contains("there is a member " + securedMember + " already");
+                assertThat(refused.message()).contains("there is already a member " + securedMember);
             }
         }
     }
@@ -267,12 +267,12 @@ class BadInputIT extends BadInputFixture {
                     new Request.Snapshot(""))) {
                 Response.Failed refused = app.call(request).refusal();
                 assertThat(refused.reason()).isEqualTo("FORBIDDEN");
-                assertThat(refused.message()).contains("CN=app has not the role 'admin'");
+                assertThat(refused.message()).contains("CN=app lacks role 'admin'");
             }
             Response shown = stranger.call(new Request.Token("a token that nobody knows"))
                     .read()
                     .response();
-            assertThat(shown).isEqualTo(new Response.Done()); // who may what is said when it is asked for
+            assertThat(shown).isEqualTo(new Response.Done()); // authorization is checked per request
             Response.Failed unknown =
                     stranger.call(new Request.RemoveMember("m1")).refusal();
             assertThat(unknown.reason()).isEqualTo("UNAUTHENTICATED");
@@ -328,7 +328,7 @@ class BadInputIT extends BadInputFixture {
             }
             long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(20);
             int served = 1;
-            while (served < 50 && System.nanoTime() - deadline < 0) { // the ends of the slow ones are noticed by and by
+            while (served < 50 && System.nanoTime() - deadline < 0) { // closed slow connections are noticed gradually
                 served += isServed(member, peers) ? 1 : 0;
             }
             assertThat(served).isEqualTo(50);
@@ -344,7 +344,7 @@ class BadInputIT extends BadInputFixture {
         }
     }
 
-    /** Whether one more connection is let in; if so, it stays. */
+    /** Returns whether one more connection is accepted; if so, it stays open. */
     private static boolean isServed(Member member, List<RawPeer> peers) throws IOException {
         RawPeer peer = null;
         try {
@@ -361,7 +361,7 @@ class BadInputIT extends BadInputFixture {
     }
 
     @Test
-    @DisplayName("a large command whose parts are no command")
+    @DisplayName("a large command whose chunks form no valid command")
     void partsOfNothing() throws Exception {
         try (RawPeer peer = RawPeer.greeted(plainMember)) {
             ClientId client = registered(peer);

@@ -31,7 +31,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Members that are started where they cannot run: on a full disk, at a taken port, among others, with the files of another. */
+/**
+ * Starts members where they cannot run: on a full disk, on a port in use, in the wrong cluster, or with another
+ * member's files.
+ */
 @Timeout(180)
 class BadStartsIT extends FilesFixture {
     @Test
@@ -55,7 +58,7 @@ class BadStartsIT extends FilesFixture {
             assertThatThrownBy(() -> MemberStore.start(fresh))
                     .isInstanceOf(StartException.class)
                     .hasMessageContaining(disk.toString())
-                    .hasMessageContaining("cannot be made");
+                    .hasMessageContaining("cannot be created");
         } finally {
             Disks.unmount(disk);
         }
@@ -107,18 +110,18 @@ class BadStartsIT extends FilesFixture {
         try {
             assertThatThrownBy(() -> MemberStore.start(starts.get(2)))
                     .isInstanceOf(StartException.class)
-                    .hasMessageContaining("the members do not agree who they are")
-                    .hasMessageContaining("give all the same list");
+                    .hasMessageContaining("the member lists differ")
+                    .hasMessageContaining("give all members the same list");
         } finally {
             for (Thread each : waiting) {
-                each.interrupt(); // else it waits for the third until its time is over
+                each.interrupt(); // otherwise it waits for the third until the timeout
                 each.join(PATIENCE.toMillis());
                 assertThat(each.isAlive()).isFalse();
             }
         }
     }
 
-    /** The first to see it ends, and then answers nobody. */
+    /** The first member to see the difference exits, and no longer responds. */
     @Test
     void aListThatDiffersFromOneOfAMemberThatHasEndedIsRefused() throws Exception {
         List<Member> members = LocalCluster.freeMembers("m1", "m2", "m3");
@@ -135,8 +138,8 @@ class BadStartsIT extends FilesFixture {
                 .withThrowableThat()
                 .havingRootCause()
                 .isInstanceOf(StartException.class)
-                .withMessageContaining("the members do not agree who they are")
-                .withMessageContaining("give all the same list");
+                .withMessageContaining("the member lists differ")
+                .withMessageContaining("give all members the same list");
     }
 
     @Test
@@ -181,7 +184,7 @@ class BadStartsIT extends FilesFixture {
         }
     }
 
-    /** It would have nobody to ask whether it may, and wait in vain. */
+    /** It would have no member to request admission from, and would wait in vain. */
     @Test
     void aNewcomerThatKnowsNobodyIsRefused() throws Exception {
         Member member = LocalCluster.freeMembers("m4").get(0);
@@ -190,6 +193,6 @@ class BadStartsIT extends FilesFixture {
         assertThatThrownBy(() -> MemberStore.start(settings))
                 .isInstanceOf(StartException.class)
                 .hasMessageContaining("m4")
-                .hasMessageContaining("the setting members names nobody else");
+                .hasMessageContaining("the setting members names no other member");
     }
 }

@@ -1,9 +1,9 @@
 package io.concordcache.spring.cache;
 
+import io.concordcache.raft.log.Causes;
 import java.util.Map;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -69,15 +69,10 @@ final class AsyncLoads {
                     if (failure == null) {
                         result.complete(value);
                     } else {
-                        result.completeExceptionally(unwrap(failure));
+                        result.completeExceptionally(Causes.of(failure));
                     }
                 });
         return result;
-    }
-
-    static Throwable unwrap(Throwable failure) {
-        Throwable cause = failure.getCause();
-        return failure instanceof CompletionException && cause != null ? cause : failure;
     }
 
     /** The cached or loaded value. */
@@ -127,7 +122,7 @@ final class AsyncLoads {
         }
         return loading.whenComplete((value, failure) -> {
                     if (failure != null) {
-                        land(call, mine, unwrap(failure));
+                        land(call, mine, Causes.of(failure));
                     }
                 })
                 .<@Nullable Object>thenApplyAsync(value -> store(call, mine, value), call.executor);

@@ -1,7 +1,6 @@
 package io.concordcache.raft.member.replica;
 
 import io.concordcache.raft.commit.LeaderClock;
-import io.concordcache.raft.commit.Threads;
 import io.concordcache.raft.core.Applied;
 import io.concordcache.raft.core.CacheState;
 import io.concordcache.raft.core.Change;
@@ -11,93 +10,62 @@ import io.concordcache.raft.log.Log;
 import io.concordcache.raft.membership.Membership;
 import io.concordcache.raft.ratis.RatisMember;
 import io.concordcache.raft.ratis.statemachine.RatisStateMachine;
-import io.concordcache.raft.ratis.storage.StartupChecks;
 import io.concordcache.raft.settings.MemberSettings;
 import io.concordcache.raft.store.Answers;
 import io.concordcache.raft.store.Member;
 import io.concordcache.raft.store.MemoryBudget;
 import io.concordcache.raft.store.RequestRejectedException;
 import io.concordcache.raft.store.RequestRejectedException.Reason;
-import io.concordcache.raft.store.StartException;
 import io.concordcache.raft.store.StoreException;
 import io.concordcache.raft.store.StoreUnavailableException;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * What this member has of the log: the state machine and the Raft server that feeds it, and those that take their place when
- * the log could not be written, or Ratis gave the server up.
+ * This member's current state machine and the Raft server that feeds it. The {@code ReplicaSupervisor} replaces both when the log
+ * cannot be written or Ratis stops the server.
  *
- * <p>A new pair begins with what the disk has. What readers here have seen before is not taken back ({@link #hasSeen}), and
- * nobody is told twice ({@link Listener#changed}).
+ * <p>A new pair starts from the state on disk. Reads do not go back behind what was read before ({@link #hasSeen}), and
+ * no change is reported twice ({@link Listener#changed}).
  */
 public final class Replica {
     private static final Logger LOG = Log.of(Replica.class);
-    private static final long LOOK_MILLIS = 10;
-    private static final long END_TIMEOUT_SECONDS = 30;
 
-    /** How a Raft server is started here; called on one thread at a time, which may be blocked. */
-    public interface Starter {
-        /**
-         * Starts a server that feeds this state machine.
-         *
-         * @throws StartException if it cannot; the message says why and what to do
-         */
-        RatisMember start(RatisStateMachine machine);
-
-        /** Mends what kept a server from starting; false if there is nothing that can be mended. */
-        boolean mend();
-
-        /**
-         * The next start writes the configuration of a recovery after the one at this index.
-         *
-         * @throws StartException if that cannot be recorded
-         */
-        void recovering(long configurationIndex);
-    }
-
-    /** Hears what the log brings, but for what a server says that has ended; called on threads that must not be blocked. */
+    /** Receives the events of the current Raft server, but none from a stopped one. Must not block. */
     public interface Listener {
-        /** These were not told before; entries that are applied again after a start bring none. */
+        /** Reports new changes. Not called for entries that are replayed after a restart. */
         void changed(List<Change> changes);
 
-        /** There were changes that were not told. */
+        /** Reports that some changes may not have been reported. */
         void missed();
 
-        /** After {@link #changed}; also of entries that are applied again. */
+        /** Called after {@link #changed}, and also for replayed entries. */
         void applied(Applied applied, CacheState state, long index);
 
-        /** The log went on up to there, be it by an entry of Raft's own. */
+        /** The applied index has advanced, possibly by one of Raft's own entries. */
         void advanced(long index);
 
         void leading(CacheState state);
 
         void notLeading();
 
-        /** Another member leads, or none. */
+        /** The leader has changed, or there is none. */
         void leaderChanged();
 
-        /** The server has ended, and with it what was known of its followers. */
+        /** The server has stopped, and its follower state is gone. */
         void ended();
 
         /** The leader's log conflicts with entries that were applied here. */
         default void diverged(String why) {}
 
-        /** An {@link Error} has stopped this replica for good; called on the thread that met it. */
+        /** An {@link Error} has stopped this replica permanently; called on the thread that caught it. */
         default void fatal(Error error) {}
 
-        /** No more can be written here, and nobody mends it. */
+        /** Writes have failed permanently on this member. */
         void failed(StoreUnavailableException why);
     }
 
@@ -107,46 +75,32 @@ public final class Replica {
     private final LeaderClock clock;
     private final RatisStateMachine.LogWatch watch;
     private final Executor snapshotWriter;
-    private final Starter starter;
     private final Listener listener;
     private final CompletableFuture<Void> led = new CompletableFuture<>();
-    private final AtomicBoolean restarting = new AtomicBoolean();
     private final LoadBackoff backoff = new LoadBackoff();
 
-    private volatile CompletableFuture<?> starting = CompletableFuture.completedFuture(null);
     private volatile RatisStateMachine stateMachine;
     private volatile @Nullable RatisMember member;
     private volatile boolean leading;
     private volatile boolean closed;
     private volatile boolean hasDiverged;
-    /** The configuration that the next start writes; null unless a recovery is pending. */
-    private volatile @Nullable Membership recovery;
-
-    /** Index of the configuration that the pending recovery replaces. */
-    private volatile long recoveryAfter;
-
-    /** A recovery that cannot start must not happen much later, when the lost members may be back. */
-    private volatile long recoveryDeadline;
-    /** Whether this member is none any more. */
+    /** Whether this incarnation has ended. */
     private volatile boolean retired;
-    /** Why nothing can be read now, null while all is well. */
+    /** Why reads fail now; null if they do not. */
     private volatile @Nullable StoreException unreadable;
-    /** Why the log of this member cannot be written, null while it can. */
+    /** Why the Raft server needs a restart, such as a log that cannot be written; null if it does not. */
     private volatile @Nullable String problem;
 
-    /** What readers here may have seen of the log before the member was last started again. */
+    /** The highest index that readers may have seen before the last restart. */
     private volatile long seenIndex = -1;
 
     private volatile int levelBeforeRestart = FeatureLevel.INITIAL;
 
-    /** What listeners have heard of it. */
-    private volatile long heardIndex = -1;
+    /** The highest index reported to the listener before the last restart. */
+    private volatile long reportedIndex = -1;
 
-    /** Hears what the log brings to {@link #stateMachine}. Set by the thread that starts. */
+    /** Receives the events of {@link #stateMachine}. Set by the starting thread. */
     private volatile Events events;
-
-    /** Why the last attempt to start again failed, null if it did not. Guarded by the thread that starts. */
-    private volatile @Nullable String saidFailure;
 
     public Replica(
             MemberSettings settings,
@@ -155,7 +109,6 @@ public final class Replica {
             LeaderClock clock,
             RatisStateMachine.LogWatch watch,
             Executor snapshotWriter,
-            Starter starter,
             Listener listener) {
         this.settings = settings;
         this.memory = memory;
@@ -163,7 +116,6 @@ public final class Replica {
         this.clock = clock;
         this.watch = watch;
         this.snapshotWriter = snapshotWriter;
-        this.starter = starter;
         this.listener = listener;
         events = new Events();
         stateMachine = stateMachine(events);
@@ -173,12 +125,6 @@ public final class Replica {
         return new RatisStateMachine(settings, memory, clock, watch, events, snapshotWriter, this::snapshotTaken);
     }
 
-    private RatisStateMachine newStateMachine() {
-        stateMachine.release(); // the heap may not hold two states
-        events = new Events();
-        return stateMachine(events);
-    }
-
     private void snapshotTaken() {
         RatisMember started = member;
         if (started != null) {
@@ -186,7 +132,7 @@ public final class Replica {
         }
     }
 
-    // What runs now
+    // Current state
 
     public RatisStateMachine stateMachine() {
         return stateMachine;
@@ -196,7 +142,7 @@ public final class Replica {
         return stateMachine.state();
     }
 
-    /** The highest feature level that was applied here; a restarted server may still be replaying the log below it. */
+    /** Returns the highest feature level applied here; a restarted server may still be replaying the log below it. */
     public int level() {
         return Math.max(levelBeforeRestart, state().level());
     }
@@ -206,7 +152,7 @@ public final class Replica {
         return level() < FeatureLevel.GUARDED_LOADS ? Stamp.ZERO : Math.max(1, state().lastStamp());
     }
 
-    /** @throws StoreUnavailableException if no Raft server runs now */
+    /** @throws StoreUnavailableException if no Raft server is running */
     public RatisMember member() {
         RatisMember started = member;
         if (started == null) {
@@ -215,45 +161,48 @@ public final class Replica {
         return started;
     }
 
-    /** As {@link #member}, null if none runs. */
+    /** As {@link #member}, but returns null if no Raft server is running. */
     public @Nullable RatisMember memberOrNull() {
         return member;
     }
 
-    /** The members of the newest configuration in its log; none while no Raft server runs. */
+    /** Returns the members of the newest configuration in the log; empty while no Raft server is running. */
     public List<Member> members() {
         RatisMember started = member;
         return started == null ? List.of() : started.members();
     }
 
-    /** Who of them votes; nobody while no Raft server runs. */
+    /** Returns the voters and learners; none while no Raft server is running. */
     public Membership membership() {
         RatisMember started = member;
         return started == null ? Membership.NONE : started.membership();
     }
 
-    /** Whether this member leads, and has applied all that came before. */
+    /** Returns whether this member is the leader and has applied all entries of earlier terms. */
     public boolean isLeading() {
         return leading;
     }
 
-    /** Whether there is no other member, so that nobody else can lead. */
+    /** Returns whether this member is the leader and the only member. */
     public boolean leadsAlone() {
         RatisMember started = member;
         return leading && started != null && started.leadsAlone();
     }
 
-    /** Why the log of this member cannot be written, null while it can. */
+    /** Returns why the Raft server needs a restart, such as a log that cannot be written; null if it does not. */
     public @Nullable String problem() {
         return problem;
     }
 
-    /** Why nothing can be read now, null while all is well. */
+    /** Returns why reads fail now, or null if they do not. */
     public @Nullable StoreException unreadable() {
         return unreadable;
     }
 
-    /** Whether this replica is unreadable because it conflicts with the leader's log; a new incarnation replaces it. */
+    /**
+     * Returns whether this replica is unreadable because it conflicts with the leader's log; a new incarnation replaces
+     * it.
+     */
     public boolean hasDiverged() {
         return hasDiverged;
     }
@@ -265,12 +214,15 @@ public final class Replica {
         }
     }
 
-    /** No reader here has seen anything that the log says after this, and listeners hear of all that it says. */
+    /** Returns an index beyond which no reader here has seen anything; listeners will receive all changes after it. */
     public long newestIndex() {
         return Math.max(seenIndex, stateMachine.newestIndex());
     }
 
-    /** What readers here may have seen before; a state machine that has not applied it goes back. */
+    /**
+     * Returns the highest index that readers may have seen before the last restart. An older state would be a stale
+     * read.
+     */
     public long seenIndex() {
         return seenIndex;
     }
@@ -279,256 +231,103 @@ public final class Replica {
         return from.applied().get() >= seenIndex;
     }
 
-    // Start and end
+    // Transitions, driven by the supervisor
 
-    /**
-     * Starts the Raft server; blocks.
-     *
-     * @throws StartException if it cannot; the message says why and what to do
-     */
-    public void start() {
-        inDaemon("concord-start", this::startServer);
+    Path directory() {
+        return directory;
     }
 
-    /** Waits until this member leads, which stands alone. */
-    public void awaitLead() {
-        await(led);
+    LoadBackoff backoff() {
+        return backoff;
     }
 
-    /** Ratis' threads inherit from the one that starts it that they do not keep the JVM alive. */
-    private void inDaemon(String name, Runnable task) {
-        CompletableFuture<Void> done = new CompletableFuture<>();
-        starting = done;
-        Threads.daemon(name)
-                .newThread(() -> {
-                    try {
-                        task.run();
-                        done.complete(null);
-                    } catch (RuntimeException | Error e) {
-                        done.completeExceptionally(e);
-                    }
-                })
-                .start();
-        await(done);
+    /** Completes when this member first becomes the leader; fails if applying the log fails permanently before that. */
+    CompletableFuture<Void> firstLeadership() {
+        return led;
     }
 
-    /** Waits a second at most. */
-    private static boolean isDone(CompletableFuture<?> phase) throws ExecutionException, InterruptedException {
-        try {
-            phase.get(1, TimeUnit.SECONDS);
-            return true;
-        } catch (TimeoutException e) {
-            return false;
-        }
+    boolean isClosed() {
+        return closed;
     }
 
-    private void await(CompletableFuture<?> phase) {
-        StartDeadline deadline = StartDeadline.of(directory);
-        try {
-            while (!isDone(phase)) {
-                if (deadline.hasPassed(true)) {
-                    throw new StartException(
-                            "the store in " + directory + " did not serve within " + deadline.seconds() + " s");
-                }
-            }
-        } catch (ExecutionException e) {
-            Throwable cause = Objects.requireNonNull(e.getCause());
-            throw cause instanceof StartException start
-                    ? start
-                    : new StartException("the store in " + directory + " cannot serve: " + cause, cause);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new StartException("interrupted while the store started", e);
-        }
+    boolean isRetired() {
+        return retired;
     }
 
-    /** Returns whether the server has started with the configuration of a recovery. */
-    private boolean startServer() {
-        boolean recovers = prepareRecovery();
-        RatisMember started;
-        try {
-            started = starter.start(stateMachine);
-        } catch (StartException e) {
-            if (!starter.mend()) {
-                throw e;
-            }
-            stateMachine = newStateMachine();
-            recovers = prepareRecovery(); // the repair may have outlasted the deadline
-            started = starter.start(stateMachine);
-        }
-        member = started;
-        return recovers;
-    }
-
-    /** Gives the state machine the pending recovery, unless that has expired. Returns whether there is one. */
-    private boolean prepareRecovery() {
-        if (recovery != null && System.nanoTime() - recoveryDeadline > 0) {
-            LOG.warn("The recovery of the member in {} could not start in time and was abandoned", directory);
-            recovery = null;
-        }
-        Membership pending = recovery;
-        if (pending != null) {
-            starter.recovering(recoveryAfter);
-        }
-        stateMachine.recover(pending);
-        return pending != null;
-    }
-
-    /** Starts the server again when its log could not be written, or Ratis gave it up, and there is reason to hope. */
-    public void supervise() {
-        if (isToStartAgain() && restarting.compareAndSet(false, true)) {
-            Threads.daemon("concord-restart").newThread(this::restart).start();
-        }
-    }
-
-    /** Restarts the Raft server, which gives it new threads. Does not wait. */
-    public void restartBecause(String why) {
+    /** Marks the Raft server as needing a restart. */
+    void setProblem(String why) {
         problem = why;
-        supervise();
     }
 
-    /**
-     * As {@link #supervise}, for one that waits until the server serves; blocks while it is started.
-     */
-    public void superviseStart() {
-        if (isToStartAgain()) {
-            inDaemon("concord-restart", this::restart);
-        }
-    }
-
-    /** This incarnation serves no more, and nothing is started again. Waits for a restart that is in progress. */
-    public void retire(StoreUnavailableException why) {
-        while (!closed && !restarting.compareAndSet(false, true)) {
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(LOOK_MILLIS));
-        }
-        if (closed) {
-            return;
-        }
+    /** Stops the Raft server, if one is running, and records what readers and the listener have seen of its log. */
+    void stopServer(String why) {
         RatisMember ended = member;
-        try {
-            retired = true;
-            problem = why.getMessage();
-            unreadable = why;
-            leading = false;
+        if (ended != null) {
+            problem = why;
             member = null;
-            stateMachine.fallSilent();
-            listener.ended();
-            listener.failed(why);
-            if (ended != null) {
-                ended.close();
-            }
-            stateMachine.end();
-            stateMachine.release();
-        } finally {
-            restarting.set(false);
+            unreadable = new StoreUnavailableException("this member cannot serve: " + why);
+            leading = false;
         }
+        stateMachine.fallSilent();
+        reportedIndex = newestIndex();
+        if (ended != null) {
+            ended.close();
+        }
+        stateMachine.end();
+        seenIndex = newestIndex();
+        levelBeforeRestart = level();
+        listener.ended();
     }
 
-    /** Has the supervisor restart the server with this configuration. Does not wait. */
-    public void recover(Membership membership) {
-        recoveryDeadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(END_TIMEOUT_SECONDS);
-        recoveryAfter = member().position().configurationIndex();
-        recovery = membership;
-        problem = "a recovery is in progress";
+    /** Replaces the state machine with an empty one for the next server. */
+    void resetStateMachine() {
+        stateMachine.release(); // the heap may not hold two states
+        events = new Events();
+        stateMachine = stateMachine(events);
     }
 
-    private boolean isToStartAgain() {
-        if (retired || backoff.isWaiting(System.nanoTime())) {
-            return false;
-        }
-        RatisMember started = member;
-        if (started != null && started.votesByOldConfiguration()) {
-            problem = "it votes by an old configuration";
-        }
-        return problem != null || recovery != null || (started != null && !started.isRunning() && unreadable == null);
+    void serverStarted(RatisMember started) {
+        member = started;
     }
 
-    private void restart() {
-        String why = problem == null ? "the Raft server of this member ended" : problem;
+    /** Serves again after a restart, unless something failed meanwhile. */
+    void resume() {
+        events.serve();
+    }
+
+    void reportMissedChanges() {
+        listener.missed();
+    }
+
+    /** Records that a restart failed because the heap cannot hold the snapshot. */
+    void loadFailed(String why, Exception cause) {
+        problem = why;
+        unreadable = new StoreUnavailableException("this member cannot serve: " + why, cause);
+    }
+
+    /** Stops the Raft server permanently and releases the state. */
+    void retire(StoreUnavailableException why) {
         RatisMember ended = member;
-        try {
-            if (ended != null) {
-                problem = why;
-                member = null;
-                unreadable = new StoreUnavailableException("this member cannot serve: " + why);
-                leading = false;
-            }
-            stateMachine.fallSilent();
-            heardIndex = newestIndex();
-            if (ended != null) {
-                ended.close();
-            }
-            stateMachine.end();
-            seenIndex = newestIndex();
-            levelBeforeRestart = level();
-            listener.ended();
-            if (closed || !StartupChecks.hasRoom(directory)) {
-                return;
-            }
-            if (!stateMachine.hasServerEnded()) { // or it would write to files that the next has looked at
-                throw new IOException("the Raft server before has not ended yet");
-            }
-            if (saidFailure == null) {
-                LOG.warn("starting the member in {} again: {}", directory, why);
-            }
-            stateMachine = newStateMachine();
-            if (startServer()) {
-                recovery = null;
-            }
-            backoff.succeeded();
-            events.serve();
-            saidFailure = null;
-            listener.missed();
-        } catch (IOException | RuntimeException e) {
-            String failure = String.valueOf(e.getMessage());
-            if (backoff.failed(e, System.nanoTime())) {
-                problem = failure;
-                unreadable = new StoreUnavailableException("this member cannot serve: " + failure, e);
-            }
-            if (!failure.equals(saidFailure)) { // tried again twice a second
-                LOG.warn("the member in {} cannot be started yet: {}", directory, failure);
-                saidFailure = failure;
-            }
-        } finally {
-            restarting.set(false);
-            RatisMember now = member;
-            if (closed && now != null) {
-                now.close();
-            }
+        retired = true;
+        problem = why.getMessage();
+        unreadable = why;
+        leading = false;
+        member = null;
+        stateMachine.fallSilent();
+        listener.ended();
+        listener.failed(why);
+        if (ended != null) {
+            ended.close();
         }
+        stateMachine.end();
+        stateMachine.release();
     }
 
-    /** Nothing can be read from now on, and nothing is started again. */
-    public void close() {
+    /** Fails all further reads. */
+    void close() {
         closed = true;
-        if (!retired) { // else that is why
+        if (!retired) { // otherwise keep the reason for the retirement
             unreadable = closedException();
-        }
-    }
-
-    /** The server to end, null for none. Waits for one that is being started: whoever waited for that may have been interrupted. */
-    public @Nullable RatisMember awaitStart() {
-        try {
-            var unused = starting.handle((done, failure) -> done).get(END_TIMEOUT_SECONDS, TimeUnit.SECONDS);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        } catch (ExecutionException | TimeoutException e) {
-            LOG.warn("the server in {} is still starting", directory);
-        }
-        return member;
-    }
-
-    /** Waits until a server that was closed writes to its files no more; not for a disk that never answers. */
-    public void awaitEnd() {
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(END_TIMEOUT_SECONDS);
-        while (!stateMachine.hasServerEnded()) {
-            if (System.nanoTime() - deadline > 0) {
-                LOG.warn(
-                        "The log in {} is still written to: open no store there before this process has ended",
-                        directory);
-                return;
-            }
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(LOOK_MILLIS));
         }
     }
 
@@ -536,20 +335,20 @@ public final class Replica {
         return new RequestRejectedException(Reason.STORE_CLOSED, "the store is closed");
     }
 
-    /** What the log brings while one Raft server runs. */
+    /** Handles the events of one Raft server. */
     private final class Events implements RatisStateMachine.Listener {
-        /** Why the server is to be started again. */
-        private volatile @Nullable String whyAgain;
+        /** Why the server needs a restart. */
+        private volatile @Nullable String restartReason;
 
         private volatile @Nullable StoreException applyFailure;
 
-        /** The server serves from now on, unless something failed while it started. */
+        /** Marks the replica as serving, unless something failed during the start. */
         void serve() {
             problem = null;
             unreadable = null;
-            // Who fails or closes meanwhile has noted it before.
-            if (whyAgain != null) {
-                problem = whyAgain;
+            // A concurrent failure or close sets its own field first, so checking these afterwards loses none.
+            if (restartReason != null) {
+                problem = restartReason;
             }
             if (applyFailure != null) {
                 unreadable = applyFailure;
@@ -561,7 +360,7 @@ public final class Replica {
 
         @Override
         public void applied(Applied applied, CacheState state, long index) {
-            if (index > heardIndex) { // else it is applied again
+            if (index > reportedIndex) { // otherwise it is being replayed
                 listener.changed(applied.changes());
             }
             listener.applied(applied, state, index);
@@ -602,7 +401,7 @@ public final class Replica {
                     ? String.valueOf(cause.getMessage())
                     : "the snapshot of the leader cannot be loaded (" + cause + ")";
             LOG.error("{}", why);
-            whyAgain = why;
+            restartReason = why;
             problem = why;
             StoreUnavailableException failure =
                     new StoreUnavailableException("this member cannot serve: " + why, cause);
@@ -613,7 +412,7 @@ public final class Replica {
         @Override
         public void diverged(String why) {
             hasDiverged = true;
-            // At once: the member is retired later, on another thread.
+            // Fail reads at once: the member is retired later, on another thread.
             StoreUnavailableException failure = new StoreUnavailableException("this member cannot serve: " + why);
             applyFailure = failure;
             unreadable = failure;
@@ -623,7 +422,7 @@ public final class Replica {
         @Override
         public void logFailed(Throwable cause) {
             if (closed) {
-                return; // with the log of one that keeps nothing, its thread ends in the middle of what it does
+                return; // with durability memory, closing stops the log's thread in mid-write
             }
             Throwable root = cause;
             while (root.getCause() != null) {
@@ -631,16 +430,16 @@ public final class Replica {
             }
             String what = "the log in " + directory + " cannot be written (" + root.getMessage() + ")";
             if (settings.cluster() != null) {
-                if (whyAgain == null) { // each entry that was to be written says so
-                    LOG.error("{}; this member steps down and starts again when it can be", what, cause);
+                if (restartReason == null) { // every pending entry reports the failure
+                    LOG.error("{}; this member steps down, and restarts once the log is writable", what, cause);
                 }
-                whyAgain = what;
+                restartReason = what;
                 problem = what;
                 return;
             }
-            LOG.error("{}; this member takes no more writes", what, cause);
+            LOG.error("{}; this member accepts no more writes", what, cause);
             listener.failed(new StoreUnavailableException(
-                    "not applied: " + what + "; make space or mend the disk, then start the member again", cause));
+                    "not applied: " + what + "; free space or repair the disk, then restart the member", cause));
         }
 
         @Override
@@ -653,9 +452,9 @@ public final class Replica {
             applyFailure = failure;
             unreadable = failure;
             if (restarts) {
-                // Whoever took the memory may have given it back, and the others have what is missed meanwhile.
-                whyAgain = what + " (" + cause.getMessage() + "; if it happens again, give the JVM more memory)";
-                problem = whyAgain;
+                // The memory may have been freed since, and the other members have the entries that this one misses.
+                restartReason = what + " (" + cause.getMessage() + "; if it happens again, give the JVM more memory)";
+                problem = restartReason;
                 return;
             }
             led.completeExceptionally(failure);

@@ -1,9 +1,9 @@
 package io.concordcache.raft.member.rpc;
 
-import io.concordcache.raft.commit.Causes;
 import io.concordcache.raft.commit.GroupCommit;
 import io.concordcache.raft.commit.Logged;
 import io.concordcache.raft.core.Command;
+import io.concordcache.raft.log.Causes;
 import io.concordcache.raft.member.admin.AuditFormatter;
 import io.concordcache.raft.member.replica.Replica;
 import io.concordcache.raft.ratis.LogWriter;
@@ -26,13 +26,13 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** Appends the entries that other members and clients send to this one, if it leads, or forwards them on request. */
+/** Appends entries from other members and clients if this member is the leader, or forwards them on request. */
 public final class AppendHandler {
     private final MemberSettings settings;
     private final Replica replica;
     private final LogWriter log;
     private final CommitNotifier notifier;
-    private final RequestAuthorizer gate;
+    private final RequestAuthorizer authorizer;
     private final PeerClient forwarding;
 
     public AppendHandler(
@@ -40,13 +40,13 @@ public final class AppendHandler {
             Replica replica,
             LogWriter log,
             CommitNotifier notifier,
-            RequestAuthorizer gate,
+            RequestAuthorizer authorizer,
             PeerClient forwarding) {
         this.settings = settings;
         this.replica = replica;
         this.log = log;
         this.notifier = notifier;
-        this.gate = gate;
+        this.authorizer = authorizer;
         this.forwarding = forwarding;
     }
 
@@ -65,14 +65,14 @@ public final class AppendHandler {
                 AuditFormatter.actions(request.entry().commands(), replica.state());
         CompletableFuture<Logged> relayed;
         try {
-            gate.pass(request, caller);
+            authorizer.pass(request, caller);
             Member self = Objects.requireNonNull(settings.cluster()).self();
             relayed = forwarding.relay(member.leader(), self, request);
         } catch (StoreException e) {
-            actions.forEach(action -> gate.tell(caller, action.what(), AuditFormatter.failed(e)));
+            actions.forEach(action -> authorizer.tell(caller, action.what(), AuditFormatter.failed(e)));
             return CompletableFuture.completedFuture(Replies.response(e));
         }
-        // Not on the thread that reads the leader's answers, which a slow client would block.
+        // Not on the thread that reads the leader's responses, which a slow client would block.
         return relayed.handleAsync(
                 (logged, failure) -> {
                     boolean isRetried =
@@ -82,7 +82,7 @@ public final class AppendHandler {
                 forwarding.relayReplies());
     }
 
-    /** Must not wait. */
+    /** Must not block. */
     CompletableFuture<Response> answer(Request.Append append, Caller caller) {
         RatisMember member;
         try {
@@ -96,17 +96,17 @@ public final class AppendHandler {
         List<AuditFormatter.Action> actions =
                 AuditFormatter.actions(append.entry().commands(), replica.state());
         try {
-            gate.require(caller, append);
+            authorizer.require(caller, append);
             LogEntryValidator.check(append.entry(), replica.stateMachine(), settings);
             requireRoom(append.entry().commands());
         } catch (RequestRejectedException e) {
-            // A leader that has just been elected may not know each cache yet, nor the feature level.
-            StoreException told =
+            // A newly elected leader may not know all caches or the feature level yet.
+            StoreException reported =
                     (e.reason() == Reason.NO_SUCH_CACHE || e.reason() == Reason.NOT_UNDERSTOOD) && !member.isReady()
-                            ? new StoreUnavailableException("this member has just begun to lead")
+                            ? new StoreUnavailableException("this member has just become leader")
                             : e;
-            actions.forEach(action -> gate.tell(caller, action.what(), AuditFormatter.failed(told)));
-            return CompletableFuture.completedFuture(Replies.response(told));
+            actions.forEach(action -> authorizer.tell(caller, action.what(), AuditFormatter.failed(reported)));
+            return CompletableFuture.completedFuture(Replies.response(reported));
         } catch (StoreException e) {
             return CompletableFuture.completedFuture(Replies.response(e));
         }
@@ -127,17 +127,17 @@ public final class AppendHandler {
             @Nullable Throwable failure) {
         if (logged != null) {
             actions.forEach(
-                    action -> gate.tell(caller, action.what(), AuditFormatter.result(logged.applied(), action)));
+                    action -> authorizer.tell(caller, action.what(), AuditFormatter.result(logged.applied(), action)));
             return new Response.Appended(logged.applied(), logged.index(), append.wantsTerm() ? logged.term() : 0);
         }
         Throwable cause = Causes.of(Objects.requireNonNull(failure));
-        StoreException told = cause instanceof RequestRejectedException rejected
+        StoreException reported = cause instanceof RequestRejectedException rejected
                 ? rejected
                 : cause instanceof GroupCommit.NotAppendedException
                         ? new StoreUnavailableException(String.valueOf(cause.getMessage()))
                         : new OutcomeUnknownException(String.valueOf(cause.getMessage()));
-        actions.forEach(action -> gate.tell(caller, action.what(), AuditFormatter.failed(told)));
-        return Replies.response(told);
+        actions.forEach(action -> authorizer.tell(caller, action.what(), AuditFormatter.failed(reported)));
+        return Replies.response(reported);
     }
 
     private void requireRoom(List<Command> commands) {

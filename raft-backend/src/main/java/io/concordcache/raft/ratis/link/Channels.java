@@ -9,25 +9,17 @@ import io.concordcache.raft.tls.Secret;
 import io.concordcache.raft.tls.Tls;
 import io.concordcache.raft.wire.ClusterId;
 import io.concordcache.raft.wire.CorruptDataException;
-import io.concordcache.raft.wire.Envelope;
 import io.concordcache.raft.wire.Request;
 import io.concordcache.raft.wire.RequestCodec;
 import io.concordcache.raft.wire.Response;
 import io.concordcache.raft.wire.ResponseCodec;
-import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.ratis.thirdparty.io.grpc.CallOptions;
@@ -43,28 +35,22 @@ import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The connections to the members that this node talks to, made when first needed: one {@link Link} to each for calls, one of
- * gRPC for streams. Thread-safe.
+ * This node's connections to members, opened on demand: per member one {@link Link} for calls and one gRPC channel for
+ * streams. Thread-safe.
  */
 public final class Channels implements AutoCloseable {
-    /** A stream that says nothing for so long is asked whether it lives; gRPC takes no less. */
+    /** An idle stream is pinged after this long, which is gRPC's minimum. */
     private static final long KEEP_ALIVE_SECONDS = 10;
 
     private static final long KEEP_ALIVE_ANSWER_SECONDS = 1;
-    /** More than surrounds a request that says where in a trace it is. */
-    private static final int TRACE_BYTES = 1 << 10;
-    /** A member that cannot be reached is tried again after so long, while somebody waits for it. */
-    private static final long RECONNECT_MILLIS = 50;
-
     private final String cluster;
-    private final LinkCompression compression;
-    private final @Nullable Tls tls;
     private final @Nullable Secret token;
     private final Traces traces;
     private final @Nullable SslContext grpcTls;
     private final Map<String, ManagedChannel> channels = new ConcurrentHashMap<>();
-    private final Map<String, Line> lines = new ConcurrentHashMap<>();
-    /** Only ends what takes too long, so that it is never blocked itself. */
+    private final Map<String, MemberConnection> connections = new ConcurrentHashMap<>();
+    private final MemberConnection.Context connectionContext;
+    /** Only enforces timeouts, so it never blocks. */
     private final ScheduledThreadPoolExecutor timer;
 
     private volatile Listener listener = new Listener() {};
@@ -72,59 +58,67 @@ public final class Channels implements AutoCloseable {
     private volatile Supplier<ClusterId> clusterId = () -> ClusterId.NONE;
     private volatile boolean closed;
 
-    /** Hears of what nobody asked for; called by threads that must not be blocked. */
+    /** Receives connection events, on threads that must not be blocked. */
     public interface Listener {
-        /** A member says something by itself. */
+        /** Called when a member pushes an unsolicited message. */
         default void told(Member from, Response news) {}
 
-        /** The connection for calls to a member has ended. */
+        /** Called when the connection for calls to a member has closed. */
         default void lost(Member member) {}
     }
 
     /**
-     * @param tls null to connect without
-     * @param token to show to members, null for none
+     * @param tls null for plaintext
+     * @param token the token to present to members, or null
      */
     public Channels(
             String cluster, LinkCompression compression, @Nullable Tls tls, @Nullable Secret token, Traces traces) {
         this.cluster = cluster;
         this.traces = traces;
-        this.compression = compression;
-        this.tls = tls;
         this.token = token;
         grpcTls = tls == null ? null : GrpcTls.client(tls);
         timer = Threads.timer("concord-call-timer");
         timer.setRemoveOnCancelPolicy(true);
+        connectionContext = new MemberConnection.Context(
+                cluster,
+                compression,
+                tls,
+                token,
+                timer,
+                () -> clusterId.get(),
+                () -> closed,
+                (member, message) -> listener.told(member, message),
+                member -> listener.lost(member));
     }
 
-    /** Who hears of what nobody asked for; nobody at first. */
+    /** Sets the listener; initially there is none. */
     public void listen(Listener to) {
         listener = to;
     }
 
-    /** From now on, members of another cluster refuse the calls; at first none does. */
+    /** Sends this cluster id with later calls, so that members of another cluster reject them. */
     public void identify(Supplier<ClusterId> id) {
         clusterId = id;
     }
 
     /**
-     * Asks a member. The future completes on a thread that must not be blocked.
+     * Sends a request to a member. The future completes on a thread that must not be blocked.
      *
-     * @param timeout of a small request; a large one has more, see {@link AdaptiveTimeout}
+     * @param timeout for a small request; a large one gets longer, see {@link AdaptiveTimeout}
      * @throws RequestRejectedException if the request is too large to be sent
      */
     public CompletableFuture<Response> call(Member member, Request request, Duration timeout) {
         Tracing.Step span = isOfACall(request) ? traces.request(request.name(), member) : null;
         if (span == null) {
-            return line(member).call(member, request, null, timeout, false);
+            return connection(member).call(member, request, null, timeout, false);
         }
-        CompletableFuture<Response> answer = line(member).call(member, request, span.toSend(), timeout, false);
+        CompletableFuture<Response> answer = connection(member).call(member, request, span.toSend(), timeout, false);
         var unused = answer.whenComplete(
                 (response, failure) -> span.end(response == null ? failure : Replies.failure(response)));
         return answer;
     }
 
-    /** Others are joined ones, of many calls and of none. */
+    /** The other requests are shared by many callers, so they belong to no single trace. */
     private static boolean isOfACall(Request request) {
         return !(request instanceof Request.Position
                 || request instanceof Request.Fence
@@ -133,17 +127,14 @@ public final class Channels implements AutoCloseable {
                 || request instanceof Request.Dropped);
     }
 
-    /** Asks a member that may just be starting: waits for a connection as long as for an answer. */
+    /** Sends a request to a member that may still be starting: keeps trying to connect until the timeout. */
     public CompletableFuture<Response> callPatiently(Member member, Request request, Duration timeout) {
-        return line(member).call(member, request, null, timeout, true);
+        return connection(member).call(member, request, null, timeout, true);
     }
 
-    /** Ends the connection for calls, so that a load balancer can choose another member. Calls under way fail. */
+    /** Closes the connection for calls, so that a load balancer can choose another member. Calls in flight fail. */
     public void reconnect(Member member) {
-        Link open = line(member).link;
-        if (open != null) {
-            open.abandon();
-        }
+        connection(member).reconnect();
     }
 
     /** New streams use a new connection, for which a load balancer can choose another member. Open streams continue. */
@@ -154,14 +145,14 @@ public final class Channels implements AutoCloseable {
         }
     }
 
-    private Line line(Member member) {
-        return lines.computeIfAbsent(member.address(), address -> new Line(member));
+    private MemberConnection connection(Member member) {
+        return connections.computeIfAbsent(member.address(), address -> new MemberConnection(member, connectionContext));
     }
 
     /**
-     * Asks a member for a stream. Nothing comes before {@link Stream#more}.
+     * Opens a stream from a member. No response is delivered before {@link Stream#more} is called.
      *
-     * @param ended runs once, with null for a good end
+     * @param ended runs once, with the failure, or null on normal completion
      */
     public Stream stream(Member member, Request request, Consumer<Response> next, Consumer<@Nullable Throwable> ended) {
         return new Stream(start(member, request, headers(), next, ended), channel(member));
@@ -181,7 +172,7 @@ public final class Channels implements AutoCloseable {
         return new Stream(start(member, new Request.Subscribe(cacheId), headers, next, ended), channel(member));
     }
 
-    /** A stream of answers, one for each that is asked for. */
+    /** A stream of responses, which are delivered as they are requested. */
     public static final class Stream implements AutoCloseable {
         private final ClientCall<ByteBuffer, ByteBuffer> call;
 
@@ -192,7 +183,10 @@ public final class Channels implements AutoCloseable {
             this.channel = channel;
         }
 
-        /** Closes a stream that has never answered, and a connection that is stuck in its handshake, for which gRPC has no timeout. */
+        /**
+         * Closes a stream that has never responded, and a connection that is stuck in its handshake, for which gRPC has
+         * no timeout.
+         */
         public void abandon() {
             close();
             if (channel.getState(false) == ConnectivityState.CONNECTING) {
@@ -206,7 +200,7 @@ public final class Channels implements AutoCloseable {
 
         @Override
         public void close() {
-            call.cancel("not needed any more", null);
+            call.cancel("closed by the caller", null);
         }
     }
 
@@ -216,7 +210,7 @@ public final class Channels implements AutoCloseable {
             Metadata headers,
             Consumer<Response> next,
             Consumer<@Nullable Throwable> ended) {
-        // Else a stream that is opened while one from outside is served would be cancelled with that.
+        // Otherwise a stream that is opened while serving an inbound stream would be cancelled with it.
         Context outer = Context.ROOT.attach();
         try {
             ClientCall<ByteBuffer, ByteBuffer> call = channel(member).newCall(Rpc.STREAM, CallOptions.DEFAULT);
@@ -243,7 +237,7 @@ public final class Channels implements AutoCloseable {
                             next.accept(ResponseCodec.decode(message));
                         } catch (CorruptDataException e) {
                             unreadable = e;
-                            call.cancel("the answer cannot be read", e);
+                            call.cancel("cannot decode the response", e);
                         }
                     }
 
@@ -284,7 +278,7 @@ public final class Channels implements AutoCloseable {
         }
         NettyChannelBuilder builder = NettyChannelBuilder.forAddress(member.host(), member.port());
         return (grpcTls == null ? builder.usePlaintext() : builder.sslContext(grpcTls))
-                .disableRetry() // an entry must go into the log once for each call
+                .disableRetry() // each call may append an entry only once
                 .directExecutor()
                 .maxInboundMessageSize(Rpc.MAX_MESSAGE_BYTES)
                 .keepAliveTime(KEEP_ALIVE_SECONDS, TimeUnit.SECONDS)
@@ -293,275 +287,12 @@ public final class Channels implements AutoCloseable {
                 .build();
     }
 
-    /** The calls to one member. */
-    private final class Line {
-        private final Member member;
-        private final AtomicLong ids = new AtomicLong();
-        private final Map<Long, Call> calls = new ConcurrentHashMap<>();
-        private final AtomicBoolean connecting = new AtomicBoolean();
-        private final AdaptiveTimeout patience = new AdaptiveTimeout(0);
-        private volatile @Nullable Link link;
-        /** Whether the member at the other end is of an older release, which does not understand all that is asked now. */
-        private volatile boolean older;
-
-        /** Whether it is of release 0.2.0 or older, which reads no {@link Envelope}. */
-        private volatile boolean readsNoEnvelope;
-
-        Line(Member member) {
-            this.member = member;
-        }
-
-        CompletableFuture<Response> call(
-                Member addressee, Request request, @Nullable String trace, Duration timeout, boolean patient) {
-            // A position counts for one voter; any member of the cluster may answer the rest.
-            Envelope envelope =
-                    new Envelope(clusterId.get(), request instanceof Request.Position ? addressee.id() : "");
-            ByteBuffer encoded = RequestCodec.encode(cluster, envelope, request);
-            int bytes = encoded.remaining();
-            if (bytes > Rpc.MAX_MESSAGE_BYTES - TRACE_BYTES) {
-                throw new RequestRejectedException(
-                        RequestRejectedException.Reason.BATCH_TOO_LARGE,
-                        "a request has " + bytes + " bytes, and a member takes " + (Rpc.MAX_MESSAGE_BYTES - TRACE_BYTES)
-                                + " at once; ask for fewer keys at a time");
-            }
-            Call call = new Call(ids.incrementAndGet(), request, encoded, trace, patient);
-            if (closed) {
-                call.completeExceptionally(new IllegalStateException("the connections are closed"));
-                return call;
-            }
-            calls.put(call.id, call);
-            long began = System.nanoTime();
-            Duration most = timeout.plusNanos(patience.nanos(bytes));
-            Future<?> end = timer.schedule(() -> timedOut(call, most), most.toNanos(), TimeUnit.NANOSECONDS);
-            var unused = call.whenComplete((response, failure) -> {
-                if (failure == null) {
-                    patience.answered(bytes, System.nanoTime() - began);
-                }
-                end.cancel(false);
-                calls.remove(call.id);
-            });
-            send(call);
-            return call;
-        }
-
-        private void send(Call call) {
-            Link to = link;
-            if (to == null || !to.isOpen()) {
-                connect();
-            } else if (call.via.compareAndSet(null, to)) {
-                try {
-                    if (!to.send(Link.Kind.CALL, call.id, bytes(call))) {
-                        call.via.set(null);
-                        connect();
-                    }
-                } catch (IOException e) {
-                    call.completeExceptionally(new IllegalStateException(member + " may not have got it", e));
-                }
-            }
-        }
-
-        private ByteBuffer bytes(Call call) {
-            Request plain = call.request.older();
-            boolean toOlder = older; // it may change meanwhile
-            call.isPlain = toOlder || (call.trace == null && plain == null);
-            call.hasEnvelope = !toOlder && !readsNoEnvelope;
-            if (!call.hasEnvelope && call.request instanceof Request.Forward forward) {
-                call.isPlain = true; // such a member cannot forward, but it may lead
-                return RequestCodec.encode(cluster, forward.append());
-            }
-            if (toOlder) {
-                return RequestCodec.encode(cluster, plain == null ? call.request : plain);
-            }
-            ByteBuffer encoded = call.hasEnvelope ? call.encoded : RequestCodec.encode(cluster, call.request);
-            return call.trace == null ? encoded : RequestCodec.traced(encoded, call.trace);
-        }
-
-        private void timedOut(Call call, Duration timeout) {
-            boolean late = call.completeExceptionally(
-                    new IllegalStateException("no answer from " + member + " within " + timeout.toMillis() + " ms"));
-            Link silent = call.via.get();
-            if (late && silent != null) {
-                patience.late(call.encoded.remaining());
-                silent.abandon(); // perhaps it lives, but then it is soon made anew
-            }
-        }
-
-        /** On a thread of its own, for it may take a while. */
-        private void connect() {
-            if (connecting.compareAndSet(false, true)) {
-                Threads.daemon("concord-connect", timer)
-                        .newThread(this::connected)
-                        .start();
-            }
-        }
-
-        private void connected() {
-            try {
-                Answers answers = new Answers();
-                Link made = Link.connect(
-                        InetSocketAddress.createUnresolved(member.host(), member.port()),
-                        "concord-answers",
-                        timer,
-                        compression,
-                        tls,
-                        answers);
-                answers.of = made;
-                older = false; // it may have been updated
-                readsNoEnvelope = false;
-                if (token != null) {
-                    // What follows on the connection is taken in after it, so its answer is not waited for.
-                    var unused = made.send(
-                            Link.Kind.CALL, 0, RequestCodec.encode(cluster, new Request.Token(token.value())));
-                }
-                link = made;
-                connecting.set(false);
-                if (closed) {
-                    made.close();
-                }
-                calls.values().forEach(this::send);
-                if (!made.isOpen()) {
-                    answers.closed();
-                }
-            } catch (IOException | RuntimeException e) {
-                connecting.set(false);
-                NotSentException failure = new NotSentException(member + " cannot be reached: " + e.getMessage(), e);
-                boolean wanted = false;
-                for (Call call : calls.values()) {
-                    if (call.via.get() == null && call.patient) {
-                        wanted = true;
-                    } else if (call.via.get() == null) {
-                        call.completeExceptionally(failure);
-                    }
-                }
-                if (wanted && !closed) {
-                    var unused = timer.schedule(this::connect, RECONNECT_MILLIS, TimeUnit.MILLISECONDS);
-                }
-            }
-        }
-
-        /** What comes over one connection. */
-        private final class Answers implements Link.Receiver {
-            private volatile @Nullable Link of;
-
-            @Override
-            public void received(Link.Kind kind, long id, ByteBuffer body) throws IOException {
-                if (id == Link.UNASKED && kind == Link.Kind.ANSWER) {
-                    told(body);
-                    return;
-                }
-                Call call = calls.get(id);
-                if (call == null) {
-                    return; // it came too late
-                }
-                if (kind == Link.Kind.FAILURE) {
-                    call.completeExceptionally(
-                            new IllegalStateException(member + " failed: " + StandardCharsets.UTF_8.decode(body)));
-                } else if (kind == Link.Kind.ANSWER) {
-                    try {
-                        answered(call, ResponseCodec.decode(body));
-                    } catch (CorruptDataException e) {
-                        call.completeExceptionally(e);
-                    }
-                } else {
-                    throw new IOException("an answer of kind " + kind);
-                }
-            }
-
-            private void told(ByteBuffer body) throws IOException {
-                try {
-                    listener.told(member, ResponseCodec.decode(body));
-                } catch (CorruptDataException e) {
-                    throw new IOException("unreadable news", e); // to go on would be to serve what is to be dropped
-                }
-            }
-
-            private void answered(Call call, Response response) {
-                if (call.hasEnvelope && isOtherVersion(response)) {
-                    readsNoEnvelope = true;
-                } else if (!call.hasEnvelope && !call.isPlain && isNotUnderstood(response)) {
-                    older = true;
-                } else {
-                    call.complete(response);
-                    return;
-                }
-                call.via.set(null); // nothing was done, so it may be sent again
-                send(call);
-            }
-
-            @Override
-            public void closed() {
-                listener.lost(member);
-                Link ended = of;
-                IOException refused = ended == null ? null : ended.failure();
-                for (Call call : calls.values()) {
-                    if (ended != null && call.via.get() == ended) {
-                        call.completeExceptionally(
-                                refused == null
-                                        ? new IllegalStateException("the connection with " + member + " ended")
-                                        : new NotSentException(
-                                                member + " refuses the connection: " + refused.getMessage(), refused));
-                    }
-                }
-            }
-        }
-
-        void close() {
-            Link open = link;
-            if (open != null) {
-                open.close();
-            }
-            calls.values()
-                    .forEach(call ->
-                            call.completeExceptionally(new IllegalStateException("the connections are closed")));
-        }
-    }
-
-    /** Older releases take the mark of an envelope for a version number. */
-    private static boolean isOtherVersion(Response response) {
-        return isNotUnderstood(response)
-                && response instanceof Response.Failed failed
-                && failed.message().contains("protocol version");
-    }
-
-    /** Whether the peer does not know the request. Members of 0.1.0 give another reason, and say it in words. */
-    public static boolean isNotUnderstood(@Nullable Response response) {
-        return response instanceof Response.Failed failed
-                && (failed.reason().equals(RequestRejectedException.Reason.NOT_UNDERSTOOD.name())
-                        || (failed.reason().equals(RequestRejectedException.Reason.NO_CLUSTER.name())
-                                && failed.message().startsWith("not understood: ")));
-    }
-
-    private static final class Call extends CompletableFuture<Response> {
-        private final long id;
-        private final Request request;
-        private final ByteBuffer encoded;
-        /** Where in a trace it is, null for nowhere. */
-        private final @Nullable String trace;
-        /** Whether members of older releases understand what was last sent. */
-        private volatile boolean isPlain;
-
-        private volatile boolean hasEnvelope;
-        /** Whether it waits for a member that cannot be reached yet. */
-        private final boolean patient;
-
-        /** Over which connection it went, null for none yet. */
-        private final AtomicReference<@Nullable Link> via = new AtomicReference<>();
-
-        Call(long id, Request request, ByteBuffer encoded, @Nullable String trace, boolean patient) {
-            this.id = id;
-            this.request = request;
-            this.encoded = encoded;
-            this.trace = trace;
-            this.patient = patient;
-        }
-    }
-
-    /** Ends all connections; calls under way fail. */
+    /** Closes all connections; calls in flight fail. */
     @Override
     public void close() {
         closed = true;
         channels.values().forEach(ManagedChannel::shutdownNow);
-        lines.values().forEach(Line::close);
+        connections.values().forEach(MemberConnection::close);
         timer.shutdownNow();
     }
 }

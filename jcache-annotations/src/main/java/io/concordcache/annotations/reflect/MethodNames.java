@@ -1,15 +1,15 @@
-package io.concordcache.annotations;
+package io.concordcache.annotations.reflect;
 
 import java.lang.reflect.Method;
 import java.util.Arrays;
 import java.util.stream.Collectors;
 
-/** How a method is written in messages, and as the default name of its cache. */
-final class MethodNames {
+/** Formats method names for messages and default cache names. */
+public final class MethodNames {
     private MethodNames() {}
 
-    /** As the specification says: {@code package.Class.method(package.Type,package.Type)}. */
-    static String of(Method method) {
+    /** Returns the name that JSR-107 specifies: {@code package.Class.method(package.Type,package.Type)}. */
+    public static String of(Method method) {
         return of(
                 method.getDeclaringClass().getName(),
                 method.getName(),
@@ -18,7 +18,7 @@ final class MethodNames {
                         .collect(Collectors.joining(",")));
     }
 
-    static String of(String owner, String name, String parameterTypes) {
+    public static String of(String owner, String name, String parameterTypes) {
         return owner + "." + name + "(" + parameterTypes + ")";
     }
 }
