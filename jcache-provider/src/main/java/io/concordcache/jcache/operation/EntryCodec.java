@@ -35,7 +35,7 @@ public final class EntryCodec<K, V> {
 
     /**
      * Creates a binding. A {@link StandardMarshaller} for keys keeps writing the 0.1 format, and equal keys are matched
-     * as by {@link KeyMarshaller#asBefore}.
+     * as by {@link KeyMarshaller#withLegacyEncoding}.
      */
     public EntryCodec(
             String cacheName,

@@ -52,7 +52,7 @@ class KeyLocksTest {
         long started = System.nanoTime();
         assertThat(locks.runComputation(1, KEY, () -> "went on")).isEqualTo("went on");
         assertThat(System.nanoTime() - started)
-                .isGreaterThanOrEqualTo(TimeUnit.MILLISECONDS.toNanos(10L * KeyLocks.PATIENCE));
+                .isGreaterThanOrEqualTo(TimeUnit.MILLISECONDS.toNanos(10L * KeyLocks.MAX_WAIT_TIMEOUTS));
         assertThat(hanging).isNotDone();
         mayEnd.countDown();
         assertThat(hanging.get(20, TimeUnit.SECONDS)).isEqualTo("hung");

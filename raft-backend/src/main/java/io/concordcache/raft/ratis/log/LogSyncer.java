@@ -30,7 +30,7 @@ final class LogSyncer {
          * Called when an fsync begins, which covers all writes so far.
          *
          * @return the current file at that instant, or null for none; all earlier files have been passed to
-         *     {@link LogSyncer#ended}
+         *     {@link LogSyncer#syncAndClose}
          */
         @Nullable
         LogFile beginSync();
