@@ -62,9 +62,9 @@
     <test.jvm.tuning>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseSerialGC</test.jvm.tuning>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-11-24T00:00:00Z</project.build.outputTimestamp>
-    <!-- By which name jars are known on the module path; each that is published has one of its own. -->
+    <!-- The automatic module name; each published module overrides it. -->
     <module.name>io.concordcache.unpublished</module.name>
-    <!-- What the JVMs of the tests get on top; modules override. -->
+    <!-- Extra options for test JVMs; modules override this. -->
     <test.jvm.arguments>-Djava.util.logging.config.file=${maven.multiModuleProjectDirectory}/.mvn/test-logging.properties</test.jvm.arguments>
 
     <!-- Set by -Pcoverage. -->
@@ -110,7 +110,7 @@
     <hazelcast.version>5.7.0</hazelcast.version>
     <h2.version>2.4.240</h2.version>
     <hibernate.version>7.4.13.Final</hibernate.version>
-    <!-- the oldest that is supported; what was compiled with the other is tested with it -->
+    <!-- the oldest supported version; classes compiled against the newer one are tested with it -->
     <hibernate.oldest.version>6.6.53.Final</hibernate.oldest.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <ignite.version>2.17.0</ignite.version>
@@ -152,10 +152,10 @@
     <redisson.version>3.52.0</redisson.version>
     <slf4j.version>2.0.18</slf4j.version>
     <snakeyaml-engine.version>2.10</snakeyaml-engine.version>
-    <!-- the oldest that the starter supports; what was compiled with it is tested with the other, too -->
+    <!-- the oldest supported version; classes compiled against it are also tested with the newer one -->
     <spring-boot.oldest.version>3.5.16</spring-boot.oldest.version>
     <spring-boot.version>4.2.0</spring-boot.version>
-    <!-- what that Spring Boot brings -->
+    <!-- the version that this Spring Boot manages -->
     <spring-boot.hibernate.version>7.4.15.Final</spring-boot.hibernate.version>
     <spring-boot.micrometer.version>1.18.0</spring-boot.micrometer.version>
     <tomcat.version>11.0.22</tomcat.version>
@@ -318,7 +318,7 @@
         <artifactId>narayana-jta</artifactId>
         <version>${narayana.version}</version>
       </dependency>
-      <!-- what parts of Hibernate ask for in several versions -->
+      <!-- Hibernate's modules depend on conflicting versions of these -->
       <dependency>
         <groupId>org.jboss.logging</groupId>
         <artifactId>jboss-logging</artifactId>
@@ -684,14 +684,14 @@
         </plugins>
       </build>
     </profile>
-    <!-- what the benchmarks compare with; not part of the normal build -->
+    <!-- the systems that the benchmarks compare with; not part of the normal build -->
     <profile>
       <id>peers</id>
       <modules>
         <module>benchmarks/peers</module>
       </modules>
     </profile>
-    <!-- the public API against that of the previous release, which faults/previous builds first -->
+    <!-- compares the public API with the previous release, which faults/previous builds first -->
     <profile>
       <id>api</id>
       <build>
@@ -742,7 +742,7 @@
         <module>admin/console</module>
       </modules>
     </profile>
-    <!-- applications in Quarkus and in servers, which are fetched; not part of the normal build -->
+    <!-- examples for Quarkus and application servers, which are downloaded; not part of the normal build -->
     <profile>
       <id>frameworks</id>
       <modules>
@@ -874,11 +874,11 @@
           <version>3.12.0</version>
           <!-- the public API; warnings are errors -->
           <configuration>
-            <!-- what is obvious needs no comment -->
+            <!-- missing comments are allowed -->
             <doclint>all,-missing</doclint>
             <failOnWarnings>true</failOnWarnings>
             <quiet>true</quiet>
-            <!-- all on the class path: jars of Ratis cannot be modules -->
+            <!-- all on the class path: the Ratis jars cannot be modules -->
             <legacyMode>true</legacyMode>
             <skippedModules>concord-faults,concord-examples,concord-examples-spring,concord-examples-sessions,concord-tck,concord-benchmarks</skippedModules>
             <sourceFileIncludes>${api.sources}</sourceFileIncludes>

@@ -16,7 +16,7 @@
 
   <properties>
     <module.name>io.concordcache.admin</module.name>
-    <!-- half requests end sooner than in earnest -->
+    <!-- incomplete requests time out sooner than in production -->
     <test.jvm.arguments>-Djava.util.logging.config.file=${maven.multiModuleProjectDirectory}/.mvn/test-logging.properties -Dsun.net.httpserver.maxReqTime=10</test.jvm.arguments>
   </properties>
 
@@ -73,7 +73,7 @@
   </dependencies>
 
   <profiles>
-    <!-- what is built only where tests are -->
+    <!-- dependencies on test jars, which exist only when tests are built -->
     <profile>
       <id>tests</id>
       <activation>
@@ -98,7 +98,7 @@
       <plugin>
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
-          <!-- some send requests all the time, others wait for what is cut off -->
+          <!-- some tests send requests continuously, others wait for timeouts -->
           <forkCount>2</forkCount>
         </configuration>
       </plugin>

@@ -12,7 +12,7 @@
 
   <artifactId>concord-benchmarks</artifactId>
   <name>Concord benchmarks</name>
-  <description>Concord measured side by side with others</description>
+  <description>Benchmarks of Concord and comparable systems</description>
 
   <properties>
     <maven.install.skip>true</maven.install.skip>
@@ -68,7 +68,7 @@
       <artifactId>ehcache</artifactId>
       <scope>runtime</scope>
       <exclusions>
-        <!-- for its XML files, which nobody uses here -->
+        <!-- only needed for XML configuration, which is not used here -->
         <exclusion>
           <groupId>org.glassfish.jaxb</groupId>
           <artifactId>jaxb-runtime</artifactId>
@@ -121,7 +121,7 @@
   </dependencies>
 
   <profiles>
-    <!-- what is built only where tests are -->
+    <!-- dependencies on test jars, which exist only when tests are built -->
     <profile>
       <id>tests</id>
       <activation>

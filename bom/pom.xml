@@ -4,14 +4,14 @@
          xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
   <modelVersion>4.0.0</modelVersion>
 
-  <!-- no parent: whoever imports this would get the versions of all that the project is built with -->
+  <!-- no parent: importing this BOM would otherwise pin all of the project's dependencies -->
   <groupId>io.concordcache</groupId>
   <artifactId>concord-bom</artifactId>
   <version>0.3.0</version>
   <packaging>pom</packaging>
 
   <name>Concord BOM</name>
-  <description>The modules of Concord and Apache Ratis in versions that belong together</description>
+  <description>Compatible versions of the Concord modules and Apache Ratis</description>
   <url>https://github.com/concordcache/concord</url>
   <inceptionYear>2026</inceptionYear>
   <licenses>

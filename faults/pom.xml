@@ -12,12 +12,12 @@
 
   <artifactId>concord-faults</artifactId>
   <name>Concord faults</name>
-  <description>Real members and clients under faults, and all that they answer judged</description>
+  <description>Fault injection tests that check the histories of real members and clients</description>
 
   <properties>
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
-    <!-- those of the oldest supported Spring Boot -->
+    <!-- the versions of the oldest supported Spring Boot -->
     <reactor.version>3.7.19</reactor.version>
     <spring.version>6.2.19</spring.version>
   </properties>
@@ -137,7 +137,7 @@
       <artifactId>junit-jupiter</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- Brings the library of bytecode that the agents use. -->
+    <!-- Provides the bytecode library that the agents use. -->
     <dependency>
       <groupId>org.assertj</groupId>
       <artifactId>assertj-core</artifactId>
@@ -151,7 +151,7 @@
   </dependencies>
 
   <profiles>
-    <!-- what is built only where tests are -->
+    <!-- dependencies on test jars, which exist only when tests are built -->
     <profile>
       <id>tests</id>
       <activation>

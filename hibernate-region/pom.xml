@@ -80,7 +80,7 @@
   </dependencies>
 
   <profiles>
-    <!-- what is built only where tests are -->
+    <!-- dependencies on test jars, which exist only when tests are built -->
     <profile>
       <id>tests</id>
       <activation>
@@ -103,7 +103,7 @@
             <artifactId>maven-dependency-plugin</artifactId>
             <executions>
               <execution>
-                <!-- the cache that Hibernate tests itself with, which ours is compared with -->
+                <!-- Hibernate's own test cache, the reference in comparison tests -->
                 <id>reference</id>
                 <phase>process-test-resources</phase>
                 <goals>

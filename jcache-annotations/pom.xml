@@ -12,7 +12,7 @@
 
   <artifactId>concord-jcache-annotations</artifactId>
   <name>Concord jcache-annotations</name>
-  <description>The annotations of JSR-107 for Jakarta CDI, over any JCache provider</description>
+  <description>JSR-107 annotations for Jakarta CDI, over any JCache provider</description>
 
   <properties>
     <module.name>io.concordcache.annotations</module.name>
@@ -23,7 +23,7 @@
       <groupId>javax.cache</groupId>
       <artifactId>cache-api</artifactId>
     </dependency>
-    <!-- the container brings it -->
+    <!-- provided by the container -->
     <dependency>
       <groupId>jakarta.enterprise</groupId>
       <artifactId>jakarta.enterprise.cdi-api</artifactId>
@@ -59,7 +59,7 @@
         </exclusion>
       </exclusions>
     </dependency>
-    <!-- the provider for most tests; others are over Concord -->
+    <!-- the provider for most tests; the others use Concord -->
     <dependency>
       <groupId>com.github.ben-manes.caffeine</groupId>
       <artifactId>jcache</artifactId>

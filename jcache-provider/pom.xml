@@ -55,7 +55,7 @@
       <artifactId>assertj-core</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- makes names of MBeans of managers' URIs -->
+    <!-- derives MBean names from cache manager URIs -->
     <dependency>
       <groupId>io.micrometer</groupId>
       <artifactId>micrometer-core</artifactId>
@@ -81,7 +81,7 @@
       <artifactId>slf4j-jdk14</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- what applications keep in caches -->
+    <!-- libraries whose types applications cache -->
     <dependency>
       <groupId>com.google.guava</groupId>
       <artifactId>guava</artifactId>
@@ -326,7 +326,7 @@
         </exclusion>
       </exclusions>
     </dependency>
-    <!-- classes that are known for what they do when they are read -->
+    <!-- known deserialization gadgets -->
     <dependency>
       <groupId>org.codehaus.groovy</groupId>
       <artifactId>groovy</artifactId>
@@ -363,7 +363,7 @@
         </exclusion>
       </exclusions>
     </dependency>
-    <!-- what applications do with Spring and Bucket4j -->
+    <!-- for integration tests with Spring and Bucket4j -->
     <dependency>
       <groupId>org.springframework</groupId>
       <artifactId>spring-aop</artifactId>
@@ -511,7 +511,7 @@
   </dependencies>
 
   <profiles>
-    <!-- what is built only where tests are -->
+    <!-- dependencies on test jars, which exist only when tests are built -->
     <profile>
       <id>tests</id>
       <activation>
@@ -533,7 +533,7 @@
 
   <build>
     <plugins>
-      <!-- what applications log with, a folder for each -->
+      <!-- logging backends, one directory each -->
       <plugin>
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>

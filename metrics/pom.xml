@@ -12,7 +12,7 @@
 
   <artifactId>concord-metrics</artifactId>
   <name>Concord metrics</name>
-  <description>What a store counts, as meters of Micrometer</description>
+  <description>Store metrics for Micrometer</description>
 
   <properties>
     <module.name>io.concordcache.metrics</module.name>
@@ -54,7 +54,7 @@
   </dependencies>
 
   <profiles>
-    <!-- what is built only where tests are -->
+    <!-- dependencies on test jars, which exist only when tests are built -->
     <profile>
       <id>tests</id>
       <activation>

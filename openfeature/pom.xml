@@ -12,7 +12,7 @@
 
   <artifactId>concord-openfeature</artifactId>
   <name>Concord openfeature</name>
-  <description>Feature flags of OpenFeature, kept in a cache</description>
+  <description>OpenFeature provider that stores flags in a cache</description>
 
   <properties>
     <module.name>io.concordcache.openfeature</module.name>

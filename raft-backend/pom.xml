@@ -12,7 +12,7 @@
 
   <artifactId>concord-raft-backend</artifactId>
   <name>Concord raft-backend</name>
-  <description>The replicated store: pure core, wire format, store port, Ratis adapter</description>
+  <description>The replicated store: pure core, wire format, store SPI, Ratis adapter</description>
 
   <properties>
     <module.name>io.concordcache.raft</module.name>
@@ -58,7 +58,7 @@
       <version>${jackson2.version}</version>
       <optional>true</optional>
     </dependency>
-    <!-- Only for caches with the setting compression; who turns it on brings the library. -->
+    <!-- Only for caches with the setting compression; the application provides the library. -->
     <dependency>
       <groupId>at.yawk.lz4</groupId>
       <artifactId>lz4-java</artifactId>
@@ -164,7 +164,7 @@
       <plugin>
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
-          <!-- they wait much, for elections and ends of leases -->
+          <!-- the tests mostly wait for elections and lease expiry -->
           <forkCount>3</forkCount>
         </configuration>
       </plugin>

@@ -60,7 +60,7 @@
       <artifactId>concord-openfeature</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- what a user of tracing adds -->
+    <!-- the dependencies that a user adds for tracing -->
     <dependency>
       <groupId>io.opentelemetry</groupId>
       <artifactId>opentelemetry-sdk-extension-autoconfigure</artifactId>
@@ -114,7 +114,7 @@
   </dependencies>
 
   <profiles>
-    <!-- what is built only where tests are -->
+    <!-- dependencies on test jars, which exist only when tests are built -->
     <profile>
       <id>tests</id>
       <activation>
@@ -161,7 +161,7 @@
 
   <build>
     <plugins>
-      <!-- target/concord: bin/concord and all that it needs -->
+      <!-- target/concord: bin/concord and its dependencies -->
       <plugin>
         <artifactId>maven-jar-plugin</artifactId>
         <configuration>

@@ -12,11 +12,11 @@
 
   <artifactId>concord-spring-boot-starter</artifactId>
   <name>Concord starter for Spring Boot</name>
-  <description>Caches, Hibernate's second-level cache, health and metrics in Spring Boot by one dependency</description>
+  <description>Caches, Hibernate's second-level cache, health and metrics for Spring Boot in one dependency</description>
 
   <properties>
     <module.name>io.concordcache.spring</module.name>
-    <!-- what the newest Spring Boot brings -->
+    <!-- the versions that the newest Spring Boot manages -->
     <spring-boot.spring.version>7.1.0</spring-boot.spring.version>
     <spring-boot.reactor.version>3.9.0</spring-boot.reactor.version>
     <blockhound.version>1.0.17.RELEASE</blockhound.version>
@@ -24,7 +24,7 @@
 
   <dependencyManagement>
     <dependencies>
-      <!-- the parent's are newer -->
+      <!-- the parent's versions are newer -->
       <dependency>
         <groupId>org.hibernate.orm</groupId>
         <artifactId>hibernate-core</artifactId>
@@ -50,7 +50,7 @@
       <groupId>io.concordcache</groupId>
       <artifactId>concord-jcache-provider</artifactId>
     </dependency>
-    <!-- does nothing where there is no Hibernate -->
+    <!-- inactive without Hibernate -->
     <dependency>
       <groupId>io.concordcache</groupId>
       <artifactId>concord-hibernate-region</artifactId>
@@ -59,7 +59,7 @@
       <groupId>io.concordcache</groupId>
       <artifactId>concord-metrics</artifactId>
       <exclusions>
-        <!-- comes with Actuator, or there are no metrics -->
+        <!-- comes with Actuator; metrics are disabled without it -->
         <exclusion>
           <groupId>io.micrometer</groupId>
           <artifactId>micrometer-core</artifactId>
@@ -76,7 +76,7 @@
       <artifactId>jspecify</artifactId>
     </dependency>
 
-    <!-- what an application may have -->
+    <!-- optional integrations -->
     <dependency>
       <groupId>io.micrometer</groupId>
       <artifactId>micrometer-core</artifactId>
@@ -97,7 +97,7 @@
       <artifactId>spring-tx</artifactId>
       <scope>provided</scope>
     </dependency>
-    <!-- by which sessions are in the store, too -->
+    <!-- for storing HTTP sessions -->
     <dependency>
       <groupId>org.springframework.session</groupId>
       <artifactId>spring-session-core</artifactId>
@@ -108,7 +108,7 @@
       <artifactId>jakarta.servlet-api</artifactId>
       <scope>provided</scope>
     </dependency>
-    <!-- where Spring Boot 4 has what 3 has in the jars above -->
+    <!-- Spring Boot 4 moved these classes out of the jars above -->
     <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-cache</artifactId>
@@ -216,7 +216,7 @@
   </dependencies>
 
   <profiles>
-    <!-- what is built only where tests are -->
+    <!-- dependencies on test jars, which exist only when tests are built -->
     <profile>
       <id>tests</id>
       <activation>
@@ -289,7 +289,7 @@
               <!-- all tests, whatever -Dgroups selects: the default tier has run none of them -->
               <groups>any() | none()</groups>
               <excludes>
-                <!-- has nothing of Spring Boot -->
+                <!-- does not depend on Spring Boot -->
                 <exclude>**/ThreeMembersTest.java</exclude>
                 <exclude>**/migration/*</exclude>
               </excludes>

@@ -12,7 +12,7 @@
 
   <artifactId>concord-tck</artifactId>
   <name>Concord tck</name>
-  <description>The JSR-107 TCK 1.1.1 on a member alone, on a client of three members, and on one of three</description>
+  <description>The JSR-107 TCK 1.1.1 on a single node, a client of a three-member cluster, and a cluster member</description>
 
   <properties>
     <maven.install.skip>true</maven.install.skip>
@@ -118,9 +118,9 @@
             <javax.cache.CacheManager>io.concordcache.jcache.ConcordCacheManager</javax.cache.CacheManager>
             <javax.cache.Cache>io.concordcache.jcache.ConcordCache</javax.cache.Cache>
             <javax.cache.Cache.Entry>io.concordcache.jcache.ConcordEntry</javax.cache.Cache.Entry>
-            <!-- the beans of the tests, stored in caches that declare no types -->
+            <!-- the TCK's value classes, stored in caches that declare no types -->
             <concord.serialization.allow>domain.**,org.jsr107.tck.**</concord.serialization.allow>
-            <!-- the annotated beans of the TCK name caches that nobody creates -->
+            <!-- the annotated beans of the TCK use caches that the TCK never creates -->
             <jcache.annotations.create-caches>all</jcache.annotations.create-caches>
           </systemPropertyVariables>
         </configuration>

@@ -12,7 +12,7 @@
 
   <artifactId>concord-tracing</artifactId>
   <name>Concord tracing</name>
-  <description>Calls, commits and what they wait for, as spans of OpenTelemetry</description>
+  <description>OpenTelemetry spans for calls, commits and their waits</description>
 
   <properties>
     <module.name>io.concordcache.tracing</module.name>

@@ -13,10 +13,10 @@
 
   <artifactId>concord-console-tests</artifactId>
   <name>Concord console tests</name>
-  <description>The console in Chromium; in no other build, for Playwright is large</description>
+  <description>Browser tests of the console; a separate module because Playwright is large</description>
 
   <properties>
-    <!-- where screenshots go, if they are wanted -->
+    <!-- optional directory for screenshots -->
     <console.pictures/>
     <console.chromium>/usr/bin/chromium</console.chromium>
     <test.jvm.arguments>-Djava.util.logging.config.file=${maven.multiModuleProjectDirectory}/.mvn/test-logging.properties -Dconsole.pictures=${console.pictures} -Dconsole.chromium=${console.chromium}</test.jvm.arguments>

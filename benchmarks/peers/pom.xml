@@ -28,7 +28,7 @@
 
   <properties>
     <maven.deploy.skip>true</maven.deploy.skip>
-    <!-- the versions that a peer brings are its own affair -->
+    <!-- a peer's dependency versions need not converge -->
     <enforcer.skip>true</enforcer.skip>
   </properties>
 

@@ -78,7 +78,7 @@
       <groupId>com.h2database</groupId>
       <artifactId>h2</artifactId>
     </dependency>
-    <!-- makes executable jars -->
+    <!-- builds executable jars -->
     <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-loader-tools</artifactId>
@@ -98,7 +98,7 @@
   </dependencies>
 
   <profiles>
-    <!-- what is built only where tests are -->
+    <!-- dependencies on test jars, which exist only when tests are built -->
     <profile>
       <id>tests</id>
       <activation>
@@ -108,7 +108,7 @@
         </property>
       </activation>
       <dependencies>
-        <!-- built before; the test starts its processes -->
+        <!-- for the build order; the test starts its processes -->
         <dependency>
           <groupId>io.concordcache</groupId>
           <artifactId>concord-server</artifactId>

@@ -28,7 +28,7 @@
       <groupId>javax.cache</groupId>
       <artifactId>cache-api</artifactId>
     </dependency>
-    <!-- what its classes are annotated with, else javac warns -->
+    <!-- annotations on its classes; javac warns without them -->
     <dependency>
       <groupId>org.infinispan</groupId>
       <artifactId>infinispan-component-annotations</artifactId>

@@ -15,7 +15,7 @@
 
   <dependencyManagement>
     <dependencies>
-      <!-- the last whose Spring Session has a module for Hazelcast -->
+      <!-- the last version whose Spring Session has a module for Hazelcast -->
       <dependency>
         <groupId>org.springframework.boot</groupId>
         <artifactId>spring-boot-dependencies</artifactId>
